@@ -1,4 +1,4 @@
-# Two endpoints in front of which Headgate stands. Start them with, for instance,
+# A reverse proxy in front of two endpoints (backends). To start two for a test:
 #   python3 -m http.server 9000 --bind 127.0.0.1 & python3 -m http.server 9001 --bind 127.0.0.1 &
 admin: { bind: "127.0.0.1:9901" }
 
@@ -8,7 +8,7 @@ listeners:
 hosts:
   "*":
     routes:
-      - { name: hello, match: { path: { exact: /hello } }, respond: { status: 200, body: "hello from the front door\n" } }
+      - { name: hello, match: { path: { exact: /hello } }, respond: { status: 200, body: "hello from Headgate\n" } }
       - { name: all, match: { path: / }, pool: web, retries: 1 }
 
 pools:

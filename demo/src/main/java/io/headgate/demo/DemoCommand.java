@@ -36,8 +36,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "demo",
-        description =
-                "See a front door at work: two sites and a witness, load, and a site that is cut off and comes back.",
+        description = "Run two sites and a witness on this machine under load, and watch a site fail and recover.",
         subcommands = DemoDrillCommand.class,
         mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
@@ -61,19 +60,21 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long, 15s..1h; 30s unless given. Up to 150s longer where the machine is busy.")
+            description = "How long to run, 15s..1h (default: 30s). A busy machine may need up to 150s more.")
     private Duration duration = Duration.ofSeconds(30);
 
-    @Option(names = "--rate", paramLabel = "N", description = "Requests per second, 50..5000; 200 unless given.")
+    @Option(names = "--rate", paramLabel = "N", description = "Requests per second, 50..5000 (default: 200).")
     private int rate = 200;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "The front door's port, 0 for any free one; unless given 8080, or any if that is taken.")
+            description = "The proxy's port, 0 for any free one (default: 8080, or a free port if that is taken).")
     private @Nullable Integer port;
 
-    @Option(names = "--no-script", description = "Leave it to you to stop and start backends and nodes.")
+    @Option(
+            names = "--no-script",
+            description = "Run no scripted failures; stop and start backends and nodes yourself.")
     private boolean noScript;
 
     private final BlockingQueue<DemoRequest> orders = new LinkedBlockingQueue<>();
@@ -127,7 +128,7 @@ public final class DemoCommand implements Callable<Integer> {
             } finally {
                 if (!asPromised) {
                     folder.keep();
-                    screen.say("What the nodes said: " + folder.path() + "/*.log");
+                    screen.say("The nodes' logs are in " + folder.path() + "/*.log");
                 }
             }
             return asPromised;
@@ -136,8 +137,7 @@ public final class DemoCommand implements Callable<Integer> {
 
     private boolean play(DemoScreen screen, boolean terminal, DemoSites sites, DemoNodes started, Path folder)
             throws IOException, InterruptedException {
-        screen.say(
-                "Two sites, east and west, and a witness: three nodes start, which keep one configuration together.");
+        screen.say("Starting three nodes that share one configuration: the sites east and west, and a witness.");
         Signals.on("INT", () -> orders.add(new DemoRequest.Stop()));
         Signals.on("TERM", () -> orders.add(new DemoRequest.Stop()));
         BooleanSupplier isStopped = () -> orders.peek() instanceof DemoRequest.Stop;
@@ -169,22 +169,22 @@ public final class DemoCommand implements Callable<Integer> {
                 network,
                 network == StubResolver.Network.EAST ? List.of(east, west) : List.of(west, east),
                 DemoSites.NAME,
-                to -> say("DNS sends clients of " + network.site() + " to "
-                        + (to.equals(east.getAddress()) ? "east" : "west") + " now"));
+                to -> say("DNS now sends clients of " + network.site() + " to "
+                        + (to.equals(east.getAddress()) ? "east" : "west")));
     }
 
     private void greet(DemoScreen screen, DemoSites sites, Path folder, int controlPort, boolean keys) {
         screen.say("");
         screen.say(rate + " requests/s over " + DemoLoad.CONNECTIONS + " connections for "
-                + DurationBounds.format(duration) + ", half of them by clients of either site.");
-        screen.say("  try it     curl http://" + DemoSites.EAST + ":" + sites.web() + "/    (west: " + DemoSites.WEST
-                + ")");
-        screen.say("  ask it     dig @" + DemoSites.EAST + " -p " + sites.dns() + " " + DemoSites.NAME + " +subnet="
+                + DurationBounds.format(duration) + ", half from each site's clients.");
+        screen.say(
+                "  request  curl http://" + DemoSites.EAST + ":" + sites.web() + "/    (west: " + DemoSites.WEST + ")");
+        screen.say("  resolve  dig @" + DemoSites.EAST + " -p " + sites.dns() + " " + DemoSites.NAME + " +subnet="
                 + StubResolver.Network.WEST.cidr());
-        screen.say("  change it  headgate apply --endpoints " + sites.endpoints() + " " + folder.resolve("front.yaml"));
-        screen.say("  look at it headgate status --admin " + DemoSites.WEST + ":" + sites.admin());
-        screen.say("  break it   curl -X POST http://127.0.0.1:" + controlPort + "/east/stop    (or start, or east-1"
-                + (keys ? "; or press 1..7 here, q to end)" : ")"));
+        screen.say("  change   headgate apply --endpoints " + sites.endpoints() + " " + folder.resolve("front.yaml"));
+        screen.say("  inspect  headgate status --admin " + DemoSites.WEST + ":" + sites.admin());
+        screen.say("  break    curl -X POST http://127.0.0.1:" + controlPort + "/east/stop    (or start, or east-1"
+                + (keys ? "; or press 1..7 here, q to quit)" : ")"));
         screen.say("");
     }
 
@@ -243,7 +243,7 @@ public final class DemoCommand implements Callable<Integer> {
                 if (part.running() != up) {
                     orders.add(new DemoRequest.Toggle(part));
                 }
-                return new Response(200, part.name() + (up ? " starts\n" : " stops\n"));
+                return new Response(200, part.name() + (up ? " is starting\n" : " is stopping\n"));
             }
         }
         return new Response(404, path.group("part") + " (expected: a backend or a node)\n");

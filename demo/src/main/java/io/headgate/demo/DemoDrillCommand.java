@@ -41,8 +41,8 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "drill",
-        description = "See a failover rehearsed, and then carried out: a shop at two sites, and a fault that only the"
-                + " rehearsal finds.",
+        description = "Rehearse and then run the failover of a sample shop at two sites. The rehearsal finds a"
+                + " hidden fault.",
         mixinStandardHelpOptions = true)
 final class DemoDrillCommand implements Callable<Integer> {
     private static final Duration SHOP_TIMEOUT = Duration.ofMinutes(2);
@@ -119,8 +119,7 @@ final class DemoDrillCommand implements Callable<Integer> {
                 DemoDrillFiles.shop(sites, "west", DemoSites.WEST, DemoSites.WEST), folder.resolve("west-shop.log"));
         List<DemoNode> nodes = sites.write(folder, new DemoDrillFiles(sites, List.of()).front(HEALTH_SCHEDULE));
         Path plan = folder.resolve("shop.yaml");
-        say("A shop runs at two sites, east and west. Customers are sent to east, and order there all the time; west is"
-                + " for the day when east fails.");
+        say("A shop runs at two sites. East is the primary and takes a steady stream of orders; west is the standby.");
         try (var started = new DemoNodes(nodes)) {
             begin(started, folder, sites);
             east.start();
@@ -131,12 +130,12 @@ final class DemoDrillCommand implements Callable<Integer> {
                 awaitServedAt("east", log);
                 earlierProbes = CanaryLog.read(log).probes().size();
                 rehearse(sites, plan, started, faulty, fixed, log);
-                say("\n3. Now for real, while clients order:");
+                say("\n3. Now for real: fail over while clients place orders.");
                 if (drill("failover", "failover", plan, sites) != 0) {
                     throw new IOException("the failover failed, so east stays on. Its report has the cause.");
                 }
                 awaitServedAt("west", log);
-                say("\n4. East is switched off, its node and its shop. The shop keeps serving at west:");
+                say("\n4. East's node and shop are stopped. The shop keeps serving at west:");
                 nodes.getFirst().stop();
                 east.stop();
                 awaitServedAt("west", log);
@@ -213,14 +212,14 @@ final class DemoDrillCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         List<ReadinessFinding> missing = Sandbox.missing();
         if (missing.isEmpty()) {
-            say("\n1. Could west take over? Copies of its proxy, its shop and its data try it in a sandbox:");
+            say("\n1. Could west take over? Rehearse with copies of its proxy, shop and data in a sandbox:");
             Files.writeString(plan, plan(sites, faulty));
             if (drill("rehearse", "rehearsal-1", plan, sites) == 0) {
                 throw new IOException("the first rehearsal passed, but it should have found the fault");
             }
             say("\nIt could not: west's shop gets its prices from east, which goes unnoticed while east is up. Client"
                     + " errors during the rehearsal: " + errors(log) + ".");
-            say("\n2. West's shop gets its own prices. Again:");
+            say("\n2. West's shop now uses its own price service. Rehearse again:");
         } else {
             say(noRehearsal(missing));
         }

@@ -56,7 +56,7 @@ public record DemoDrillFiles(DemoSites sites, List<String> shop) {
 
                 listeners: { web: { bind: "0.0.0.0:%4$d", protocol: http } }
 
-                # Clients are sent to east, as long as it is up and nobody has drained it.
+                # Clients are sent to east, unless it is down or drained.
                 hosts:
                   %5$s: { dns: { policy: failover, sites: [east, west], ttl: 1s }, routes: [{ pool: shop }] }
 
@@ -106,7 +106,7 @@ public record DemoDrillFiles(DemoSites sites, List<String> shop) {
                   verify: { verify: [order], attempts: 3 }
                   move: { shift: 100%% }
 
-                # What a rehearsal starts copies of, and what it finds at west.
+                # For rehearsals: the networks of each site, and the applications to start in the sandbox.
                 sites: { east: { networks: [%3$s/32] }, west: { networks: [%4$s/32] } }
                 applications:
                   shop:

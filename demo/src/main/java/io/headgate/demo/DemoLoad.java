@@ -209,7 +209,7 @@ final class DemoLoad implements DemoClients {
                 }
             }
             if (length > MAX_BODY_BYTES || !status.matches("HTTP/1\\.1 [0-9]{3}.*")) {
-                throw new IOException(status + ", " + length + " bytes (expected: a small HTTP/1.1 answer)");
+                throw new IOException(status + ", " + length + " bytes (expected: a small HTTP/1.1 response)");
             }
             byte[] body = from.readNBytes(length);
             if (last) {

@@ -8,11 +8,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code headgate demo-node FILE}: like {@code headgate run FILE}, but exits when the demo that started it does. */
-@Command(name = DemoNodeCommand.NAME, description = "Run a node until the standard input ends.", hidden = true)
+@Command(name = DemoNodeCommand.NAME, description = "Run a node until standard input is closed.", hidden = true)
 public final class DemoNodeCommand implements Callable<Integer> {
     public static final String NAME = "demo-node";
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The node's file.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The node file.")
     private Path file = Path.of("");
 
     @Override

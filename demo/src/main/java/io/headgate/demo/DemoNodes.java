@@ -49,7 +49,7 @@ final class DemoNodes implements AutoCloseable {
         Applied applied = apply(configuration, "--wait", "30s", "--endpoints", endpoints);
         applied.said().forEach(say);
         if (applied.exitCode() != 0) {
-            throw new IOException("the nodes have not taken their configuration");
+            throw new IOException("the nodes did not load their configuration");
         }
     }
 
@@ -89,11 +89,11 @@ final class DemoNodes implements AutoCloseable {
         for (DemoNode node : nodes) {
             while (!node.isWitness() && !isSo.test(node.status())) {
                 if (isStopped.getAsBoolean()) {
-                    throw new IOException("stopped before it began");
+                    throw new IOException("interrupted during start-up");
                 }
                 if (deadlineNanos - System.nanoTime() <= 0) {
                     throw new IOException(node.name() + " has not " + what + " after " + START_PATIENCE.toSeconds()
-                            + " s; its log: " + node.log());
+                            + " s. See its log: " + node.log());
                 }
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS / 10);
             }

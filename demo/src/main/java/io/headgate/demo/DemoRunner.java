@@ -158,7 +158,7 @@ final class DemoRunner {
         isTakenOver = true;
         if (!script.isEmpty()) {
             script = List.of();
-            screen.say("the script ends here: it is your turn");
+            screen.say("script stopped: you are in control now");
         }
         set(part, !part.running());
         screen.say(part.name() + (part.running() ? " started" : " stopped"));
@@ -201,7 +201,7 @@ final class DemoRunner {
             part.start();
         } catch (IOException e) {
             asPromised = false;
-            screen.say(part.name() + " does not start again: " + e.getMessage());
+            screen.say(part.name() + " failed to restart: " + e.getMessage());
         }
     }
 
@@ -269,7 +269,7 @@ final class DemoRunner {
                 .map(backend -> backend.name() + " " + seen.sharePercent(backend.name()) + "%")
                 .collect(Collectors.joining(", "));
         verdicts.add(script.get(step).name() + ": " + shares
-                + (broken.isEmpty() ? "" : "; NOT AS PROMISED: " + String.join(", ", broken)));
+                + (broken.isEmpty() ? "" : "; UNEXPECTED: " + String.join(", ", broken)));
         asPromised &= broken.isEmpty();
     }
 
@@ -332,7 +332,7 @@ final class DemoRunner {
         if (!node.running()) {
             return "stopped";
         } else if (status == null || node.revision() == 0) {
-            return node.isWitness() ? "keeps the store" : "starts";
+            return node.isWitness() ? "store member only" : "starting";
         }
         RowCells member = status.part("member");
         return "serves revision " + node.revision()
@@ -349,27 +349,26 @@ final class DemoRunner {
         screen.say("");
         screen.say(String.format(
                 Locale.ROOT,
-                "%d requests answered in %.1f s, %d lost; %d tries were repeated elsewhere; p50 %.1f ms, p99 %.1f ms",
+                "%d requests served in %.1f s, %d lost, %d retried; p50 %.1f ms, p99 %.1f ms",
                 all.getTotalCount(),
                 played.toMillis() / 1e3,
                 total.lostCount(),
                 retries(),
                 all.getValueAtPercentile(50) / 1e6,
                 all.getValueAtPercentile(99) / 1e6));
-        screen.say(total.movedCount() + " times a client with a session cookie came to another backend, "
+        screen.say(total.movedCount() + " sticky sessions moved to another backend; "
                 + total.reconnectedCount()
-                + " times a connection of layer 4 ended with its backend and was made again");
+                + " TCP connections were reopened after their backend stopped");
         if (lostByCut > 0) {
             screen.say(String.format(
                     Locale.ROOT,
-                    "%d of the lost were of clients on their way to the site that was cut off;"
-                            + " after %.1f s all were served elsewhere",
+                    "%d of the lost requests went to the failed site; its clients had failed over after %.1f s",
                     lostByCut,
                     (lastLostNanos - cutOffNanos) / 1e9));
         }
         verdicts.forEach(verdict -> screen.say("  " + verdict));
         if (!asPromised) {
-            screen.say("This is not what the demo promises.");
+            screen.say("The demo did not go as planned.");
         }
     }
 }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
  * {@code headgate demo-shop}: a small sample service for the drill demo. It accepts orders at {@code /orders/ID},
  * requests the price and saves both in its site's store.
  */
-@Command(name = DemoShopCommand.NAME, description = "Serve a shop until the standard input ends.", hidden = true)
+@Command(name = DemoShopCommand.NAME, description = "Serve a shop until standard input is closed.", hidden = true)
 public final class DemoShopCommand implements Callable<Integer> {
     public static final String NAME = "demo-shop";
 
@@ -43,26 +43,26 @@ public final class DemoShopCommand implements Callable<Integer> {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(10);
 
-    @Option(names = "--site", required = true, description = "What every answer says in its header Site.")
+    @Option(names = "--site", required = true, description = "Value of the Site header in every response.")
     private String site = "";
 
-    @Option(names = "--bind", required = true, description = "The address to serve at.")
+    @Option(names = "--bind", required = true, description = "Address to listen on.")
     private String address = "";
 
-    @Option(names = "--port", required = true, description = "The port to serve at.")
+    @Option(names = "--port", required = true, description = "Port to listen on.")
     private int port;
 
     @Option(
             names = "--store",
             required = true,
             converter = StoreEndpoint.Converter.class,
-            description = "Where orders are kept.")
+            description = "Endpoint of the store that holds the orders.")
     private StoreEndpoint endpoint = StoreEndpoint.parse("127.0.0.1:2379").orElseThrow();
 
-    @Option(names = "--prices", required = true, description = "Who knows what things cost.")
+    @Option(names = "--prices", required = true, description = "URL of the price service.")
     private URI prices = URI.create("");
 
-    @Option(names = "--alone", description = "Go on when the standard input ends.")
+    @Option(names = "--alone", description = "Keep running when standard input is closed.")
     private boolean isAlone;
 
     @Override

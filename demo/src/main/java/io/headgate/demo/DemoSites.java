@@ -58,7 +58,7 @@ public final class DemoSites {
             } catch (IOException taken) {
                 if (web != null) {
                     throw new IOException(
-                            "--port: " + web + ": " + taken.getMessage() + " (expected: a free port)", taken);
+                            "--port: " + web + ": " + taken.getMessage() + ". Choose a free port.", taken);
                 }
                 found = held.next(0);
             }
@@ -84,7 +84,9 @@ public final class DemoSites {
                     if (wanted != 0 || attempt == ATTEMPTS) {
                         throw new IOException(
                                 e.getMessage() + " at " + String.join(", ", ADDRESSES)
-                                        + (hasAddresses() ? "" : ", which this machine has to have, as Linux does"),
+                                        + (hasAddresses()
+                                                ? ""
+                                                : ". The demo needs these loopback addresses, as on Linux"),
                                 e);
                     }
                 }
@@ -177,11 +179,11 @@ public final class DemoSites {
                   cluster: { east: "http://%4$s:%3$d", west: "http://%5$s:%3$d", witness: "http://%6$s:%3$d" }
                 """.formatted(address, store(), peer(), EAST, WEST, WITNESS);
         if (name.equals("witness")) {
-            return "# Keeps the store, so that one of the others is enough to change something.\nnode: { name: witness }\n"
+            return "# A store member only. With it, either site alone has a quorum.\nnode: { name: witness }\n"
                     + member;
         }
         return """
-                # What every node has for itself. All else is shared: front.yaml.
+                # This node's own settings. The shared configuration is in front.yaml.
                 node: { name: %1$s, site: %1$s, gossip: "%2$s:%3$d" }
                 store: {}
                 admin: { bind: "%2$s:%4$d" }
@@ -217,9 +219,10 @@ public final class DemoSites {
                   bind: ["%1$s:%3$d"]
                   rise: 1s
                   fall: 0s
-                  # Clients are told apart by their networks: each goes to its own site, as long as that is up.
+                  # Each client network goes to its own site while that site is up.
                   maps: { near: { networks: { "%8$s": [east, west], "%9$s": [west, east] } } }
-                  zones: { demo.example: { name-servers: [east, west], records: { east: { A: %1$s }, west: { A: %2$s } } } }
+                  zones:
+                    demo.example: { name-servers: [east, west], records: { east: { A: %1$s }, west: { A: %2$s } } }
 
                 listeners:
                   web: { bind: "%1$s:%4$d", protocol: http }
@@ -232,8 +235,8 @@ public final class DemoSites {
                       - { name: all, match: { path: / }, pool: web, retries: 3 }
 
                 pools:
-                  # New work goes to the endpoint of the own site that has the least to do. When too little of the site is left,
-                  # the other site helps.
+                  # Requests go to the least busy endpoint of the local site. If too few are healthy, traffic spills
+                  # over to the other site.
                   web:
                     policy: least-request
                     health: &health { http: /healthz, interval: 200ms, unhealthy: 2, healthy: 2 }
@@ -242,7 +245,7 @@ public final class DemoSites {
                     endpoints: &endpoints
                 %7$s
 
-                  # The same, but a cookie brings each client back to the endpoint it had before.
+                  # The same, with sticky sessions: a cookie keeps each client on its endpoint.
                   carts:
                     policy: least-request
                     persistence: { cookie: demo }
@@ -256,7 +259,7 @@ public final class DemoSites {
                 dns(),
                 web,
                 hasLayer4
-                        ? "  # Passed on unread: a connection stays with its endpoint as long as that lives.\n"
+                        ? "  # Layer 4: a connection stays with its endpoint until either side closes it.\n"
                                 + "  any: { bind: \"" + EAST + ":" + layer4() + "\", protocol: tcp, pool: web }\n"
                         : "",
                 NAME,

@@ -32,7 +32,7 @@ record DemoStep(
             new DemoStep(
                     0,
                     "all up",
-                    "all is up: DNS sends each client to its own site, and work stays there",
+                    "all up: DNS sends each client to its own site, whose backends serve it",
                     Set.of(),
                     List.of("east-1", "east-2", "west-1", "west-2"),
                     List.of(),
@@ -41,7 +41,7 @@ record DemoStep(
             new DemoStep(
                     14,
                     "east-1 stopped",
-                    "east-1 stopped: watch its share go to 0, and west help the one that is left",
+                    "east-1 stopped: its share drops to 0, and some of east's traffic spills over to west",
                     Set.of("east-1"),
                     List.of("east-2", "west"),
                     List.of("east-1"),
@@ -50,7 +50,7 @@ record DemoStep(
             new DemoStep(
                     30,
                     "east cut off",
-                    "the whole site east is gone, its node too: watch DNS send its clients to west",
+                    "site east is down, including its node: DNS fails its clients over to west",
                     EAST,
                     List.of("west-1", "west-2"),
                     List.of("east"),
@@ -59,7 +59,7 @@ record DemoStep(
             new DemoStep(
                     46,
                     "changed without east",
-                    "west and the witness are two of three, so the configuration can be changed meanwhile",
+                    "changing the configuration without east: west and the witness still form a quorum",
                     EAST,
                     List.of("west-1", "west-2"),
                     List.of("east"),
@@ -68,7 +68,7 @@ record DemoStep(
             new DemoStep(
                     60,
                     "east is back",
-                    "east is back: it takes the change over, and its clients come home",
+                    "east is back: it loads the new configuration, and its clients return",
                     Set.of(),
                     List.of("east-1", "east-2", "west-1", "west-2"),
                     List.of(),
@@ -90,12 +90,12 @@ record DemoStep(
         var broken = new ArrayList<String>();
         for (String name : carrying) {
             if (seen.answers(name) == 0) {
-                broken.add(name + " answered nothing (expected: a share)");
+                broken.add(name + " served no requests (expected: at least 1)");
             }
         }
         for (String name : idle) {
             if (seen.answers(name) > 0) {
-                broken.add(name + " answered " + seen.answers(name) + " times (expected: 0)");
+                broken.add(name + " served " + seen.answers(name) + " requests (expected: 0)");
             }
         }
         return broken;

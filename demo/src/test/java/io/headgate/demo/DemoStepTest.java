@@ -17,12 +17,12 @@ class DemoStepTest {
     @Test
     void whoShouldBeIdleAndAnswersBreaksIt() {
         assertThat(STEP.broken(seen("east-1", "east-2", "west-2")))
-                .containsExactly("east-1 answered 1 times (expected: 0)");
+                .containsExactly("east-1 served 1 requests (expected: 0)");
     }
 
     @Test
     void whoShouldAnswerAndDoesNotBreaksIt() {
-        assertThat(STEP.broken(seen("east-2"))).containsExactly("west answered nothing (expected: a share)");
+        assertThat(STEP.broken(seen("east-2"))).containsExactly("west served no requests (expected: at least 1)");
     }
 
     @Test

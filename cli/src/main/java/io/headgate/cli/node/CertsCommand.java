@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate certs}: generates a CA and certificates for nodes and store members. */
 @Command(
         name = "certs",
-        description = "Make the certificates by which the nodes and members of one cluster know one another.",
+        description = "Create a private CA and certificates for mTLS between nodes and store members.",
         subcommands = {CertsCommand.Init.class, CertsCommand.Issue.class},
         mixinStandardHelpOptions = true)
 public final class CertsCommand implements Callable<Integer> {
@@ -25,19 +25,20 @@ public final class CertsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "certs (expected: certs init or certs issue)");
+        throw new CommandLine.ParameterException(
+                spec.commandLine(), "missing subcommand (expected: certs init or certs issue)");
     }
 
     /** {@code certs init}. */
     @Command(
             name = "init",
-            description = "Make an authority: ca.pem is for everybody, authority.p12 stays where it is.",
+            description = "Create a CA. Copy ca.pem to every node; keep authority.p12, the CA's key, private.",
             mixinStandardHelpOptions = true)
     static final class Init implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "A folder for it.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "Directory for the CA's files.")
         private Path folder = Path.of("");
 
         @Override
@@ -49,7 +50,7 @@ public final class CertsCommand implements Callable<Integer> {
     /** {@code certs issue}. */
     @Command(
             name = "issue",
-            description = "Make NAME.pem and NAME.key, for a node or a member, in the authority's folder.",
+            description = "Issue a certificate, and write NAME.pem and NAME.key to the CA's directory.",
             mixinStandardHelpOptions = true)
     static final class Issue implements Callable<Integer> {
         private static final int MAX_DAYS = 3650;
@@ -57,20 +58,20 @@ public final class CertsCommand implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 
-        @Parameters(index = "0", paramLabel = "DIR", description = "The folder of certs init.")
+        @Parameters(index = "0", paramLabel = "DIR", description = "The CA's directory, created by certs init.")
         private Path folder = Path.of("");
 
-        @Parameters(index = "1", paramLabel = "NAME", description = "Who it is for, such as edge-1.")
+        @Parameters(index = "1", paramLabel = "NAME", description = "Name of the node or member, such as edge-1.")
         private String name = "";
 
         @Parameters(
                 index = "2..*",
                 arity = "1..*",
                 paramLabel = "HOST",
-                description = "DNS names and IP addresses by which others reach it.")
+                description = "DNS names and IP addresses that the certificate is valid for.")
         private List<String> hosts = List.of();
 
-        @Option(names = "--days", paramLabel = "N", description = "How long it is valid; 365 unless given.")
+        @Option(names = "--days", paramLabel = "N", description = "Validity in days (default: 365).")
         private int days = 365;
 
         @Override

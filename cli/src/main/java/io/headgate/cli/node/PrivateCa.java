@@ -50,7 +50,7 @@ record PrivateCa(Path folder) {
      */
     void create() throws IOException, GeneralSecurityException {
         if (Files.exists(keys()) || Files.exists(certificate())) {
-            throw new IOException(folder + " has an authority already (expected: another folder, or none)");
+            throw new IOException(folder + " already contains a CA. Use another directory.");
         }
         CertificateIssuer made = CertificateIssuer.create("headgate authority", Instant.now(), Duration.ofDays(DAYS));
         PrivateFiles.replace(keys(), packed(made.own()));
@@ -85,8 +85,8 @@ record PrivateCa(Path folder) {
         }
         // Some file systems know no case.
         if (certificate().getFileName().toString().equalsIgnoreCase(name + ".pem")) {
-            throw new IOException("name " + name + ": " + certificate()
-                    + " is the authority's own certificate (expected: another name)");
+            throw new IOException(
+                    "name " + name + ": " + certificate() + " is the CA's own certificate. Choose another name.");
         }
         for (String host : names) {
             if (AddressReader.unbracketed(host) == null && !HOST.matcher(host).matches()) {
@@ -94,7 +94,7 @@ record PrivateCa(Path folder) {
             }
         }
         if (!Files.exists(keys())) {
-            throw new IOException(keys() + " does not exist (expected: what headgate certs init has made)");
+            throw new IOException(keys() + " does not exist. Create the CA with headgate certs init first.");
         }
         CertifiedKey made = issuer().issue(name, names, Instant.now(), Duration.ofDays(days));
         PrivateFiles.replace(folder.resolve(name + ".key"), made.keyPem().getBytes(US_ASCII));

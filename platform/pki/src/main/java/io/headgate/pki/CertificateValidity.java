@@ -36,16 +36,16 @@ public record CertificateValidity(Instant from, Instant until) {
     }
 
     /**
-     * What is to be said of the certificate at this moment, such as {@code ends in 12 days, at ...}; null for nothing.
+     * Returns a warning for this moment, such as {@code expires in 12 days, at ...}, or null.
      */
     public @Nullable String concern(Instant now) {
         if (now.isAfter(until)) {
             return "expired at " + until;
         }
         if (now.isBefore(from)) {
-            return "is valid from " + from + " only";
+            return "is not valid until " + from;
         }
-        return now.isBefore(due()) ? null : "ends in " + left(Duration.between(now, until)) + ", at " + until;
+        return now.isBefore(due()) ? null : "expires in " + left(Duration.between(now, until)) + ", at " + until;
     }
 
     private static String left(Duration left) {

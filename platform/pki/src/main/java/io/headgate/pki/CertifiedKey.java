@@ -70,7 +70,7 @@ public final class CertifiedKey extends X509ExtendedKeyManager {
             }
         }
         throw new InvalidKeyException("is not the key of " + chain.getFirst().getSubjectX500Principal()
-                + " (expected: the key that this certificate was made for)");
+                + ". Use the private key that matches the certificate.");
     }
 
     private static boolean belongTogether(PrivateKey own, PublicKey certified) {
@@ -200,7 +200,7 @@ public final class CertifiedKey extends X509ExtendedKeyManager {
     /** Without the key. */
     @Override
     public String toString() {
-        return leaf().getSubjectX500Principal() + ", number "
+        return leaf().getSubjectX500Principal() + ", serial number "
                 + leaf().getSerialNumber().toString(16);
     }
 }

@@ -138,7 +138,7 @@ public final class FileReloader<T> implements Supplier<T>, AutoCloseable {
         String wrong = problem;
         if (wrong != null && !isTold) {
             isTold = true;
-            LOG.warn("{}; what was read before stays in force", wrong);
+            LOG.warn("Could not reload TLS files; the previous ones stay active: {}", wrong);
         }
     }
 

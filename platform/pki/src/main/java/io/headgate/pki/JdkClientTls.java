@@ -35,7 +35,7 @@ public final class JdkClientTls {
             context.init(shown == null ? null : new KeyManager[] {shown}, trust.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IOException(authorities.path() + ": " + e.getMessage() + " (expected: certificates in PEM)", e);
+            throw new IOException(authorities.path() + ": " + e.getMessage() + " (expected: PEM certificates)", e);
         }
     }
 }

@@ -41,7 +41,7 @@ record PemBlock(String label, String headers, String base64) {
             String endLine = "-----END " + label + DASHES;
             int end = text.indexOf(endLine, labelEnd);
             if (end < 0) {
-                throw new IllegalArgumentException("BEGIN " + label + " without its END");
+                throw new IllegalArgumentException("BEGIN " + label + " has no END line");
             }
             blocks.add(of(label, text.substring(labelEnd + DASHES.length(), end)));
             from = text.indexOf(BEGIN, end + endLine.length());

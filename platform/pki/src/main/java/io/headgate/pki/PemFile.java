@@ -39,12 +39,13 @@ public record PemFile(Path path, String text) {
             throw new IOException(path + " does not exist (expected: a PEM file)");
         }
         if (!Files.isRegularFile(path) || Files.size(path) > MAX_BYTES) {
-            throw new IOException(path + " (expected: a PEM file of at most " + MAX_BYTES + " bytes)");
+            throw new IOException(path + " is not a regular file, or is too large (expected: a PEM file of at most "
+                    + MAX_BYTES + " bytes)");
         }
         try {
             return new PemFile(path, text(Files.readAllBytes(path)));
         } catch (IOException e) {
-            throw new IOException(path + " cannot be read: " + e + " (expected: a PEM file that can be read)", e);
+            throw new IOException(path + " cannot be read: " + e, e);
         }
     }
 
@@ -58,7 +59,7 @@ public record PemFile(Path path, String text) {
         try {
             return PemBlock.in(text);
         } catch (IllegalArgumentException e) {
-            throw new IOException(path + ": " + e.getMessage() + " (expected: a whole PEM file)", e);
+            throw new IOException(path + ": " + e.getMessage() + " (expected: a complete PEM file)", e);
         }
     }
 
@@ -85,12 +86,12 @@ public record PemFile(Path path, String text) {
             }
         } catch (CertificateException | IllegalArgumentException e) {
             throw new IOException(
-                    path + " holds no certificate that can be read: " + e.getMessage()
+                    path + " contains an invalid certificate: " + e.getMessage()
                             + " (expected: PEM, BEGIN CERTIFICATE)",
                     e);
         }
         if (certificates.isEmpty()) {
-            throw new IOException(path + " holds no certificate (expected: PEM, BEGIN CERTIFICATE)");
+            throw new IOException(path + " contains no certificate (expected: PEM, BEGIN CERTIFICATE)");
         }
         return certificates;
     }
@@ -110,15 +111,14 @@ public record PemFile(Path path, String text) {
                 curve = content(block);
             }
         }
-        throw new IOException(
-                path + " holds no private key (expected: PEM, BEGIN PRIVATE KEY, here or in a file named as key)");
+        throw new IOException(path + " contains no private key (expected: PEM, BEGIN PRIVATE KEY)."
+                + " Add the key to this file, or configure a separate key file.");
     }
 
     private PrivateKey privateKey(PemBlock block, byte @Nullable [] curve) throws IOException {
         if (block.isEncrypted()) {
-            throw new IOException(
-                    path + " holds a key that is encrypted (expected: one without a passphrase, as openssl"
-                            + " pkey -in " + path + " -out FILE writes it)");
+            throw new IOException(path + " contains an encrypted key. Remove the passphrase with: openssl pkey -in "
+                    + path + " -out FILE");
         }
         byte[] content = content(block);
         try {
@@ -129,14 +129,13 @@ public record PemFile(Path path, String text) {
             };
             String algorithm = Pkcs8Converter.algorithm(pkcs8);
             if (algorithm == null) {
-                throw new IOException(path + " holds a key of another kind (expected: an RSA, EC or Ed25519 key)");
+                throw new IOException(
+                        path + " contains an unsupported type of key (expected: an RSA, EC or Ed25519 key)");
             }
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(
-                    path + " holds a key that cannot be read: " + e.getMessage()
-                            + " (expected: an RSA, EC or Ed25519 key)",
-                    e);
+                    path + " contains an invalid key: " + e.getMessage() + " (expected: an RSA, EC or Ed25519 key)", e);
         }
     }
 

@@ -42,7 +42,7 @@ final class Pkcs8Converter {
         byte[] its = curve(key);
         byte[] known = its == null ? curve : its;
         if (known == null) {
-            throw new IllegalArgumentException("nothing says of which curve it is");
+            throw new IllegalArgumentException("the key does not name its curve");
         }
         return element(SEQUENCE, VERSION, element(SEQUENCE, ELLIPTIC, known), element(OCTETS, key));
     }
@@ -54,7 +54,7 @@ final class Pkcs8Converter {
             next(key); // the secret number
             return key.hasRemaining() && (key.get(key.position()) & 0xff) == PARAMETERS ? bytes(next(key)) : null;
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("no elliptic key", e);
+            throw new IllegalArgumentException("malformed EC key", e);
         }
     }
 
@@ -69,13 +69,13 @@ final class Pkcs8Converter {
             next(key); // the version
             return ALGORITHMS.get(HexFormat.of().formatHex(bytes(next(next(key, SEQUENCE)))));
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("no key", e);
+            throw new IllegalArgumentException("malformed key", e);
         }
     }
 
     private static ByteBuffer next(ByteBuffer from, int tag) {
         if ((from.get(from.position()) & 0xff) != tag) {
-            throw new IllegalArgumentException("no key");
+            throw new IllegalArgumentException("malformed key");
         }
         return next(from);
     }

@@ -73,7 +73,7 @@ public final class PrivateFiles {
             }
         } catch (IOException e) {
             Files.deleteIfExists(beside);
-            throw new IOException(owned + ": " + e.getMessage() + " (expected: to be changed by " + owner + ")", e);
+            throw new IOException(owned + ": " + e.getMessage() + ". Run the command as the owner, " + owner + ".", e);
         }
         move(beside, file);
     }
@@ -139,12 +139,12 @@ public final class PrivateFiles {
             takeFromOthers(folder);
             if (!files.isEmpty() && !permissions(folder).equals(before)) {
                 LOG.warn(
-                        "{} was {}: other users of this machine could look into it; from now on only its owner can",
+                        "{} was {}: other users could access it. It is now restricted to its owner.",
                         folder,
                         PosixFilePermissions.toString(before));
             }
         } catch (IOException e) {
-            LOG.warn("{} may be open to other users of this machine: {} (expected: chmod 700)", folder, e.toString());
+            LOG.warn("Could not restrict {} to its owner: {}. Run chmod 700 on it.", folder, e.toString());
         }
     }
 

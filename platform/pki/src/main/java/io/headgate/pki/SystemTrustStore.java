@@ -63,9 +63,9 @@ record SystemTrustStore(List<Path> files, @Nullable String keyStore) {
                 return file;
             }
         }
-        throw new IOException("this machine has no authorities: there is no "
-                + files.stream().map(Path::toString).collect(Collectors.joining(", no "))
-                + " (expected: the system's package ca-certificates, SSL_CERT_FILE, or a PEM file instead of system)");
+        throw new IOException("no system CA certificates found in "
+                + files.stream().map(Path::toString).collect(Collectors.joining(", "))
+                + ". Install the package ca-certificates, set SSL_CERT_FILE, or name a PEM file instead of system.");
     }
 
     PemFile read() throws IOException {
@@ -77,7 +77,8 @@ record SystemTrustStore(List<Path> files, @Nullable String keyStore) {
             store.load(null, null);
             return ofStore(keyStore, store);
         } catch (GeneralSecurityException e) {
-            throw new IOException(keyStore + ": " + e.getMessage() + " (expected: the authorities of this machine)", e);
+            throw new IOException(
+                    "cannot read the system's CA certificates from " + keyStore + ": " + e.getMessage(), e);
         }
     }
 

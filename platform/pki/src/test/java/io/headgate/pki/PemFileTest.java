@@ -68,8 +68,7 @@ class PemFileTest {
                 .isEqualTo(PemFile.read(certificate).certificates().getFirst());
         assertThatThrownBy(() -> CertifiedKey.read(certificate, key))
                 .isInstanceOf(IOException.class)
-                .hasMessage(
-                        key + " is not the key of CN=made.test (expected: the key that this certificate was made for)");
+                .hasMessage(key + " is not the key of CN=made.test. Use the private key that matches the certificate.");
     }
 
     @Test
@@ -84,7 +83,7 @@ class PemFileTest {
         Path named = Files.writeString(folder.resolve("named.key"), openssl.run("ecparam -name prime256v1") + block);
 
         assertThat(PemFile.read(named).privateKey().getAlgorithm()).isEqualTo("EC");
-        assertThatThrownBy(() -> PemFile.read(alone).privateKey()).hasMessageContaining("which curve");
+        assertThatThrownBy(() -> PemFile.read(alone).privateKey()).hasMessageContaining("its curve");
     }
 
     @ParameterizedTest
@@ -97,7 +96,7 @@ class PemFileTest {
         Path encrypted = openssl.file("encrypted.key", command);
 
         assertThatThrownBy(() -> PemFile.read(encrypted).privateKey())
-                .hasMessageStartingWith(encrypted + " holds a key that is encrypted")
+                .hasMessageStartingWith(encrypted + " contains an encrypted key")
                 .hasMessageContaining("openssl pkey -in " + encrypted + " -out FILE");
         openssl.run("pkey -passin pass:secret -in " + encrypted + " -out mended.key");
         assertThat(PemFile.read(folder.resolve("mended.key")).privateKey())
@@ -162,14 +161,14 @@ class PemFileTest {
                 .hasMessage(folder.resolve("nowhere.pem") + " does not exist (expected: a PEM file)");
         assertThatThrownBy(() -> PemFile.read(folder)).hasMessageContaining("a PEM file of at most");
         assertThatThrownBy(() -> PemFile.read(key).certificates())
-                .hasMessage(key + " holds no certificate (expected: PEM, BEGIN CERTIFICATE)");
+                .hasMessage(key + " contains no certificate (expected: PEM, BEGIN CERTIFICATE)");
         assertThatThrownBy(() -> PemFile.read(leaf).privateKey())
-                .hasMessageStartingWith(leaf + " holds no private key");
+                .hasMessageStartingWith(leaf + " contains no private key");
 
         String whole = Files.readString(leaf);
         Path half = Files.writeString(folder.resolve("half.pem"), whole.substring(0, whole.length() / 2));
         assertThatThrownBy(() -> PemFile.read(half).certificates())
-                .hasMessage(half + ": BEGIN CERTIFICATE without its END (expected: a whole PEM file)");
+                .hasMessage(half + ": BEGIN CERTIFICATE has no END line (expected: a complete PEM file)");
 
         Path other = openssl.file("other.key", "genpkey -algorithm X25519");
         assertThatThrownBy(() -> PemFile.read(other).privateKey()).hasMessageContaining("an RSA, EC or Ed25519 key");

@@ -33,8 +33,8 @@ class TrustedCasTest {
         assertThatThrownBy(authorities::read)
                 .isInstanceOf(IOException.class)
                 .hasMessage(
-                        "this machine has no authorities: there is no %s, no %s (expected: the system's package"
-                                + " ca-certificates, SSL_CERT_FILE, or a PEM file instead of system)",
+                        "no system CA certificates found in %s, %s. Install the package ca-certificates, set"
+                                + " SSL_CERT_FILE, or name a PEM file instead of system.",
                         folder.resolve("one"), folder.resolve("two"));
     }
 

@@ -35,7 +35,7 @@ class DemoTest {
 
         assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
         assertThat(run.out())
-                .doesNotContain("NOT AS PROMISED")
+                .doesNotContain("UNEXPECTED")
                 .as("without control characters")
                 .doesNotContain("\u001b");
         assertThat(run.out())
@@ -46,12 +46,12 @@ class DemoTest {
                         "  changed without east: ",
                         "  east is back: ")
                 .contains(
-                        "DNS sends clients of east to west now",
+                        "DNS now sends clients of east to west",
                         "+ hosts/hello.demo.example",
-                        "DNS sends clients of east to east now")
+                        "DNS now sends clients of east to east")
                 .as("later revisions are a drain of east, on a machine where its node takes long to start")
                 .containsPattern("node east serves revision [2-9]")
-                .containsPattern("[1-9][0-9]* times a connection of layer 4 ended with its backend and was made again");
+                .containsPattern("[1-9][0-9]* TCP connections were reopened after their backend stopped");
     }
 
     /** Its nodes are not left behind by a demo that has no time to end them. */

@@ -112,7 +112,8 @@ class AccessLogTest {
     }
 
     /**
-     * Together the lines have every field of docs/reference/access-log.md and no other, and each has those that are there always.
+     * Together the lines have every field of docs/reference/access-log.md and no other, and each has the fields
+     * that are always present.
      */
     private static void assertTheDocumentNames(List<JsonNode> lines) throws IOException {
         Set<String> documented = new TreeSet<>();

@@ -54,8 +54,7 @@ public final class BalancerPlan {
             String id = endpoints.get(i).id();
             Integer before = first.putIfAbsent(id, i);
             if (before != null) {
-                problems.add("endpoints[" + i + "].id: " + id + " (expected: another than that of endpoints[" + before
-                        + "])");
+                problems.add("endpoints[" + i + "].id: " + id + " is also the id of endpoints[" + before + "]");
             }
         }
         int most = config.policy() instanceof BalancingPolicy.Maglev(var size)

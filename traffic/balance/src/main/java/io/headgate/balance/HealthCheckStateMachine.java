@@ -158,7 +158,7 @@ public final class HealthCheckStateMachine {
         if (probe == NO_PROBE || deadlineNanos - nowNanos > 0) {
             return false;
         }
-        failed("no answer within " + policy.timeout().toMillis() + " ms", effects);
+        failed("no response within " + policy.timeout().toMillis() + " ms", effects);
         finish(nowNanos, randomBits);
         return true;
     }
@@ -184,7 +184,7 @@ public final class HealthCheckStateMachine {
                 if (++contrary == policy.unhealthy()) {
                     change(
                             EndpointHealth.UNHEALTHY,
-                            policy.unhealthy() + " probes in a row failed, the last: " + why,
+                            policy.unhealthy() + " probes in a row failed, last error: " + why,
                             effects);
                 }
             }

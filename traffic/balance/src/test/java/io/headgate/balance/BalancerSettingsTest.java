@@ -46,8 +46,8 @@ class BalancerSettingsTest {
         refused(
                 () -> BalancerPlan.compile(BalancerConfig.of(new BalancingPolicy.Maglev(3)), List.copyOf(endpoints)),
                 """
-                endpoints[2].id: e0 (expected: another than that of endpoints[0])
-                endpoints[3].id: e1 (expected: another than that of endpoints[1])
+                endpoints[2].id: e0 is also the id of endpoints[0]
+                endpoints[3].id: e1 is also the id of endpoints[1]
                 endpoints: 4 (expected: at most 3)""");
     }
 

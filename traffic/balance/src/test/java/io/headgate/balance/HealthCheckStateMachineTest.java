@@ -51,7 +51,7 @@ class HealthCheckStateMachineTest {
         effects(machine, new Input.Start(0), 0);
         for (int probe = 1; probe <= 20; probe++) {
             var changes = effects(machine, new Input.ProbeFailed(probe, "refused"), probe * 500L - 400);
-            String why = "3 probes in a row failed, the last: refused";
+            String why = "3 probes in a row failed, last error: refused";
             assertThat(changes)
                     .isEqualTo(
                             probe == 3
@@ -75,7 +75,7 @@ class HealthCheckStateMachineTest {
                         new Effect.Changed(
                                 EndpointHealth.HEALTHY,
                                 EndpointHealth.UNHEALTHY,
-                                "1 probes in a row failed, the last: no answer within 3000 ms"),
+                                "1 probes in a row failed, last error: no response within 3000 ms"),
                         new Effect.SendProbe(2, 6_000 * MILLI));
         assertThat(machine.step(new Input.ProbePassed(1), 3_001 * MILLI, 0)).isEmpty();
     }

@@ -52,8 +52,8 @@ final class BoundedRegex {
             return Pattern.compile(pattern);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "pattern: " + pattern + " (expected: a regular expression; " + e.getDescription() + " at "
-                            + e.getIndex() + ")",
+                    "pattern: " + pattern + " is not a valid regular expression: " + e.getDescription() + " at index "
+                            + e.getIndex(),
                     e);
         }
     }

@@ -14,7 +14,7 @@ public enum HeadError {
     MALFORMED_REQUEST_LINE(400, "the request line is not: method, one space, target, one space, version, CRLF"),
     BAD_METHOD(400, "the method is not a token"),
     METHOD_TOO_LONG(501, "the method is longer than 32 bytes"),
-    BAD_TARGET(400, "the request target is none of the four forms, or has a byte that must be percent-encoded"),
+    BAD_TARGET(400, "the request target is malformed, or has a byte that must be percent-encoded"),
     REQUEST_LINE_TOO_LONG(414, "the request line is longer than allowed"),
     BAD_VERSION(400, "the version is not: HTTP/, digit, dot, digit"),
     UNSUPPORTED_VERSION(505, "the version is neither HTTP/1.0 nor HTTP/1.1"),
@@ -28,7 +28,7 @@ public enum HeadError {
     MISSING_COLON(400, "a header line has no colon"),
     BAD_HEADER_VALUE(400, "a header value has a control byte"),
     TOO_MANY_HEADERS(431, "there are more headers than allowed"),
-    HEAD_TOO_LARGE(431, "the head is larger than allowed"),
+    HEAD_TOO_LARGE(431, "the headers are larger than allowed"),
     MISSING_HOST(400, "an HTTP/1.1 request has no Host"),
     DUPLICATE_HOST(400, "there is more than one Host"),
     BAD_HOST(400, "the Host is not: name or address, optional colon and port 1..65535"),
@@ -49,7 +49,7 @@ public enum HeadError {
     CHUNK_EXTENSION_TOO_LARGE(400, "chunk extensions exceed 256 bytes in one chunk or 16 KiB in the message"),
     BAD_CHUNK_END(400, "the data of a chunk is not followed by CRLF"),
     TRAILERS_TOO_LARGE(431, "the trailer section is larger than allowed"),
-    FORBIDDEN_TRAILER(400, "a trailer field of a request says how the request is framed");
+    FORBIDDEN_TRAILER(400, "a request trailer contains a framing header");
 
     private final int status;
     private final String reason;

@@ -46,7 +46,8 @@ public final class HostTable<T> {
             boolean wildcard = pattern.startsWith("*.");
             String name = canonicalName(pattern, wildcard ? pattern.substring(2) : pattern);
             if ((wildcard ? suffixes : exact).putIfAbsent(name, entry.getValue()) != null) {
-                throw new IllegalArgumentException("host: " + pattern + " (expected: each name once, in any case)");
+                throw new IllegalArgumentException(
+                        "host: " + pattern + " is listed twice (names are case-insensitive)");
             }
         }
         return new HostTable<>(List.copyOf(patterns.values()), exact, suffixes, otherwise);

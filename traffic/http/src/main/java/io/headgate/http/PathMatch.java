@@ -42,9 +42,9 @@ public sealed interface PathMatch {
         boolean ascii = path.chars().allMatch(c -> c < 0x80);
         byte[] octets = HttpChars.ascii(path);
         if (!ascii || !PathNormalizer.isNormal(octets, 0, octets.length)) {
-            throw new IllegalArgumentException(
-                    "path: " + path
-                            + " (expected: a normalised path: starts with /, no //, no . or .. segment, other octets as upper-case %XX)");
+            throw new IllegalArgumentException("path: " + path
+                    + " (expected: a normalised path: starts with /, no //, no . or .. segment,"
+                    + " other bytes as upper-case %XX)");
         }
         var read = new RequestPath();
         if (read.parsePlain(octets, 0, octets.length)

@@ -102,7 +102,7 @@ final class ListenSocketFactory {
         return new IOException(
                 "listeners." + listener.name() + ".bind: "
                         + AddressText.of(address) + ": " + cause.getMessage()
-                        + " (expected: an address of this machine and a free port)",
+                        + ". Use an address of this machine and a free port.",
                 cause);
     }
 
@@ -163,9 +163,9 @@ final class ListenSocketFactory {
     /** Binds but does not accept yet: the workers do not know the listener. */
     void bind(Listener listener, List<Bound> bound) throws IOException {
         if (!(listener instanceof HttpListener) && !transport.servesLayer4()) {
-            throw new IOException(
-                    "listeners." + listener.name() + ".protocol: tcp and udp are passed on by epoll only, not by "
-                            + transport + " (expected: Linux, and the transport epoll)");
+            throw new IOException("listeners." + listener.name()
+                    + ".protocol: tcp and udp listeners need Linux and the epoll transport, but the transport is "
+                    + transport);
         }
         InetSocketAddress address = listener.bind();
         List<ProxyWorker> sharing = transport.sharesPorts() ? workers : workers.subList(0, 1);

@@ -128,7 +128,8 @@ public final class Proxy implements AutoCloseable {
      */
     public synchronized void succeed(InheritedSockets sockets, Map<HealthPeers.Endpoint, EndpointHealth> found) {
         if (transport != IoTransport.EPOLL) {
-            throw new IllegalStateException("transport " + transport + " (expected: epoll, to take sockets over)");
+            throw new IllegalStateException(
+                    "a socket handover needs the epoll transport, but the transport is " + transport);
         }
         this.sockets.succeed(sockets);
         prober.begin(found);

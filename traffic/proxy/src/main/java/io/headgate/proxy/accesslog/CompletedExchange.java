@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param pool null: it came to none
  * @param endpoint the last one that was tried; null: none was
  * @param status what the client got; 0: it went before there was one
- * @param reason why Headgate answered itself or cut the exchange short, as docs/reference/access-log.md lists them; null: an
- *     endpoint answered
+ * @param reason why Headgate answered itself or cut the exchange short, as docs/reference/http-statuses.md lists
+ *     them; null: an endpoint answered
  * @param durationNanos from the head to the end; 0 if the head could not be read
  */
 @SuppressWarnings("ArrayRecordComponent") // an address, never changed

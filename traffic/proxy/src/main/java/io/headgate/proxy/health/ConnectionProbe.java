@@ -133,13 +133,13 @@ final class ConnectionProbe {
             }
         });
         var guard = loop.schedule(
-                () -> probe.finish("no answer within " + timeout.toMillis() + " ms"),
+                () -> probe.finish("no response within " + timeout.toMillis() + " ms"),
                 timeout.toNanos(),
                 java.util.concurrent.TimeUnit.NANOSECONDS);
         connected.channel().closeFuture().addListener(_ -> {
             guard.cancel(false);
             // A connection that could not be made closes, too; the cause is told first.
-            loop.execute(() -> probe.finish("connection closed without an answer"));
+            loop.execute(() -> probe.finish("connection closed without a response"));
         });
     }
 
@@ -252,7 +252,7 @@ final class ConnectionProbe {
             if (body.size() == MAX_BODY_BYTES || end) {
                 String wanted = probe.body();
                 boolean there = wanted == null || body.toString(UTF_8).contains(wanted);
-                finish(there ? null : "body without \"" + wanted + "\"");
+                finish(there ? null : "body does not contain \"" + wanted + "\"");
             }
         }
     }

@@ -52,7 +52,9 @@ final class DatagramProbe extends SimpleChannelInboundHandler<DatagramPacket> {
         return new DatagramProbe(
                 HexFormat.of().parseHex(udp.sendHex()),
                 udp.needsReply(),
-                reply -> new String(reply, ISO_8859_1).contains(expected) ? null : "reply without the expected bytes");
+                reply -> new String(reply, ISO_8859_1).contains(expected)
+                        ? null
+                        : "the reply does not contain the expected bytes");
     }
 
     static DatagramProbe of(HealthCheck.Probe.Dns dns) {

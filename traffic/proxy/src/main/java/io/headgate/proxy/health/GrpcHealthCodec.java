@@ -60,7 +60,7 @@ final class GrpcHealthCodec {
         try {
             return status(answer) == SERVING ? null : "not serving";
         } catch (IOException | IndexOutOfBoundsException _) {
-            return "malformed answer (expected: a HealthCheckResponse)";
+            return "malformed response (expected: a HealthCheckResponse)";
         }
     }
 
@@ -70,7 +70,7 @@ final class GrpcHealthCodec {
             return 0;
         }
         if (answer.readByte() != 0) {
-            throw new IOException("compressed, though that was not offered");
+            throw new IOException("unexpected compression");
         }
         ByteBuf fields = answer.readSlice(within(answer.readUnsignedInt(), answer));
         long status = 0;
@@ -98,7 +98,7 @@ final class GrpcHealthCodec {
     /** A length that the answer says, if there is as much of it. */
     private static int within(long length, ByteBuf answer) throws IOException {
         if (length < 0 || length > answer.readableBytes()) {
-            throw new IOException("cut short: " + length + " bytes (expected: " + answer.readableBytes() + " at most)");
+            throw new IOException("truncated: " + length + " bytes (expected: " + answer.readableBytes() + " at most)");
         }
         return (int) length;
     }
@@ -112,6 +112,6 @@ final class GrpcHealthCodec {
                 return value;
             }
         }
-        throw new IOException("more than ten bytes of a varint");
+        throw new IOException("varint longer than 10 bytes");
     }
 }

@@ -178,7 +178,7 @@ public final class HealthFeed {
             try {
                 hearing.listener.hear(next);
             } catch (RuntimeException | Error e) {
-                log.error("a listener has not heard how endpoints stand, and is told again with the next news", e);
+                log.error("Could not deliver a health update to a subscriber; retrying with the next update", e);
                 if (!guarded(board -> board.missed(hearing))) {
                     return;
                 }

@@ -122,7 +122,7 @@ public final class HealthProber implements AutoCloseable {
         run(() -> endpoints.forEach(endpoint -> {
             Check check = checks.get(endpoint);
             if (check != null) {
-                check.decide(peers.verdict(endpoint), "as most nodes have found");
+                check.decide(peers.verdict(endpoint), "reported by most nodes");
             }
         }));
     }
@@ -280,14 +280,14 @@ public final class HealthProber implements AutoCloseable {
             started = true;
             if (verdict != EndpointHealth.PENDING) {
                 // It goes on from what was found before, by this process or by the one before it.
-                feed.checked(key, verdict, verdict, "as it was found before");
+                feed.checked(key, verdict, verdict, "previous status retained");
             } else if (isOwn) {
                 unanswered.add(this);
             }
             if (isOwn) {
                 step(new Input.Start(spreadNanos), nowNanos);
             } else {
-                decide(peers.verdict(key), "as most nodes have found");
+                decide(peers.verdict(key), "reported by most nodes");
                 askIfSuspected();
             }
         }
@@ -363,7 +363,7 @@ public final class HealthProber implements AutoCloseable {
                         case Input.Start _, Input.Tick _ -> null;
                     };
             if (isConfirmed && !isTold) {
-                tell(machine.health(), "as this node finds, too");
+                tell(machine.health(), "confirmed by this node's probe");
             }
             // A tick is not an answer: the first one only sends the probe.
             if ((input instanceof Input.ProbePassed || input instanceof Input.ProbeFailed) && unanswered.remove(this)) {

@@ -57,8 +57,8 @@ public final class FileDescriptorGuard {
         int room = most - kept(most);
         return sockets < room
                 ? null
-                : listeners + " listeners take " + sockets + " of " + most + " open files (expected: fewer than " + room
-                        + ", or a higher limit: ulimit -n, LimitNOFILE)";
+                : listeners + " listeners need " + sockets + " of " + most + " open files (expected: fewer than " + room
+                        + "). Raise the limit with ulimit -n or LimitNOFILE.";
     }
 
     private static int kept(int most) {

@@ -102,7 +102,7 @@ public final class TcpSyscalls {
         try {
             int descriptor = (int) SOCKET.invokeExact(v4 ? AF_INET : AF_INET6, SOCK_STREAM | FLAGS, 0);
             if (descriptor < 0) {
-                throw new IOException("socket: refused (expected: a process that may open more descriptors)");
+                throw new IOException("cannot open a socket. Check the limit of open files (ulimit -n).");
             }
             setQuickAck(descriptor, off);
             int _ = (int) CONNECT.invokeExact(descriptor, address, v4 ? V4_ADDRESS_BYTES : ADDRESS_BYTES);

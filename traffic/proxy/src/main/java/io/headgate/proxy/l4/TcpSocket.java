@@ -292,7 +292,7 @@ final class TcpSocket implements EpollIoHandle {
         beforeWrite();
         int sent = libc.send(descriptor.intValue(), address, length, isMoreDue);
         if (sent == BROKEN) {
-            throw new IOException("send: the connection is gone");
+            throw new IOException("send: the connection is closed");
         }
         return sent;
     }

@@ -129,7 +129,7 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session {
         LinuxSocket socket = LinuxSocket.newSocketDgram(address.getAddress() instanceof Inet6Address);
         if (!worker.descriptors().admits(socket.intValue())) {
             socket.close();
-            throw new IOException("no descriptor left for a client");
+            throw new IOException("no file descriptor left for a new client");
         }
         try {
             socket.connect(address);

@@ -68,15 +68,13 @@ final class AddressLookup {
                 unsaid = finding.problem();
             }
         }
-        return unsaid == null
-                ? LookupResult.nothing(name + ": DNS knows no address of it")
-                : LookupResult.silence(unsaid);
+        return unsaid == null ? LookupResult.nothing(name + ": no address found in DNS") : LookupResult.silence(unsaid);
     }
 
     /** Asks one server, once. */
     static LookupResult ask(String name, InetSocketAddress server, Duration timeout) {
         if (!AddressQuery.isValidName(name)) {
-            return LookupResult.nothing(name + " is no name that a server can be asked for");
+            return LookupResult.nothing(name + " is not a valid DNS name");
         }
         ResolvConf only = new ResolvConf(List.of(server.getAddress()), List.of(), 0, timeout, /* attempts= */ 1);
         return new AddressLookup(only, server.getPort()).ask(name);
@@ -88,7 +86,7 @@ final class AddressLookup {
                 try {
                     ask(name, new InetSocketAddress(server, port));
                 } catch (SocketTimeoutException _) {
-                    problem = name + ": no answer from " + AddressText.of(server);
+                    problem = name + ": no response from DNS server " + AddressText.of(server);
                 } catch (IOException e) {
                     problem = name + ": " + AddressText.of(server) + ": " + e.getMessage();
                 }
@@ -166,7 +164,8 @@ final class AddressLookup {
             case Answer.Addresses addresses -> found.put(question.family(), addresses);
             case Answer.NoName() -> found.put(question.family(), new Answer.Addresses(List.of(), 0));
             case Answer.Failed(var code) ->
-                problem = question.name() + ": " + AddressText.of(server.getAddress()) + " cannot say, code " + code;
+                problem = question.name() + ": " + AddressText.of(server.getAddress()) + " returned DNS error code "
+                        + code;
             case Answer.Truncated() -> take(question, askWhole(question, server), server);
         }
     }
@@ -188,7 +187,7 @@ final class AddressLookup {
             in.readFully(message);
             Answer answer = question.read(message, message.length);
             if (answer instanceof Answer.Truncated) {
-                throw new IOException("an answer that is cut off");
+                throw new IOException("truncated response over TCP");
             }
             return answer;
         }

@@ -150,7 +150,7 @@ public final class HostNameResolver {
         try {
             asked = system.submit(() -> InetAddress.getAllByName(name));
         } catch (RejectedExecutionException _) {
-            return LookupResult.silence(name + ": the system is busy with other names");
+            return LookupResult.silence(name + ": the system resolver is busy with other lookups");
         }
         try {
             return untimed(List.of(asked.get(SYSTEM_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)));
@@ -160,7 +160,9 @@ public final class HostNameResolver {
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException _) {
-            return otherwise.isWhole() ? LookupResult.silence(name + ": no answer from the system") : otherwise;
+            return otherwise.isWhole()
+                    ? LookupResult.silence(name + ": no response from the system resolver")
+                    : otherwise;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return otherwise;

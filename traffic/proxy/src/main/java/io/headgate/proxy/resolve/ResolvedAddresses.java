@@ -53,7 +53,7 @@ record ResolvedAddresses(
 
     /** Nobody has looked yet. */
     static final ResolvedAddresses UNKNOWN =
-            new ResolvedAddresses(List.of(), List.of(), "not looked for yet", 0, Duration.ZERO);
+            new ResolvedAddresses(List.of(), List.of(), "not resolved yet", 0, Duration.ZERO);
 
     ResolvedAddresses {
         four = List.copyOf(four);

@@ -171,7 +171,7 @@ public final class ResolvedHost {
         try {
             return look.get();
         } catch (RuntimeException | Error e) {
-            log.warn("looking for {}", name, e);
+            log.warn("Could not resolve {}", name, e);
             return LookupResult.silence(name + ": " + e);
         }
     }
@@ -189,7 +189,7 @@ public final class ResolvedHost {
                 follower.run();
             } catch (RuntimeException e) {
                 // Its event loop has just ended.
-                log.debug("{} has moved", name, e);
+                log.debug("Could not deliver the new addresses of {}", name, e);
             }
         }
     }
@@ -222,6 +222,6 @@ public final class ResolvedHost {
     public String whereabouts() {
         ResolvedAddresses now = standing;
         String shown = now.addresses().stream().map(AddressText::of).collect(Collectors.joining(", "));
-        return shown.isEmpty() ? String.valueOf(now.problem()) : name + " is " + shown;
+        return shown.isEmpty() ? String.valueOf(now.problem()) : name + " resolves to " + shown;
     }
 }

@@ -44,12 +44,12 @@ public final class ServerTls {
     private static final X509TrustManager ASKS_NOBODY = new X509TrustManager() {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            throw new CertificateException("a client's certificate (expected: none, since none was asked for)");
+            throw new CertificateException("the client sent a certificate that was not requested");
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            throw new CertificateException("a server's certificate (expected: none, since this is the server)");
+            throw new CertificateException("a listener does not verify server certificates");
         }
 
         @Override
@@ -109,7 +109,7 @@ public final class ServerTls {
             tls.context(0);
             return tls;
         } catch (CertificateParsingException e) {
-            throw new IOException("the names in a certificate: " + e.getMessage(), e);
+            throw new IOException("cannot read the names in a certificate: " + e.getMessage(), e);
         }
     }
 

@@ -23,9 +23,9 @@ public final class ConnectFailureText {
         }
         return switch (told) {
             case null -> "not connected";
-            case NotSslRecordException _ -> "it does not speak TLS";
-            case ClosedChannelException _ -> "it closed the connection";
-            case ConnectTimeoutException _ -> "no connection in time";
+            case NotSslRecordException _ -> "the endpoint does not speak TLS";
+            case ClosedChannelException _ -> "the endpoint closed the connection";
+            case ConnectTimeoutException _ -> "connection timed out";
             default -> {
                 String message = ConnectionFailure.words(told);
                 yield message.substring(0, Math.min(message.length(), MAX_LENGTH));

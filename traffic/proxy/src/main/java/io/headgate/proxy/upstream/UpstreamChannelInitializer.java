@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 
 /** Builds the Netty pipeline of an upstream connection: TLS if the pool uses it, then the protocol handler. */
 public final class UpstreamChannelInitializer extends ChannelInitializer<Channel> {
-    public static final String WITHOUT_HTTP2 = "TLS without HTTP/2 (expected: h2 by ALPN)";
+    public static final String WITHOUT_HTTP2 = "the endpoint did not negotiate HTTP/2 (expected: h2 by ALPN)";
 
     private final ChannelHandler handler;
     private final Pool pool;

@@ -60,7 +60,7 @@ class GrpcHealthCodecTest {
                 .writeByte(0)
                 .writeInt(message.length + missing)
                 .writeBytes(message);
-        assertThat(GrpcHealthCodec.whyNot(answer)).startsWith("malformed answer");
+        assertThat(GrpcHealthCodec.whyNot(answer)).startsWith("malformed response");
         var _ = GrpcHealthCodec.whyNot(Unpooled.wrappedBuffer(message));
     }
 

@@ -249,7 +249,7 @@ class HealthTableTest {
         var board = new HealthTable<String>();
         board.cover(List.of(pool(PORTS, Set.of(), TCP)), endpoints(PORTS));
         board.join("workers");
-        board.checked(endpoint(2), EndpointHealth.UNHEALTHY, EndpointHealth.UNHEALTHY, "as it was found before");
+        board.checked(endpoint(2), EndpointHealth.UNHEALTHY, EndpointHealth.UNHEALTHY, "previous status retained");
         assertThat(board.call()).containsExactly("workers");
         assertThat(board.take("workers")).singleElement().satisfies(verdict -> {
             assertThat(verdict.to()).isEqualTo(EndpointHealth.UNHEALTHY);

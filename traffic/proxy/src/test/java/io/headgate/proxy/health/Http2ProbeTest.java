@@ -93,7 +93,7 @@ class Http2ProbeTest {
             assertThat(probe(endpoint.address(), http("/fields", ":scheme: http\n", null), null))
                     .isEmpty();
             assertThat(probe(endpoint.address(), http("/trailers", "other", null), null))
-                    .startsWith("body without");
+                    .startsWith("body does not contain");
             // A body without end, as far as a probe is concerned.
             assertThat(probe(endpoint.address(), http("/bytes/1000000", null, null), null))
                     .isEmpty();
@@ -117,7 +117,7 @@ class Http2ProbeTest {
             assertThat(probe(both.address(), http("/fields", ":scheme: https\n", null), certificate.http2Client()))
                     .isEmpty();
             assertThat(probe(http1.address(), http("/fields", null, null), certificate.http2Client()))
-                    .startsWith("TLS without HTTP/2");
+                    .startsWith("the endpoint did not negotiate HTTP/2");
         }
     }
 

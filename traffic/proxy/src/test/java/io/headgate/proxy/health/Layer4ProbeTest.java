@@ -111,7 +111,7 @@ class Layer4ProbeTest {
             assertThat(probe(echo.address(), new HealthCheck.Probe.Udp("00ff", "6100ff", true), LONG))
                     .isEqualTo(PASSED);
             assertThat(probe(echo.address(), new HealthCheck.Probe.Udp("00ff", "62", true), LONG))
-                    .isEqualTo("reply without the expected bytes");
+                    .isEqualTo("the reply does not contain the expected bytes");
         }
     }
 

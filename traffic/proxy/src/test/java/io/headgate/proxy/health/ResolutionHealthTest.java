@@ -218,7 +218,7 @@ class ResolutionHealthTest {
                 "the verdict",
                 () -> proxy.verdicts().stream()
                         .anyMatch(verdict -> verdict.to() == EndpointHealth.UNHEALTHY
-                                && verdict.why().contains("DNS knows no address")));
+                                && verdict.why().contains("no address found in DNS")));
         for (int i = 0; i < 10; i++) {
             assertThat(proxy.get("/").body()).isEqualTo("other");
         }
@@ -237,7 +237,7 @@ class ResolutionHealthTest {
         assertThat(probe(pool)).isEqualTo("passed");
         server.forgets(API);
         RunningProxy.await("no address", () -> api.addresses().isEmpty());
-        assertThat(probe(pool)).contains("DNS knows no address");
+        assertThat(probe(pool)).contains("no address found in DNS");
     }
 
     private static String probe(Pool pool) throws Exception {

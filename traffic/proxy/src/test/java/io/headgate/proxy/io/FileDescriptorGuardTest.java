@@ -232,6 +232,6 @@ class FileDescriptorGuardTest {
     void listenersThatLeaveNothingForClientsAreTooMany() {
         assertThat(FileDescriptorGuard.shortage(100, 200, 1_024)).isNull();
         assertThat(FileDescriptorGuard.shortage(500, 1_000, 1_024))
-                .startsWith("500 listeners take 1000 of 1024 open files (expected: fewer than 896");
+                .startsWith("500 listeners need 1000 of 1024 open files (expected: fewer than 896");
     }
 }

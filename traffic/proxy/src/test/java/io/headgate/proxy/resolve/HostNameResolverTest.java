@@ -77,7 +77,7 @@ class HostNameResolverTest {
         }
         server.forgets("api.test");
         awaitAddresses(name);
-        assertThat(name.problem()).contains("api.test: DNS knows no address of it");
+        assertThat(name.problem()).contains("api.test: no address found in DNS");
         server.knows("api.test", "192.0.2.1");
         awaitAddresses(name, "192.0.2.1");
     }

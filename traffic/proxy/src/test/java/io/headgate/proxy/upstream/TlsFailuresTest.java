@@ -61,7 +61,7 @@ class TlsFailuresTest {
     void anEndpointThatSpeaksNoTlsIsTold() throws Exception {
         try (ScriptedEndpoint endpoint =
                 new ScriptedEndpoint((_, wire) -> wire.send("HTTP/1.1 400 Bad Request\r\n\r\n"))) {
-            assertThat(whyNot(endpoint.address(), SHOP.http2Client())).isEqualTo("it does not speak TLS");
+            assertThat(whyNot(endpoint.address(), SHOP.http2Client())).isEqualTo("the endpoint does not speak TLS");
         }
     }
 
@@ -72,7 +72,8 @@ class TlsFailuresTest {
                         local.certificateFile().toFile(), local.keyFile().toFile())
                 .applicationProtocolConfig(Alpn.offer(ApplicationProtocolNames.HTTP_1_1))
                 .build())) {
-            assertThat(whyNot(endpoint.address(), local.http2Client())).startsWith("TLS without HTTP/2");
+            assertThat(whyNot(endpoint.address(), local.http2Client()))
+                    .startsWith("the endpoint did not negotiate HTTP/2");
         }
     }
 
