@@ -72,7 +72,9 @@ final class SqlClient {
         String hint = said.getHint();
         return place(sql, said.getPosition())
                 + DisplayText.text(String.valueOf(said.getMessage()) + " (" + said.getSQLState() + ")"
-                        + (hint == null ? "" : "; expected: " + hint.replaceFirst("^Expected: ", "")))
+                        + (hint == null
+                                ? ""
+                                : "; " + ("hint: " + hint).replaceFirst("^hint: Expected: ", "expected: ")))
                 + "\n";
     }
 

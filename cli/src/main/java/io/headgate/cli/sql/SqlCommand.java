@@ -38,9 +38,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sql",
         description = {
-            "Ask a node by SQL. Statements come from -c, from the standard input, or from whoever types there; each ends"
-                    + " with a semicolon.",
-            "psql and other clients of PostgreSQL may ask at the same address."
+            "Run SQL statements on a node. Reads them from -c, standard input or an interactive prompt; each ends with"
+                    + " a semicolon.",
+            "psql and other PostgreSQL clients can connect to the same address."
         },
         mixinStandardHelpOptions = true)
 public final class SqlCommand implements Callable<Integer> {
@@ -54,7 +54,7 @@ public final class SqlCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             split = ",",
             converter = StoreEndpoint.Converter.class,
-            description = "Where nodes answer clients of PostgreSQL, tried in turn; 127.0.0.1:5432 unless given.")
+            description = "SQL addresses of nodes, tried in order (default: 127.0.0.1:5432).")
     private @Nullable List<StoreEndpoint> endpoints;
 
     @Option(
@@ -66,23 +66,24 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(
             names = {"-u", "--user"},
             paramLabel = "NAME",
-            description = "A name of admin.tokens, or of a certificate; the name on this machine unless given.")
+            description = "A name from admin.tokens, or the certificate's common name (default: the OS user).")
     private String user = System.getProperty("user.name", "headgate");
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Where the user's token is; what $HEADGATE_TOKEN says unless given.")
+            description = "File with the user's token (default: the token in $HEADGATE_TOKEN).")
     private @Nullable Path tokenFile;
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "Speak TLS, and trust only a node whose certificate this authority signed; system for those"
-                    + " that this machine trusts. Without it only this machine is asked in plain text.")
+            description =
+                    "Use TLS and verify the node's certificate with this CA; 'system' uses the system trust store."
+                            + " Plain text is allowed only on loopback.")
     private @Nullable Path authority;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "The certificate to show to the node.")
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate to present to the node.")
     private @Nullable Path certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = StoreTlsOptions.KEY)
@@ -91,20 +92,20 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(
             names = {"-c", "--command"},
             paramLabel = "STATEMENT",
-            description = "Run this, and end. May be given several times.")
+            description = "Run this statement and exit. Can be repeated.")
     private @Nullable List<String> commands;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "table, json or csv; table unless given.")
+            description = "table, json or csv (default: table).")
     private SqlOutput output = SqlOutput.TABLE;
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How long to wait for a connection; 10s unless given. A number alone is seconds.")
+            description = "Connection timeout; a plain number means seconds (default: 10s).")
     private Duration timeout = Duration.ofSeconds(10);
 
     @Override
@@ -147,7 +148,7 @@ public final class SqlCommand implements Callable<Integer> {
         List<StoreEndpoint> given = endpoints;
         Path file = config;
         if (given != null && file != null) {
-            throw new ParameterException(spec.commandLine(), "--endpoints and --config (expected: one of them)");
+            throw new ParameterException(spec.commandLine(), "--endpoints and --config cannot be used together");
         }
         if (given != null) {
             return given;
@@ -157,7 +158,8 @@ public final class SqlCommand implements Callable<Integer> {
             Configuration frontDoor = AdminOptions.read(spec, file);
             SqlConfig there = frontDoor.sql();
             if (there == null) {
-                throw new ParameterException(spec.commandLine(), file + ": no sql.bind (expected: a file that has it)");
+                throw new ParameterException(
+                        spec.commandLine(), file + ": sql.bind is not set. Set it, or use --endpoints.");
             }
             address = AddressText.of(there.bind());
         }

@@ -49,23 +49,22 @@ final class ClusterSeeder {
     @Option(
             names = "--node",
             paramLabel = "FILE",
-            description =
-                    "The file of a node that keeps the store: it says who the members are, and --data is the node's"
-                            + " folder, as for headgate run.")
+            description = "Node file of a node with an embedded member. The members are read from it, and --data is the"
+                    + " node's data directory, as for headgate run.")
     private @Nullable Path node;
 
     @Option(
             names = "--listen-peer",
             paramLabel = "URL",
-            description = "Where the member is reached if it is alone; http://127.0.0.1:2380 unless given.")
+            description = "Peer URL of a single-member cluster (default: http://127.0.0.1:2380).")
     private URI peer = URI.create("http://127.0.0.1:2380");
 
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
             description =
-                    "Begin N revisions later, with all before compacted, so that watches and caches of clients that"
-                            + " have seen later revisions than FILE has begin anew; 0 unless given.")
+                    "Add N to the revision and mark all earlier revisions as compacted, so that clients that saw newer"
+                            + " revisions than FILE has rebuild their watches and caches (default: 0).")
     private long skipped;
 
     private MemberOptions folder() {
@@ -91,8 +90,8 @@ final class ClusterSeeder {
             if (Files.isDirectory(path)) {
                 try (Stream<Path> entries = Files.list(path)) {
                     entries.findAny()
-                            .ifPresent(entry -> problems.add("--data: " + path + " holds " + entry.getFileName()
-                                    + " (expected: an empty folder, or none)"));
+                            .ifPresent(entry -> problems.add("--data: " + path + " contains " + entry.getFileName()
+                                    + ". Use an empty or new directory."));
                 }
             }
         }
@@ -107,12 +106,11 @@ final class ClusterSeeder {
         NodeFile its = read instanceof NodeFile.Result.Valid valid ? valid.node() : null;
         MemberConfig member = its == null ? null : its.member();
         if (its == null || member == null) {
-            problems.add("--node: " + file + " (expected: the file of a node that keeps the store, with member)");
+            problems.add("--node: " + file + " has no member section. Use the file of a node with an embedded member.");
         } else {
             if (member.join() != null) {
-                problems.add(
-                        "--node: " + file + ": member.join (expected: member.cluster, with all members that the new"
-                                + " cluster begins with)");
+                problems.add("--node: " + file
+                        + " uses member.join. Replace it with member.cluster, listing all members of the new cluster.");
             }
             folder().takeFrom(its, member, problems);
         }

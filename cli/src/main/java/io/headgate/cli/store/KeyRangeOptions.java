@@ -18,17 +18,17 @@ public final class KeyRangeOptions {
     @Spec(Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or where a range begins.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the start of a range.")
     private String key = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "END",
-            description = "The key before which the range ends; this one key unless given.")
+            description = "The exclusive end of the range (default: only KEY).")
     private @Nullable String end;
 
-    @Option(names = "--prefix", description = "All keys that begin with KEY; all there are if that is empty.")
+    @Option(names = "--prefix", description = "Select all keys that start with KEY; an empty KEY selects every key.")
     private boolean isPrefix;
 
     /** What a request says: a key, and the end of its range, which is empty for one key. */
@@ -36,10 +36,11 @@ public final class KeyRangeOptions {
 
     Range range() {
         if (isPrefix && end != null) {
-            throw new ParameterException(spec.commandLine(), "END and --prefix (expected: one of them)");
+            throw new ParameterException(spec.commandLine(), "END and --prefix cannot be used together");
         }
         if (key.isEmpty() && !isPrefix) {
-            throw new ParameterException(spec.commandLine(), "KEY: '' (expected: a key, or --prefix for all)");
+            throw new ParameterException(
+                    spec.commandLine(), "KEY is empty. Give a key, or add --prefix to select all keys.");
         }
         ByteString from = key.isEmpty() ? NO_END : StoreClientOptions.bytes(key);
         if (isPrefix) {

@@ -38,31 +38,28 @@ final class MemberOptions {
     static void describe(CommandSpec spec) {
         CommandSpecs.add(
                 spec,
-                CommandSpecs.option("--name", "NAME", String.class, "The member's name; default unless given."),
+                CommandSpecs.option("--name", "NAME", String.class, "The member's name (default: default)."),
                 CommandSpecs.option(
-                        "--data",
-                        "DIR",
-                        Path.class,
-                        "The member's folder; NAME.store in the current one unless given."),
+                        "--data", "DIR", Path.class, "The member's data directory (default: ./NAME.store)."),
                 CommandSpecs.option(
                                 "--cluster",
                                 "NAME=URL",
                                 Map.class,
-                                "All members of a cluster that begins and their peer URLs; this one alone unless"
-                                        + " given.")
+                                "Names and peer URLs of all initial members of a new cluster (default: only this"
+                                        + " member).")
                         .auxiliaryTypes(String.class, URI.class)
                         .splitRegex(","),
                 CommandSpecs.option(
                         "--token",
                         "TEXT",
                         String.class,
-                        "What tells this cluster from another one with the same members; headgate unless given."));
+                        "Distinguishes this cluster from another with the same members (default: headgate)."));
     }
 
     /** Takes all of it from the file of a node that keeps the store. {@code --data} is the node's folder then. */
     void takeFrom(NodeFile node, MemberConfig member, List<String> problems) {
         if (name != null || cluster != null || token != null) {
-            problems.add("--node with --name, --cluster or --token (expected: --node alone, as its file says them)");
+            problems.add("--node cannot be used with --name, --cluster or --token: the node file provides them");
         }
         name = node.name();
         cluster = member.founders(node.name());
@@ -112,7 +109,7 @@ final class MemberOptions {
         nameProblems(problems);
         Map<String, URI> founders = cluster;
         if (founders != null && !isJoining) {
-            clusterProblems(problems, founders, String.valueOf(peer.getScheme()), "this member's --listen-peer is");
+            clusterProblems(problems, founders, String.valueOf(peer.getScheme()), "this member's --listen-peer");
             membershipProblems(problems, founders);
         }
     }
@@ -125,7 +122,7 @@ final class MemberOptions {
             return;
         }
         String scheme = String.valueOf(founders.values().iterator().next().getScheme());
-        clusterProblems(problems, founders, scheme, "the first one is");
+        clusterProblems(problems, founders, scheme, "the first URL");
         if (!areAll()) {
             membershipProblems(problems, founders);
         }
@@ -133,14 +130,14 @@ final class MemberOptions {
 
     private void nameProblems(List<String> problems) {
         if (name != null && name.isBlank()) {
-            problems.add("--name: '" + name + "' (expected: a name)");
+            problems.add("--name: '" + name + "' is blank");
         }
     }
 
     private void membershipProblems(List<String> problems, Map<String, URI> founders) {
         if (!founders.containsKey(name())) {
-            problems.add("--cluster: no " + name() + " (expected: this member among " + founders.keySet()
-                    + "; --name says which it is)");
+            problems.add(
+                    "--cluster: member " + name() + " is not listed. Set --name to one of " + founders.keySet() + ".");
         }
     }
 
@@ -150,11 +147,12 @@ final class MemberOptions {
             if (!MemberValues.isUrl(url)) {
                 problems.add("--cluster: " + member + "=" + url + " (expected: NAME=http://HOST:PORT)");
             } else if (!scheme.equals(url.getScheme())) {
-                problems.add("--cluster: " + member + "=" + url + " (expected: " + scheme + "://, as " + asWhat + ")");
+                problems.add(
+                        "--cluster: " + member + "=" + url + " (expected: " + scheme + "://, like " + asWhat + ")");
             }
         });
         if (founders.values().stream().distinct().count() < founders.size()) {
-            problems.add("--cluster: " + founders + " (expected: a URL of its own for each member)");
+            problems.add("--cluster: " + founders + " has duplicate URLs. Each member needs its own.");
         }
     }
 }

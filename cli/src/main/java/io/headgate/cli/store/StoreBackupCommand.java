@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         description = {
-            "Write all that a running member has into FILE, while it goes on. The file is read back and checked before"
-                    + " it gets its name; it takes no other file's place."
+            "Save a consistent backup of a running member to FILE. The backup is verified before it is renamed to"
+                    + " FILE, and never overwrites an existing file."
         },
         mixinStandardHelpOptions = true)
 final class StoreBackupCommand implements Callable<Integer> {
@@ -43,18 +43,18 @@ final class StoreBackupCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The file, which must not be there.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file to create; it must not exist.")
     private Path file = Path.of("");
 
     @Override
     public Integer call() throws InterruptedException {
         if (Files.exists(file)) {
-            throw new ParameterException(spec.commandLine(), "FILE: " + file + " is there (expected: a new name)");
+            throw new ParameterException(spec.commandLine(), "FILE: " + file + " already exists. Choose a new name.");
         }
         return client.run(session -> {
             Path folder = file.toAbsolutePath().getParent();
             if (folder == null || !Files.isDirectory(folder)) {
-                return client.failed(file + ": its folder is not there (expected: a file in a folder that is)");
+                return client.failed(file + ": the parent directory does not exist");
             }
             Path part = PrivateFiles.create(folder, file.getFileName().toString(), ".part");
             try {

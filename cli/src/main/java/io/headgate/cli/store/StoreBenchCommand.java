@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "bench",
         description = {
-            "Let clients put or get small keys, each client one request at a time, and print throughput and latency."
-                    + " Clients are spread over the endpoints. Writes to keys under bench/."
+            "Measure the throughput and latency of puts or gets. Each client sends one request at a time. Clients are"
+                    + " spread over the endpoints. Writes to keys under bench/."
         },
         mixinStandardHelpOptions = true)
 final class StoreBenchCommand implements Callable<Integer> {
@@ -57,19 +57,19 @@ final class StoreBenchCommand implements Callable<Integer> {
     @Option(
             names = "--request",
             paramLabel = "KIND",
-            description = "put, get, or serializable_get, which may be old; put unless given.")
+            description = "put, get, or serializable_get, which may return stale data (default: put).")
     private Request request = Request.PUT;
 
-    @Option(names = "--clients", paramLabel = "N", description = "How many ask at a time; 64 unless given.")
+    @Option(names = "--clients", paramLabel = "N", description = "Number of concurrent clients (default: 64).")
     private int clients = 64;
 
-    @Option(names = "--total", paramLabel = "N", description = "Requests in all; 10000 unless given.")
+    @Option(names = "--total", paramLabel = "N", description = "Total number of requests (default: 10000).")
     private int total = 10_000;
 
-    @Option(names = "--keys", paramLabel = "N", description = "How many different keys; 1000 unless given.")
+    @Option(names = "--keys", paramLabel = "N", description = "Number of distinct keys (default: 1000).")
     private int keys = 1_000;
 
-    @Option(names = "--value-bytes", paramLabel = "N", description = "Size of a value; 256 unless given.")
+    @Option(names = "--value-bytes", paramLabel = "N", description = "Size of each value (default: 256).")
     private int valueBytes = 256;
 
     @Override

@@ -47,7 +47,7 @@ public final class StoreCommand {
 
     private static CommandLine with(List<Map.Entry<String, Supplier<CommandLine>>> commands) {
         var store = new CommandLine(
-                CommandSpecs.group("store", "A replicated, transactional store that speaks the etcd v3 API."));
+                CommandSpecs.group("store", "Run and manage the replicated, etcd-compatible key-value store."));
         commands.forEach(command -> store.addSubcommand(command.getValue().get()));
         return store;
     }

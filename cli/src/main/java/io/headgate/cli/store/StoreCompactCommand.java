@@ -11,15 +11,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code headgate store compact}: discards superseded revisions. */
-@Command(
-        name = "compact",
-        description = "Forget all versions that were superseded at REVISION or before.",
-        mixinStandardHelpOptions = true)
+@Command(name = "compact", description = "Discard the history before REVISION.", mixinStandardHelpOptions = true)
 final class StoreCompactCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Parameters(index = "0", paramLabel = "REVISION", description = "Older ones cannot be read any more.")
+    @Parameters(index = "0", paramLabel = "REVISION", description = "The oldest revision that stays readable.")
     private long revision;
 
     @Override

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 /** {@code headgate store defrag}: makes members write checkpoints. */
 @Command(
         name = "defrag",
-        description = "Let every endpoint write a checkpoint, and drop the part of its log before it.",
+        description = "Write a checkpoint on every endpoint and delete the log before it.",
         mixinStandardHelpOptions = true)
 final class StoreDefragCommand implements Callable<Integer> {
     @Mixin

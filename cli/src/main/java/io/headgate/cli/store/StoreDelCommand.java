@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** {@code headgate store del}: deletes keys. */
 @Command(
         name = "del",
-        description = "Delete a key, the keys with a prefix, or those from KEY up to END. Prints how many there were.",
+        description = "Delete a key, the keys with a prefix, or those from KEY up to END. Prints the number deleted.",
         mixinStandardHelpOptions = true)
 final class StoreDelCommand implements Callable<Integer> {
     @Mixin
@@ -23,7 +23,7 @@ final class StoreDelCommand implements Callable<Integer> {
     @Mixin
     private KeyRangeOptions keys = new KeyRangeOptions();
 
-    @Option(names = "--prev", description = "Print what was deleted, too.")
+    @Option(names = "--prev", description = "Also print the deleted keys and values.")
     private boolean withPrevious;
 
     @Override

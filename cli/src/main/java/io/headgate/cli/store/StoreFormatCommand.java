@@ -33,9 +33,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "format",
         description = {
-            "Show the format in which members write, and the newest that each knows. It rises by itself when all of"
-                    + " them know a later one that brings something; from then on none can go back to a release that"
-                    + " does not. Exits with 1 if an endpoint does not answer."
+            "Show the cluster's data format and the newest one that each member supports. The format is upgraded"
+                    + " automatically once all members support a newer one that adds features; after that, no member"
+                    + " can be downgraded to a release without it. Exits with 1 if an endpoint does not respond."
         },
         mixinStandardHelpOptions = true)
 final class StoreFormatCommand implements Callable<Integer> {
@@ -53,7 +53,7 @@ final class StoreFormatCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "hold|release",
-            description = "Keep the format where it is, so that members can go back; or let it rise again.")
+            description = "hold blocks format upgrades, so that members can be downgraded; release allows them again.")
     private @Nullable Wish wish;
 
     @Override
@@ -93,7 +93,7 @@ final class StoreFormatCommand implements Callable<Integer> {
         session.call(EtcdMethods.RANGE, RangeRequest.newBuilder().setKey(HOLD).build());
         int format = client.status(session.connection()).getHeadgateFormat();
         client.print(
-                "held at format " + format + ": members can go back to releases that know it\n",
+                "held at format " + format + ": members can be downgraded to releases that support it\n",
                 Map.of("format", format, "formatHeld", true));
         return CommandLine.ExitCode.OK;
     }
@@ -103,7 +103,7 @@ final class StoreFormatCommand implements Callable<Integer> {
                 EtcdMethods.DELETE_RANGE,
                 DeleteRangeRequest.newBuilder().setKey(HOLD).build());
         client.print(
-                "released: it rises when all members know a later one that brings something\n",
+                "released: the format is upgraded once all members support a newer one that adds features\n",
                 Map.of("formatHeld", false));
         return CommandLine.ExitCode.OK;
     }

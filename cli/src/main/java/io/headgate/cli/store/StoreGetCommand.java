@@ -18,8 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "get",
         description = {
-            "Read a key, the keys with a prefix, or those from KEY up to END. Prints key and value, a line each;"
-                    + " nothing if there are none."
+            "Read a key, the keys with a prefix, or those from KEY up to END. Prints each key and value on separate"
+                    + " lines, or nothing if no key matches."
         },
         mixinStandardHelpOptions = true)
 final class StoreGetCommand implements Callable<Integer> {
@@ -32,24 +32,21 @@ final class StoreGetCommand implements Callable<Integer> {
     @Mixin
     private KeyRangeOptions keys = new KeyRangeOptions();
 
-    @Option(
-            names = "--rev",
-            paramLabel = "REVISION",
-            description = "As it was at this revision; the newest unless given.")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "Read at this revision (default: the latest).")
     private long revision;
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many keys; all unless given.")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys (default: no limit).")
     private long limit;
 
-    @Option(names = "--keys-only", description = "No values.")
+    @Option(names = "--keys-only", description = "Print only the keys.")
     private boolean isKeysOnly;
 
-    @Option(names = "--value-only", description = "No keys: the values as lines.")
+    @Option(names = "--value-only", description = "Print only the values, one per line.")
     private boolean isValueOnly;
 
     @Option(
             names = "--serializable",
-            description = "Whatever the endpoint has, which may be old; works without a majority.")
+            description = "Read the endpoint's local data, which may be stale. Works without a majority.")
     private boolean isSerializable;
 
     @Override
@@ -61,7 +58,7 @@ final class StoreGetCommand implements Callable<Integer> {
                     (revision < 0 ? "--rev: " + revision : "--limit: " + limit) + " (expected: 0 or more)");
         }
         if (isKeysOnly && isValueOnly) {
-            throw new ParameterException(spec.commandLine(), "--keys-only and --value-only (expected: one of them)");
+            throw new ParameterException(spec.commandLine(), "--keys-only and --value-only cannot be used together");
         }
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(range.key())

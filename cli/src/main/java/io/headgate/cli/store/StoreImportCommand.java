@@ -33,10 +33,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Make the folder of a member of a new cluster that begins with a snapshot of etcd: same keys, revisions,"
-                    + " history and leases. Each member is made of the same file with the same --cluster and --token,"
-                    + " then started by `serve`. Without --name it makes the folders of all members in --cluster,"
-                    + " NAME.store each, in --data."
+            "Create a member of a new cluster from an etcd snapshot. Keys, revisions, history and leases are"
+                    + " preserved. Import the same file for each member, with the same --cluster and --token, then"
+                    + " start it with `serve`. Without --name, creates a directory NAME.store in --data for every"
+                    + " member in --cluster."
         },
         mixinStandardHelpOptions = true)
 final class StoreImportCommand implements Callable<Integer> {
@@ -51,7 +51,7 @@ final class StoreImportCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "What `etcdctl snapshot save` has written, or member/snap/db of an etcd that was stopped.")
+            description = "The output of `etcdctl snapshot save`, or member/snap/db of a stopped etcd member.")
     private Path file = Path.of("");
 
     /** From 0 to 1. Written by this command, read by whoever shows it. */
@@ -65,7 +65,7 @@ final class StoreImportCommand implements Callable<Integer> {
             return switch (EtcdSnapshot.read(file, BackupRestore.mostStoreBytes(), now -> part = now)) {
                 case EtcdSnapshot.Contents.Whole whole -> {
                     tell(whole);
-                    work.isAt(() -> "making the cluster's id of all that was read");
+                    work.isAt(() -> "making the cluster id from the imported data");
                     founders.write(
                             whole.keyspace(),
                             digest(whole.keyspace()),
@@ -89,8 +89,8 @@ final class StoreImportCommand implements Callable<Integer> {
         long oldest = Math.max(1, store.compactedRevision());
         out.println(file + ": "
                 + (whole.hasHash()
-                        ? "a snapshot, whose hash fits"
-                        : "a member's file: it has no hash, so that damage in a value would not show")
+                        ? "snapshot, hash verified"
+                        : "member database without a hash, so corrupt values cannot be detected")
                 + "; keys: " + keys(store) + ", leases: " + store.leaseIds().size() + ", revisions: " + oldest + ".."
                 + store.revision());
         out.flush();
@@ -132,10 +132,9 @@ final class StoreImportCommand implements Callable<Integer> {
     private void check() throws IOException {
         List<String> problems = new ArrayList<>();
         if (!Files.isRegularFile(file)) {
-            problems.add("FILE: " + file + " (expected: a snapshot that is there)");
+            problems.add("FILE: " + file + " does not exist or is not a file");
         } else if (StoreBackupCommand.isOne(file)) {
-            problems.add("FILE: " + file + " is a backup of Headgate's store (expected: a snapshot of etcd; headgate"
-                    + " store restore takes backups)");
+            problems.add("FILE: " + file + " is a Headgate backup, not an etcd snapshot. Use headgate store restore.");
         }
         founders.problems(problems);
         if (!problems.isEmpty()) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** {@code headgate store lease keep-alive}: renews a lease. */
 @Command(
         name = "keep-alive",
-        description = "Renew a lease at each third of its time, until interrupted or the lease has ended.",
+        description = "Renew a lease every third of its TTL, until interrupted or the lease is gone.",
         mixinStandardHelpOptions = true)
 final class StoreKeepAliveCommand implements Callable<Integer> {
     /** Two renewals may be lost. */
@@ -33,7 +33,7 @@ final class StoreKeepAliveCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ID", description = "The lease.", converter = StoreIdConverter.class)
     private long id;
 
-    @Option(names = "--once", description = "Renew it once.")
+    @Option(names = "--once", description = "Renew the lease once and exit.")
     private boolean isOnce;
 
     @Override
@@ -42,7 +42,7 @@ final class StoreKeepAliveCommand implements Callable<Integer> {
             while (true) {
                 LeaseKeepAliveResponse answer = renew(session);
                 if (answer.getTTL() <= 0) {
-                    return client.failed("lease " + StoreText.id(id) + ": it has ended, or never was");
+                    return client.failed("lease " + StoreText.id(id) + ": expired or not found");
                 }
                 Map<String, Object> document = new LinkedHashMap<>();
                 document.put("lease", StoreText.id(id));

@@ -28,13 +28,13 @@ import picocli.CommandLine.Parameters;
         subcommands = {StoreKeepAliveCommand.class},
         mixinStandardHelpOptions = true)
 final class StoreLeaseCommand {
-    @Command(name = "grant", description = "Make a lease. Prints its id.", mixinStandardHelpOptions = true)
+    @Command(name = "grant", description = "Create a lease and print its id.", mixinStandardHelpOptions = true)
     int grant(
             @Mixin StoreClientOptions client,
             @Parameters(
                             paramLabel = "DURATION",
                             converter = DurationConverter.class,
-                            description = "How long it lives without being renewed. A number alone is seconds.")
+                            description = "The lease's time to live (TTL); a plain number means seconds.")
                     Duration life)
             throws InterruptedException {
         return client.run(session -> {
@@ -51,7 +51,7 @@ final class StoreLeaseCommand {
         });
     }
 
-    @Command(name = "revoke", description = "End a lease, and delete its keys.", mixinStandardHelpOptions = true)
+    @Command(name = "revoke", description = "Revoke a lease and delete its keys.", mixinStandardHelpOptions = true)
     int revoke(
             @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "ID", description = "The lease.", converter = StoreIdConverter.class) long id)
@@ -67,12 +67,12 @@ final class StoreLeaseCommand {
 
     @Command(
             name = "ttl",
-            description = "Show what a lease has left. Exits with 1 if there is none.",
+            description = "Show a lease's remaining TTL. Exits with 1 if the lease does not exist.",
             mixinStandardHelpOptions = true)
     int ttl(
             @Mixin StoreClientOptions client,
             @Parameters(paramLabel = "ID", description = "The lease.", converter = StoreIdConverter.class) long id,
-            @Option(names = "--keys", description = "Show its keys, too.") boolean withKeys)
+            @Option(names = "--keys", description = "Also list the keys attached to the lease.") boolean withKeys)
             throws InterruptedException {
         return client.run(session -> {
             LeaseTimeToLiveResponse answer = session.call(
@@ -82,7 +82,8 @@ final class StoreLeaseCommand {
                             .setKeys(withKeys)
                             .build());
             if (answer.getTTL() < 0) {
-                return client.failed("lease " + StoreText.id(id) + ": there is none (expected: one of `lease list`)");
+                return client.failed(
+                        "lease " + StoreText.id(id) + ": not found. `lease list` shows the active leases.");
             }
             Map<String, Object> document = new LinkedHashMap<>();
             document.put("lease", StoreText.id(id));

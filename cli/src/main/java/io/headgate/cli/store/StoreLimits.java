@@ -37,19 +37,18 @@ final class StoreLimits {
                         "--quota-backend-bytes",
                         "BYTES",
                         long.class,
-                        "Refuse to write when the store takes more than this; 0, as unless given: more than the heap"
-                                + " has room for."),
+                        "Reject writes when the store exceeds this size (default: 0, as much as fits in the heap)."),
                 CommandSpecs.option(
                         "--auto-compaction-mode",
                         "MODE",
                         String.class,
-                        "What --auto-compaction-retention counts: periodic (time) or revision; periodic unless given."),
+                        "Unit of --auto-compaction-retention: periodic (time) or revision (default: periodic)."),
                 CommandSpecs.option(
                         "--auto-compaction-retention",
-                        "HOW_MUCH",
+                        "AMOUNT",
                         String.class,
-                        "History to keep, such as 30m, 1 (an hour) or 1000 (revisions); 0, as unless given: all, until"
-                                + " somebody compacts."),
+                        "History to keep, such as 30m, 1 (an hour) or 1000 (revisions). The default, 0, disables"
+                                + " automatic compaction."),
                 CommandSpecs.option(
                         PROGRESS_OPTION,
                         "DURATION",

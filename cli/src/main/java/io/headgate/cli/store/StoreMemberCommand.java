@@ -40,12 +40,13 @@ final class StoreMemberCommand {
 
     @Command(
             name = "add",
-            description = "Add a member that is not started yet, and say how to start it.",
+            description = "Add a member and print the command that starts it.",
             mixinStandardHelpOptions = true)
     int add(
             @Mixin StoreClientOptions client,
-            @Parameters(paramLabel = "URL", description = "Where the others will reach it, http://HOST:PORT.") URI url,
-            @Option(names = "--learner", description = "It only follows until it is promoted.") boolean isLearner)
+            @Parameters(paramLabel = "URL", description = "The new member's peer URL: http(s)://HOST:PORT.") URI url,
+            @Option(names = "--learner", description = "Add it as a learner, which does not vote until it is promoted.")
+                    boolean isLearner)
             throws InterruptedException {
         return client.run(session -> {
             MemberAddResponse answer = session.call(
@@ -56,8 +57,10 @@ final class StoreMemberCommand {
                             .build());
             String id = StoreText.id(answer.getMember().getID());
             client.print(
-                    "added member " + id + "; start it with an empty folder:\n  headgate store serve --name NAME"
-                            + " --listen-peer " + url + " --listen-client URL --join " + url(client, session) + "\n",
+                    "added member " + id
+                            + "; start it with an empty data directory:\n"
+                            + "  headgate store serve --name NAME --listen-peer "
+                            + url + " --listen-client URL --join " + url(client, session) + "\n",
                     document(answer.getMember()));
             return CommandLine.ExitCode.OK;
         });
@@ -69,11 +72,11 @@ final class StoreMemberCommand {
 
     @Command(
             name = "replace",
-            description = "Put a new member in the place of one that has lost its disk, and say how to start it.",
+            description = "Replace a member that has lost its data, and print the command that starts the new one.",
             mixinStandardHelpOptions = true)
     int replace(
             @Mixin StoreClientOptions client,
-            @Parameters(paramLabel = "MEMBER", description = "The name or the id of the lost one.") String lost)
+            @Parameters(paramLabel = "MEMBER", description = "Name or id of the lost member.") String lost)
             throws InterruptedException {
         return client.run(session -> {
             List<Member> members = members(session);
@@ -82,7 +85,7 @@ final class StoreMemberCommand {
                     .findFirst()
                     .orElse(null);
             if (old == null) {
-                return client.failed(lost + ": no such member; nothing was done (expected: one of "
+                return client.failed(lost + ": no such member; nothing was changed (expected: one of "
                         + members.stream().map(Member::getName).toList() + ")");
             }
             session.call(
@@ -98,17 +101,17 @@ final class StoreMemberCommand {
                                         .build())
                         .getMember();
             } catch (StatusRuntimeException e) {
-                return client.failed(lost + " is removed, and nobody has its place yet: "
-                        + StoreText.reason(e.getStatus()) + " (expected: headgate store member add "
-                        + String.join(",", old.getPeerURLsList()) + ")");
+                return client.failed(
+                        lost + " was removed, but adding its replacement failed: " + StoreText.reason(e.getStatus())
+                                + ". Run headgate store member add " + String.join(",", old.getPeerURLsList()));
             }
             String join = url(client, session);
             client.print(
-                    "member " + StoreText.id(successor.getID()) + " takes the place of " + lost
-                            + "; start it with an empty folder:\n  headgate store serve --name " + old.getName()
+                    "member " + StoreText.id(successor.getID()) + " replaces " + lost
+                            + "; start it with an empty data directory:\n  headgate store serve --name " + old.getName()
                             + " --listen-peer " + String.join(",", old.getPeerURLsList()) + " --listen-client "
                             + String.join(",", old.getClientURLsList()) + " --join " + join
-                            + "\nor, where a node keeps it, with this in the node's file instead of member.cluster:\n"
+                            + "\nor, for an embedded member, replace member.cluster in the node file with:\n"
                             + "  join: \"" + join + "\"\n",
                     document(successor));
             return CommandLine.ExitCode.OK;
@@ -124,11 +127,12 @@ final class StoreMemberCommand {
 
     @Command(
             name = "remove",
-            description = "Remove a member. It never comes back under its id.",
+            description = "Remove a member permanently. Its id is never reused.",
             mixinStandardHelpOptions = true)
     int remove(
             @Mixin StoreClientOptions client,
-            @Parameters(paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class) long id)
+            @Parameters(paramLabel = "ID", description = "The member's id.", converter = StoreIdConverter.class)
+                    long id)
             throws InterruptedException {
         return client.run(session -> {
             session.call(
@@ -138,13 +142,14 @@ final class StoreMemberCommand {
         });
     }
 
-    @Command(
-            name = "update",
-            description = "Say where a member is reached from now on.",
-            mixinStandardHelpOptions = true)
+    @Command(name = "update", description = "Change a member's peer URL.", mixinStandardHelpOptions = true)
     int update(
             @Mixin StoreClientOptions client,
-            @Parameters(index = "0", paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class)
+            @Parameters(
+                            index = "0",
+                            paramLabel = "ID",
+                            description = "The member's id.",
+                            converter = StoreIdConverter.class)
                     long id,
             @Parameters(index = "1", paramLabel = "URL", description = "Its new peer URL.") URI url)
             throws InterruptedException {
@@ -159,10 +164,14 @@ final class StoreMemberCommand {
         });
     }
 
-    @Command(name = "promote", description = "Let a learner vote that has caught up.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "promote",
+            description = "Make a learner a voter, once it has caught up.",
+            mixinStandardHelpOptions = true)
     int promote(
             @Mixin StoreClientOptions client,
-            @Parameters(paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class) long id)
+            @Parameters(paramLabel = "ID", description = "The member's id.", converter = StoreIdConverter.class)
+                    long id)
             throws InterruptedException {
         return client.run(session -> {
             session.call(
@@ -174,11 +183,12 @@ final class StoreMemberCommand {
 
     @Command(
             name = "transfer",
-            description = "Make another voter the leader. Asks whichever endpoint leads.",
+            description = "Transfer leadership to another voter. The current leader must be in --endpoints.",
             mixinStandardHelpOptions = true)
     int transfer(
             @Mixin StoreClientOptions client,
-            @Parameters(paramLabel = "ID", description = "Its id.", converter = StoreIdConverter.class) long id) {
+            @Parameters(paramLabel = "ID", description = "The member's id.", converter = StoreIdConverter.class)
+                    long id) {
         String wrong = "";
         for (StoreEndpoint endpoint : client.endpoints()) {
             try (EtcdConnection connection = client.connect(endpoint)) {
@@ -190,12 +200,12 @@ final class StoreMemberCommand {
                             client.timeout());
                     return done(client, "leads:", id);
                 }
-                wrong += endpoint + ": led by " + StoreText.id(status.getLeader()) + "; ";
+                wrong += endpoint + ": the leader is member " + StoreText.id(status.getLeader()) + "; ";
             } catch (StatusRuntimeException e) {
                 wrong += endpoint + ": " + StoreText.reason(e.getStatus()) + "; ";
             }
         }
-        return client.failed(wrong + "nothing was done (expected: the leader among --endpoints)");
+        return client.failed(wrong + "nothing was changed. Add the leader to --endpoints.");
     }
 
     private static int done(StoreClientOptions client, String what, long id) {

@@ -32,23 +32,23 @@ final class StorePutCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
 
-    @Parameters(index = "1", paramLabel = "VALUE", description = "The value; - reads it from the standard input.")
+    @Parameters(index = "1", paramLabel = "VALUE", description = "The value; - reads it from standard input.")
     private String value = "";
 
     @Option(
             names = "--lease",
             paramLabel = "ID",
             converter = StoreIdConverter.class,
-            description = "The lease that the key goes with; none unless given.")
+            description = "Attach the key to this lease (default: none).")
     private long lease;
 
-    @Option(names = "--prev", description = "Print key and value that were there before, too.")
+    @Option(names = "--prev", description = "Also print the previous key and value.")
     private boolean withPrevious;
 
     @Override
     public Integer call() throws InterruptedException {
         if (key.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "KEY: '' (expected: a key)");
+            throw new ParameterException(spec.commandLine(), "KEY must not be empty");
         }
         return client.run(session -> {
             PutResponse answer = session.call(
@@ -76,7 +76,7 @@ final class StorePutCommand implements Callable<Integer> {
         }
         byte[] read = System.in.readNBytes(MOST_VALUE_BYTES + 1);
         if (read.length > MOST_VALUE_BYTES) {
-            throw new IOException("standard input: more than " + MOST_VALUE_BYTES + " bytes (expected: a value)");
+            throw new IOException("standard input: the value is larger than " + MOST_VALUE_BYTES + " bytes");
         }
         return ByteString.copyFrom(read);
     }

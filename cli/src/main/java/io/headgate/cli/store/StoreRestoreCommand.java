@@ -24,10 +24,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description = {
-            "Make the folder of a member of a new cluster that begins with a backup: same keys, revisions and leases, a"
-                    + " cluster id of its own. Each member is restored from the same file with the same --cluster and"
-                    + " --token, then started by `serve`. Without --name it makes the folders of all members in"
-                    + " --cluster, NAME.store each, in --data. Where nodes keep the store, --node says all of it."
+            "Create a member of a new cluster from a backup. Keys, revisions and leases are preserved; the cluster id"
+                    + " is new. Restore the same file for each member, with the same --cluster and --token, then"
+                    + " start it with `serve`. Without --name, creates a directory NAME.store in --data for every"
+                    + " member in --cluster. For a member embedded in a node, use --node instead of these options."
         },
         mixinStandardHelpOptions = true)
 final class StoreRestoreCommand implements Callable<Integer> {
@@ -64,10 +64,9 @@ final class StoreRestoreCommand implements Callable<Integer> {
     private void check() throws IOException {
         List<String> problems = new ArrayList<>();
         if (!Files.isRegularFile(file)) {
-            problems.add("FILE: " + file + " (expected: a backup that is there)");
+            problems.add("FILE: " + file + " does not exist or is not a file");
         } else if (EtcdSnapshot.isOne(file)) {
-            problems.add("FILE: " + file + " is a snapshot of etcd (expected: a backup; headgate store import takes"
-                    + " snapshots)");
+            problems.add("FILE: " + file + " is an etcd snapshot, not a Headgate backup. Use headgate store import.");
         }
         founders.problems(problems);
         if (!problems.isEmpty()) {

@@ -65,9 +65,9 @@ final class StoreServeCommand {
     static CommandLine commandLine() {
         CommandSpec spec = CommandSpecs.command(
                 "serve",
-                "Serve a store over the etcd v3 API until SIGTERM. Without options it is a durable store of one member"
-                        + " on loopback. Each member of a cluster that begins is given the same --cluster; one that was"
-                        + " added to a cluster is given --join.",
+                "Run a store member that serves the etcd v3 API. Without options, runs a durable single-member store"
+                        + " on loopback. Give all members of a new cluster the same --cluster. Start a member that"
+                        + " was added to an existing cluster with --join.",
                 called -> new StoreServeCommand(called).serve());
         MemberOptions.describe(spec);
         StoreTlsOptions.describe(spec);
@@ -78,33 +78,31 @@ final class StoreServeCommand {
                         "--listen-client",
                         "URL",
                         URI.class,
-                        "Where clients connect; http://127.0.0.1:2379 unless given. https:// needs --cert and --key."),
+                        "URL to listen on for clients (default: http://127.0.0.1:2379). https:// needs --cert and"
+                                + " --key."),
                 CommandSpecs.option(
-                        "--advertise-client",
-                        "URL",
-                        URI.class,
-                        "Where clients are told to connect; as --listen-client unless given."),
+                        "--advertise-client", "URL", URI.class, "Client URL to advertise (default: --listen-client)."),
                 CommandSpecs.option(
                         "--listen-peer",
                         "URL",
                         URI.class,
-                        "Where other members connect; http://127.0.0.1:2380 unless given. https:// needs --peer-cert,"
-                                + " --peer-key and --peer-ca."),
+                        "URL to listen on for other members (default: http://127.0.0.1:2380). https:// needs"
+                                + " --peer-cert, --peer-key and --peer-ca."),
                 CommandSpecs.option(
                         "--advertise-peer",
                         "URL",
                         URI.class,
-                        "Where other members are told to connect; as --listen-peer unless given."),
+                        "Peer URL to advertise to other members (default: --listen-peer)."),
                 CommandSpecs.option(
                         "--join",
                         "URL",
                         URI.class,
-                        "Where a member of a cluster that is there serves clients; this one was added before."),
+                        "Client URL of a member of the cluster to join. Run `member add` first."),
                 CommandSpecs.option(
                                 "--listen-metrics",
                                 "HOST:PORT",
                                 StoreEndpoint.class,
-                                "Answer /metrics, /health and /ready there, on loopback only; nowhere unless given.")
+                                "Serve /metrics, /health and /ready on this loopback address (default: off).")
                         .converters(new StoreEndpoint.Converter()));
         return new CommandLine(spec.addOption(CommandSpecs.version()));
     }
@@ -171,9 +169,9 @@ final class StoreServeCommand {
 
     private String removedFrom(StoreMember member) {
         MemberStatus status = member.member().status();
-        return "member " + StoreText.id(status.memberId()) + " was removed from cluster "
-                + StoreText.id(status.clusterId()) + " for good (expected: a new member, by headgate store member add,"
-                + " with an empty folder; nothing needs " + folder.path() + " any more)";
+        return "member " + StoreText.id(status.memberId()) + " was permanently removed from cluster "
+                + StoreText.id(status.clusterId()) + ". You can delete " + folder.path()
+                + ". To rejoin, run headgate store member add and start with an empty data directory.";
     }
 
     private StoreMember start(PrintWriter err) throws IOException {
@@ -219,20 +217,22 @@ final class StoreServeCommand {
         checkUrl(problems, "--advertise-peer", reached);
         checkUrl(problems, "--join", join);
         if (join != null && folder.cluster() != null) {
-            problems.add("--join and --cluster (expected: --cluster for members that begin together, --join for one"
-                    + " that was added)");
+            problems.add(
+                    "--join and --cluster cannot be used together. Use --cluster for a new cluster, and --join for a"
+                            + " member that was added to an existing one.");
         }
         folder.problems(problems, peer, join != null);
         problems.addAll(limits.problems());
         if (problems.isEmpty()) {
             problems.addAll(tls.problems("https".equals(client.getScheme()), "https".equals(peer.getScheme())));
             checkLoopback(
-                    problems, "--listen-client", client, "--cert and --key, and --client-ca to tell clients apart");
+                    problems, "--listen-client", client, "--cert and --key, and --client-ca to authenticate clients");
             checkLoopback(problems, "--listen-peer", peer, "--peer-cert, --peer-key and --peer-ca");
             StoreEndpoint wanted = metrics;
             if (wanted != null && !MemberValues.isLoopback(wanted.host())) {
-                problems.add("--listen-metrics: " + wanted + " (expected: an address of loopback, such as"
-                        + " 127.0.0.1:2381; it has no authentication)");
+                problems.add("--listen-metrics: " + wanted
+                        + " is not a loopback address. The metrics listener has no authentication; use an"
+                        + " address such as 127.0.0.1:2381.");
             }
         }
         if (!problems.isEmpty()) {
@@ -248,9 +248,9 @@ final class StoreServeCommand {
 
     private static void checkLoopback(List<String> problems, String option, URI url, String files) {
         if ("http".equals(url.getScheme()) && !MemberValues.isLoopback(url.getHost())) {
-            problems.add(
-                    option + ": " + url + " would serve whoever can reach it, in plain text (expected: an address of"
-                            + " loopback, or https:// with " + files + ")");
+            problems.add(option + ": " + url
+                    + " would accept remote connections in plain text. Use a loopback address, or https:// with "
+                    + files + ".");
         }
     }
 }

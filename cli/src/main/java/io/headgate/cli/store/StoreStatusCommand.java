@@ -19,7 +19,9 @@ import picocli.CommandLine.Mixin;
 /** {@code headgate store status}: prints the status of the store's members. */
 @Command(
         name = "status",
-        description = "Show how each endpoint is. Exits with 1 if one does not answer, knows no leader, or has errors.",
+        description =
+                "Show the status of each endpoint. Exits with 1 if one does not respond, has no leader, or reports"
+                        + " errors.",
         mixinStandardHelpOptions = true)
 final class StoreStatusCommand implements Callable<Integer> {
     @Mixin

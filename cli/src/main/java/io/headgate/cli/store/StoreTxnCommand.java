@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "txn",
         description = {
-            "Read a transaction from the standard input and do it, all at one revision: lines such as"
-                    + " value(\"KEY\") = \"VALUE\" or mod(\"KEY\") > \"0\", an empty line, what to do if all of them hold"
-                    + " (get KEY, put KEY VALUE, del KEY), an empty line, what to do if not."
+            "Run an atomic transaction from standard input. It has three parts, separated by empty lines: comparisons"
+                    + " such as value(\"KEY\") = \"VALUE\" or mod(\"KEY\") > \"0\"; the operations to run if all are"
+                    + " true (get KEY, put KEY VALUE, del KEY); and the operations to run otherwise."
         },
         mixinStandardHelpOptions = true)
 final class StoreTxnCommand implements Callable<Integer> {
@@ -36,7 +36,7 @@ final class StoreTxnCommand implements Callable<Integer> {
 
     @Option(
             names = {"-i", "--interactive"},
-            description = "Ask for each part.")
+            description = "Prompt for each part.")
     private boolean isInteractive;
 
     @Override
@@ -60,8 +60,8 @@ final class StoreTxnCommand implements Callable<Integer> {
                     client.print(
                             switch (asked) {
                                 case COMPARES -> "compares:\n";
-                                case THEN -> "if they hold (get, put, del):\n";
-                                case ELSE -> "if not (get, put, del):\n";
+                                case THEN -> "on success (get, put, del):\n";
+                                case ELSE -> "on failure (get, put, del):\n";
                             });
                 }
                 String line = reader.readLine();

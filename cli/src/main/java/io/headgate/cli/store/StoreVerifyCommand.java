@@ -29,22 +29,21 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description = {
-            "Read every byte of a backup, or of the folder of a member that is stopped, and list what is not as it was"
-                    + " written: file, offset, what it means. Changes nothing. Exits with 1 if there is anything."
+            "Check a backup, or the data directory of a stopped member, for corruption. Lists each finding with its"
+                    + " file, offset and severity, and changes nothing. Exits with 1 if there are findings."
         },
         mixinStandardHelpOptions = true)
 final class StoreVerifyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "FILE|DIR", description = "A backup, or a member's folder.")
+    @Parameters(index = "0", paramLabel = "FILE|DIR", description = "A backup file, or a member's data directory.")
     private Path path = Path.of("");
 
     @Override
     public Integer call() throws IOException {
         if (!Files.exists(path)) {
-            throw new ParameterException(
-                    spec.commandLine(), path + ": there is nothing (expected: a backup, or a member's folder)");
+            throw new ParameterException(spec.commandLine(), path + ": no such file or directory");
         }
         return Files.isDirectory(path) ? folder() : backup();
     }
@@ -52,7 +51,7 @@ final class StoreVerifyCommand implements Callable<Integer> {
     private int backup() throws IOException {
         try {
             BackupReader.Backup backup = StoreBackupCommand.read(path);
-            say(path + ": whole: cluster " + StoreText.id(backup.header().clusterId()) + ", slot "
+            say(path + ": intact: cluster " + StoreText.id(backup.header().clusterId()) + ", slot "
                     + backup.header().slot() + ", revision " + backup.header().revision() + ", sha256 "
                     + backup.digest());
             return CommandLine.ExitCode.OK;
@@ -65,7 +64,7 @@ final class StoreVerifyCommand implements Callable<Integer> {
     private int folder() throws IOException {
         MemberFile member = MemberFile.read(path)
                 .orElseThrow(() -> new ParameterException(
-                        spec.commandLine(), path + ": no " + MemberFile.NAME + " (expected: a member's folder)"));
+                        spec.commandLine(), path + ": not a member's data directory: it has no " + MemberFile.NAME));
         var whose = new LogIdentity(
                 Long.parseUnsignedLong(member.cluster(), 16), Long.parseUnsignedLong(member.member(), 16));
         try (FileDisk disk = FileDisk.open(path, Runnable::run)) {
@@ -73,7 +72,7 @@ final class StoreVerifyCommand implements Callable<Integer> {
             findings.forEach(finding -> say(path.resolve(finding.file()) + ":" + finding.offset() + ": "
                     + finding.severity() + ": " + finding.text()));
             if (findings.isEmpty()) {
-                say(path + ": whole: member " + member.name() + " of cluster " + member.cluster());
+                say(path + ": intact: member " + member.name() + " of cluster " + member.cluster());
             }
             return findings.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
         } catch (LogFormatException e) {

@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "watch",
         description = {
-            "Follow the changes of a key, of the keys with a prefix, or of those from KEY up to END, until interrupted."
-                    + " Prints PUT or DELETE, key and value, a line each; with -o json one line for each event."
+            "Watch a key, the keys with a prefix, or those from KEY up to END, until interrupted. Prints PUT or"
+                    + " DELETE, the key and the value on separate lines; with -o json, one line per event."
         },
         mixinStandardHelpOptions = true)
 final class StoreWatchCommand implements Callable<Integer> {
@@ -40,10 +40,10 @@ final class StoreWatchCommand implements Callable<Integer> {
     @Option(
             names = "--rev",
             paramLabel = "REVISION",
-            description = "From this revision on, which may be past; from now on unless given.")
+            description = "Start at this revision, which may be in the past (default: now).")
     private long revision;
 
-    @Option(names = "--prev", description = "Say what was there before each change, too.")
+    @Option(names = "--prev", description = "Also print the previous value of each changed key.")
     private boolean withPrevious;
 
     @Override
@@ -54,7 +54,7 @@ final class StoreWatchCommand implements Callable<Integer> {
         }
         if (client.format() == StoreOutputFormat.YAML) {
             throw new ParameterException(
-                    spec.commandLine(), "-o: yaml (expected: table or json, as events have no end)");
+                    spec.commandLine(), "-o: yaml is not supported for a stream of events (expected: table or json)");
         }
         WatchRequest request = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder()
@@ -82,7 +82,7 @@ final class StoreWatchCommand implements Callable<Integer> {
     private String cancelled(WatchResponse answer) {
         return answer.getCompactRevision() > 0
                 ? "--rev: " + revision + ": compacted (expected: " + answer.getCompactRevision() + " or more)"
-                : "the watch was ended: " + answer.getCancelReason();
+                : "the watch was cancelled: " + answer.getCancelReason();
     }
 
     private void print(Event event) {

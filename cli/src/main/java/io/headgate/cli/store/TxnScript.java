@@ -121,7 +121,7 @@ public final class TxnScript {
         try {
             return Long.parseLong(operand, radix);
         } catch (NumberFormatException _) {
-            throw new Malformed(lines, line, radix == 10 ? "a number" : "a lease's id");
+            throw new Malformed(lines, line, radix == 10 ? "a number" : "a lease id");
         }
     }
 
@@ -174,7 +174,8 @@ public final class TxnScript {
             end = word.end();
         }
         if (end < line.stripTrailing().length()) {
-            throw new Malformed(lines, line.substring(end).strip(), "words, or \"several of them\" in whole quotes");
+            throw new Malformed(
+                    lines, line.substring(end).strip(), "plain words, or \"quoted text\" with a closing quote");
         }
         return words;
     }

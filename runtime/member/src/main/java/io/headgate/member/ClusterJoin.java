@@ -44,11 +44,11 @@ public final class ClusterJoin {
                     .getHeadgateFormat();
             Optional<String> problem = RunningMember.cannotJoin(format);
             if (problem.isPresent()) {
-                throw new IOException("to join " + endpoint + ": " + problem.get());
+                throw new IOException("cannot join " + endpoint + ": " + problem.get());
             }
             return identity;
         } catch (StatusRuntimeException e) {
-            throw new IOException("to join " + endpoint + ": " + StoreText.reason(e.getStatus()), e);
+            throw new IOException("cannot join " + endpoint + ": " + StoreText.reason(e.getStatus()), e);
         }
     }
 
@@ -60,10 +60,10 @@ public final class ClusterJoin {
         for (Member member : answer.getMembersList()) {
             if (member.getPeerURLsList().contains(peer.toString())) {
                 if (!member.getName().isEmpty()) {
-                    throw new IOException("to join " + endpoint + ": " + peer + " is member "
+                    throw new IOException("cannot join " + endpoint + ": " + peer + " is member "
                             + StoreText.id(member.getID()) + ", " + member.getName()
-                            + ", which has been started before (expected: a new one; remove that one and add it anew,"
-                            + " or start it with its own folder)");
+                            + ", which has been started before. Start it with its original data directory, or"
+                            + " replace it with headgate store member replace.");
                 }
                 self = new MemberInfo(member.getID(), name, List.of(peer.toString()), clientUrls, true);
             } else {
@@ -76,10 +76,10 @@ public final class ClusterJoin {
             }
         }
         if (self == null) {
-            throw new IOException("to join " + endpoint + ": no member with peer URL " + peer + " among "
+            throw new IOException("cannot join " + endpoint + ": no member with peer URL " + peer + " among "
                     + answer.getMembersList().stream()
                             .map(Member::getPeerURLsList)
-                            .toList() + " (expected: headgate store member add " + peer + " before)");
+                            .toList() + ". Run headgate store member add " + peer + " first.");
         }
         return new MemberIdentity(answer.getHeader().getClusterId(), self, others, /* isJoining= */ true);
     }

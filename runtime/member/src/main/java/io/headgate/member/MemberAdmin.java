@@ -43,19 +43,19 @@ public final class MemberAdmin implements AutoCloseable, AdminEndpoint {
                         AdminRoute.get(
                                 "/metrics",
                                 AdminRole.READ,
-                                "For Prometheus, and in OpenMetrics",
+                                "Metrics in Prometheus or OpenMetrics format",
                                 null,
                                 request -> metrics(request, member, certificates)),
                         AdminRoute.get(
                                 "/health",
                                 null,
-                                "As etcd has it: 200 or 503",
+                                "etcd-style health check: 200 or 503",
                                 Health.class,
                                 _ -> health(member.member().status())),
                         AdminRoute.get(
                                 "/ready",
                                 null,
-                                "Whether it knows a leader: 200 or 503",
+                                "200 if the member has a leader, otherwise 503",
                                 Ready.class,
                                 _ -> ready(member.member().status()))),
                 "/metrics",
@@ -96,7 +96,7 @@ public final class MemberAdmin implements AutoCloseable, AdminEndpoint {
 
     private static Answer ready(MemberStatus status) {
         if (status.leader() == 0) {
-            return Answer.json(503, new Ready(false, "it knows no leader"));
+            return Answer.json(503, new Ready(false, "the member has no leader"));
         }
         return Answer.json(200, new Ready(true, null));
     }

@@ -108,9 +108,9 @@ public record MemberFile(
         if (!Files.exists(file)) {
             String stranger = stranger(folder);
             if (stranger != null) {
-                throw new IOException(folder + ": holds " + stranger + " but no " + NAME
-                        + " (expected: an empty folder, or a member's; a restore that was broken off is begun anew"
-                        + " in an empty folder)");
+                throw new IOException(folder + ": contains " + stranger + " but no " + NAME
+                        + ". Use an empty directory or a member's data directory. Repeat an interrupted"
+                        + " restore in an empty directory.");
             }
             return Optional.empty();
         }
@@ -129,7 +129,7 @@ public record MemberFile(
             read.identity(List.of());
             return Optional.of(read);
         } catch (IllegalArgumentException | ClassCastException | NullPointerException e) {
-            throw new IOException(file + ": " + e.getMessage() + " (expected: what a member wrote there)", e);
+            throw new IOException(file + ": invalid member file: " + e.getMessage(), e);
         }
     }
 

@@ -17,7 +17,7 @@ import io.headgate.telemetry.Histogram;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.Relation;
 
-/** A snapshot of a store member's metrics, which docs/operations/store.md lists. */
+/** A snapshot of a store member's metrics, which docs/reference/store.md lists. */
 public record MemberRow(
         StoreMember member, MemberStatus status, Keyspace keyspace, MemberCounters counters, EtcdServer server) {
 
@@ -25,148 +25,148 @@ public record MemberRow(
             .with(
                     flag(
                             "hasLeader",
-                            "1 while the member knows a leader.",
+                            "1 if the member has a leader.",
                             row -> row.status.leader() != 0,
                             gauge("headgate_store_has_leader")),
                     flag(
                             "isLeader",
-                            "1 while the member leads.",
+                            "1 if the member is the leader.",
                             row -> row.status.leader() == row.status.memberId(),
                             gauge("headgate_store_is_leader")),
                     count(
                             "leaderChanges",
-                            "Times it followed another leader than before, or none.",
+                            "Leader changes seen by the member, including losses of the leader.",
                             row -> row.counters.leaderChanges(),
                             counter("headgate_store_leader_changes_total")),
                     count(
                             "ballotRound",
-                            "Round of the ballot that it follows; etcd's term.",
+                            "Round of the current Paxos ballot; the equivalent of etcd's Raft term.",
                             row -> row.status.round(),
                             gauge("headgate_store_ballot_round")),
                     count(
                             "chosenSlot",
-                            "The highest slot that it knows to be chosen.",
+                            "Highest log slot that the member knows to be chosen (committed).",
                             row -> row.status.chosenSlot(),
                             gauge("headgate_store_chosen_slot")),
                     count(
                             "appliedSlot",
-                            "The highest slot that it has applied.",
+                            "Highest log slot that the member has applied.",
                             row -> row.status.appliedSlot(),
                             gauge("headgate_store_applied_slot")),
                     count(
                             "revision",
-                            "The newest revision that it has.",
+                            "Latest revision on the member.",
                             row -> row.status.revision(),
                             gauge("headgate_store_revision")),
                     count(
                             "compactedRevision",
-                            "Older revisions cannot be read; -1 before the first compaction.",
+                            "Revision of the last compaction; -1 before the first one.",
                             row -> row.keyspace.compactedRevision(),
                             gauge("headgate_store_compacted_revision")),
                     bytes(
                             "storeBytes",
-                            "What the store takes, as quotas count it.",
+                            "Size of the store, as counted against the quota.",
                             row -> row.status.storeBytes(),
                             gauge("headgate_store_bytes")),
                     bytes(
                             "liveBytes",
-                            "Of those what compaction would leave.",
+                            "Size of the store without history.",
                             row -> row.status.liveBytes(),
                             gauge("headgate_store_live_bytes")),
                     bytes(
                             "quotaBytes",
-                            "What the store may take.",
+                            "Maximum size of the store.",
                             row -> row.status.quotaBytes(),
                             gauge("headgate_store_quota_bytes")),
                     bytes(
                             "heapBytes",
-                            "How large the heap may become that the store lives in.",
+                            "Maximum size of the Java heap that holds the store.",
                             row -> row.status.heapBytes(),
                             gauge("headgate_store_heap_bytes")),
                     bytes(
                             "heapLiveBytes",
-                            "What the last collection of old objects left in it; 0 before the first one.",
+                            "Heap in use after the last old-generation collection; 0 before the first one.",
                             row -> row.status.heapLiveBytes(),
                             gauge("headgate_store_heap_live_bytes")),
                     bytes(
                             "logBytes",
-                            "Size of the log's files.",
+                            "Size of the write-ahead log on disk.",
                             row -> row.counters.logBytes(),
                             gauge("headgate_store_log_bytes")),
                     count(
                             "pendingBatches",
-                            "Batches of its clients' commands that are not applied yet.",
+                            "Batches of client commands that are not applied yet.",
                             row -> row.counters.pendingBatches(),
                             gauge("headgate_store_pending_batches")),
                     count(
                             "commands",
-                            "Writes and other commands that its clients asked for.",
+                            "Writes and other commands received from clients.",
                             row -> row.counters.commands(),
                             counter("headgate_store_commands_total")),
                     count(
                             "reads",
-                            "Linearizable reads that its clients asked for.",
+                            "Linearizable reads received from clients.",
                             row -> row.counters.reads(),
                             counter("headgate_store_reads_total")),
                     count(
                             "clientConnections",
-                            "Connections of its clients.",
+                            "Open client connections.",
                             row -> row.server.openConnections(),
                             gauge("headgate_store_client_connections")),
                     count(
                             "refusedConnections",
-                            "Connections that it closed at once because it had as many as it may have.",
+                            "Client connections rejected because the connection limit was reached.",
                             row -> row.server.refusedConnections(),
                             counter("headgate_store_client_connections_refused_total")),
                     bytes(
                             "answerBytes",
-                            "What answers take that its clients have not taken yet.",
+                            "Size of the buffered responses that clients have not read yet.",
                             row -> row.server.answerBytes(),
                             gauge("headgate_store_answer_bytes")),
                     count(
                             "slowClients",
-                            "Connections that it closed because the client did not take its answers while others"
-                                    + " waited for the room.",
+                            "Connections closed because the client read too slowly while other clients waited for"
+                                    + " buffer space.",
                             row -> row.server.slowClients(),
                             counter("headgate_store_client_connections_slow_total")),
                     flag(
                             "isOpenToAnybody",
-                            "1 if other machines may connect and nobody has to show a certificate.",
+                            "1 if remote clients can connect without a certificate from your own CA.",
                             row -> row.server.isOpenToAnybody(),
                             gauge("headgate_store_open_to_anybody")),
                     count(
                             "format",
-                            "The format in which the members have agreed to write.",
+                            "Data format that the members have agreed to write.",
                             row -> row.status.format().agreed(),
                             gauge("headgate_store_format")),
                     count(
                             "newestFormat",
-                            "The newest format that this member knows.",
+                            "Newest data format that the member supports.",
                             row -> row.status.format().newest(),
                             gauge("headgate_store_format_newest")),
                     flag(
                             "isFormatHeld",
-                            "1 while somebody keeps the format from rising.",
+                            "1 if format upgrades are on hold.",
                             row -> row.status.format().isHeld(),
                             gauge("headgate_store_format_held")),
                     count(
                             "leases",
-                            "Leases that have not ended.",
+                            "Active leases.",
                             row -> row.keyspace.leaseIds().size(),
                             gauge("headgate_store_leases")),
                     count(
                             "alarms",
-                            "Alarms that are raised, of all members.",
+                            "Active alarms in the whole cluster.",
                             row -> row.status.alarms().size(),
                             gauge("headgate_store_alarms")),
                     count(
                             "errors",
-                            "What is wrong with the member; `headgate store status` says it in words.",
+                            "Number of current errors on the member; `headgate store status` lists them.",
                             row -> row.member.problems().size(),
                             gauge("headgate_store_errors")),
                     distribution(
                             "diskSync",
-                            "How long the disk took to make something durable.",
+                            "Duration of fsync calls.",
                             MemberRow::syncs,
                             metric(MetricDescriptor.Type.HISTOGRAM, "headgate_store_disk_sync_seconds")));
 

@@ -43,13 +43,14 @@ public record MemberSelector(
     void requireSame(Path folder, MemberFile before) throws IOException {
         if (name != null && !name.equals(before.name())) {
             throw new IOException(
-                    folder + ": the folder of member " + before.name() + " (expected: that of " + name + ")");
+                    folder + ": this data directory belongs to member " + before.name() + ", not " + name);
         }
         if (cluster != null || token != null) {
             String origin = founding(URI.create(before.peer()), "").origin();
             if (!origin.equals(before.origin())) {
-                throw new IOException(folder + ": the folder of a member of cluster " + before.cluster() + ", begun as "
-                        + before.origin() + " (expected: " + origin + ", or nothing said of how the cluster began)");
+                throw new IOException(folder + ": this data directory belongs to cluster " + before.cluster()
+                        + ", created as " + before.origin() + ", not " + origin
+                        + ". Use the original cluster and token settings, or omit them.");
             }
         }
     }

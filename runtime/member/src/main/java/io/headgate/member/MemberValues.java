@@ -34,7 +34,7 @@ public final class MemberValues {
             case REVISION -> {
                 if (!isNumber) {
                     throw new IllegalArgumentException("--auto-compaction-retention: " + retention
-                            + " (expected: how many revisions, such as 1000)");
+                            + " (expected: a number of revisions, such as 1000)");
                 }
                 yield new HistoryRetention.Revisions(Long.parseLong(retention));
             }
@@ -48,7 +48,7 @@ public final class MemberValues {
         Duration duration = DurationBounds.parse(text);
         if (duration == null || !duration.isPositive() || duration.toDays() > 36_500) {
             throw new IllegalArgumentException(
-                    "--auto-compaction-retention: " + text + " (expected: a time such as 30m, 12h or 1h30m)");
+                    "--auto-compaction-retention: " + text + " (expected: a duration such as 30m, 12h or 1h30m)");
         }
         return duration;
     }

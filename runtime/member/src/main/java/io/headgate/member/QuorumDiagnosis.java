@@ -54,10 +54,10 @@ public final class QuorumDiagnosis {
                 .map(member -> member.getName().isEmpty() ? StoreText.id(member.getID()) : member.getName())
                 .toList();
         return silent.isEmpty()
-                ? "the store has no leader, though all its members answer (expected: members that reach one another at"
-                        + " their peer addresses, and have room on their disks)"
-                : "the store has no leader: of " + voters.size() + " members " + String.join(", ", silent)
-                        + (silent.size() == 1 ? " does" : " do") + " not answer (expected: a majority that does)";
+                ? "the store has no leader, although all its members respond. Check that they can reach each other's"
+                        + " peer addresses and have free disk space"
+                : "the store has no leader: it needs a majority of its " + voters.size() + " members, but "
+                        + String.join(", ", silent) + (silent.size() == 1 ? " does" : " do") + " not respond";
     }
 
     private static boolean answers(StoreConnectionSettings store, Member member) {

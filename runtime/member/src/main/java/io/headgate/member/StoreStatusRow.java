@@ -32,7 +32,7 @@ import java.util.List;
  */
 public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List<String> alarms) {
     private static final StatusColumn<StoreStatusRow> ENDPOINT =
-            text("endpoint", "Where it was asked.", row -> row.endpoint.toString(), shown("ENDPOINT"));
+            text("endpoint", "The endpoint that was queried.", row -> row.endpoint.toString(), shown("ENDPOINT"));
 
     private static final StatusColumn<StoreStatusRow> MEMBER = text(
             "member",
@@ -42,19 +42,21 @@ public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List
 
     private static final StatusColumn<StoreStatusRow> AGREED = count(
             "format",
-            "The format in which the members have agreed to write.",
+            "Data format that the members have agreed to write.",
             row -> row.status.getHeadgateFormat(),
             shown("FORMAT"));
 
     private static final StatusColumn<StoreStatusRow> NEWEST = count(
-            "newestFormat", "The newest format that this member knows.", row -> row.status.getHeadgateNewestFormat());
+            "newestFormat",
+            "Newest data format that the member supports.",
+            row -> row.status.getHeadgateNewestFormat());
 
-    private static final StatusColumn<StoreStatusRow> HELD = flag(
-            "formatHeld", "Whether somebody keeps the format from rising.", row -> row.status.getHeadgateFormatHeld());
+    private static final StatusColumn<StoreStatusRow> HELD =
+            flag("formatHeld", "Whether format upgrades are on hold.", row -> row.status.getHeadgateFormatHeld());
 
     private static final StatusColumn<StoreStatusRow> WITHOUT = items(
             "membersWithoutFormat",
-            "Other members that do not say that they know the newest format.",
+            "Other members that have not reported support for the newest format.",
             String.class,
             row -> row.status.getHeadgateWithoutFormatList().stream()
                     .map(StoreText::id)
@@ -81,68 +83,68 @@ public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List
                     MEMBER,
                     word(
                             "role",
-                            "What it does in the cluster.",
+                            "The member's role in the cluster.",
                             List.of("leader", "follower", "learner"),
                             StoreStatusRow::role,
                             shown("ROLE")),
                     optionalText(
                             "leader",
-                            "The id of the member that it follows; null: it knows no leader.",
+                            "The id of the leader; null if the member has no leader.",
                             row -> row.status.getLeader() == 0 ? null : StoreText.id(row.status.getLeader()),
                             shown("LEADER").ifEmpty("none")),
                     count(
                             "ballot",
-                            "Round of the ballot that it follows; etcd's term.",
+                            "Round of the current Paxos ballot; the equivalent of etcd's Raft term.",
                             row -> row.status.getRaftTerm(),
                             shown("BALLOT")),
                     count(
                             "chosenSlot",
-                            "The highest slot that it knows to be chosen.",
+                            "Highest log slot that the member knows to be chosen (committed).",
                             row -> row.status.getRaftIndex(),
                             shown("CHOSEN")),
                     count(
                             "appliedSlot",
-                            "The highest slot that it has applied.",
+                            "Highest log slot that the member has applied.",
                             row -> row.status.getRaftAppliedIndex(),
                             shown("APPLIED")),
                     count(
                             "revision",
-                            "The newest revision that it has.",
+                            "Latest revision on the member.",
                             row -> row.status.getHeader().getRevision(),
                             shown("REVISION")),
                     count(
                             "storeBytes",
-                            "What the store takes, as quotas count it.",
+                            "Size of the store, as counted against the quota.",
                             row -> row.status.getDbSize(),
                             shown("BYTES")),
                     count(
                             "liveBytes",
-                            "Of those what compaction would leave.",
+                            "Size of the store without history.",
                             row -> row.status.getDbSizeInUse(),
                             shown("LIVE")),
-                    count("quotaBytes", "What the store may take.", row -> row.status.getDbSizeQuota()),
+                    count("quotaBytes", "Maximum size of the store.", row -> row.status.getDbSizeQuota()),
                     number("QUOTA", row -> row.count("quotaBytes") == 0 ? "-" : row.count("quotaBytes")),
                     count(
                             "heapBytes",
-                            "How large the heap may become that the store lives in.",
+                            "Maximum size of the Java heap that holds the store.",
                             row -> row.status.getHeadgateHeapBytes()),
                     count(
                             "heapLiveBytes",
-                            "What the last collection of old objects left in it; 0 before the first one.",
+                            "Heap in use after the last old-generation collection; 0 before the first one.",
                             row -> row.status.getHeadgateHeapLiveBytes()),
                     number("HEAP", StoreStatusRow::heap),
                     flag(
                             "openToAnybody",
-                            "Whether other machines may connect and nobody has to show a certificate.",
+                            "Whether remote clients can connect without a certificate from your own CA.",
                             row -> row.status.getHeadgateOpenToAnybody()),
                     AGREED,
                     NEWEST,
                     HELD,
                     WITHOUT,
-                    items("alarms", "Alarms that are raised.", String.class, StoreStatusRow::alarms, shown("ALARMS")),
+                    items("alarms", "Active alarms.", String.class, StoreStatusRow::alarms, shown("ALARMS")),
                     items(
                             "errors",
-                            "What is wrong with the member.",
+                            "The member's current errors.",
                             String.class,
                             row -> List.copyOf(row.status.getErrorsList())),
                     words(

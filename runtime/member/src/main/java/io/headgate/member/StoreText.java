@@ -43,9 +43,9 @@ public final class StoreText {
 
     /** For whoever runs a member that other machines reach and that knows none of them. */
     public static final String OPEN_TO_ANYBODY =
-            "whoever reaches it may read and change everything in it, the configuration and the secret of all nodes"
-                    + " included, as nobody has to show a certificate of your own authority (expected: serve with"
-                    + " --client-ca FILE)";
+            "the store does not require client certificates from your own CA, so any client that reaches it can read"
+                    + " and change everything, including the configuration and the nodes' secret. Start it with"
+                    + " --client-ca FILE.";
 
     /** What a member's store takes, and may take, in a line for its operator. */
     public static String sizes(MemberStatus status) {
@@ -66,7 +66,7 @@ public final class StoreText {
     public static String reason(Status status) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             // gRPC's own description is a trace of its load balancer.
-            return "no answer in time";
+            return "timed out";
         }
         Throwable cause = status.getCause();
         if (cause != null) {

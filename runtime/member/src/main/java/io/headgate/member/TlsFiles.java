@@ -51,9 +51,7 @@ public record TlsFiles(
                 String concern = CertificateValidity.of(
                                 CertifiedKey.read(certificate, key).leaf())
                         .concern(Instant.now());
-                return concern == null
-                        ? null
-                        : certificate + ": the certificate " + concern + " (expected: one that is valid for longer)";
+                return concern == null ? null : certificate + ": the certificate " + concern + ". Renew it.";
             }
             return null;
         } catch (IOException e) {

@@ -42,7 +42,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Tests the store commands against an in-process member. Each test uses its own keys. */
 @Tag("system-store")
 final class StoreCommandsTest {
-    private static final Path DOCUMENT = Path.of("../docs/operations/store.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/store.md");
 
     @TempDir
     private static Path folder = Path.of("");
@@ -108,7 +108,7 @@ final class StoreCommandsTest {
         assertThat(store.ok("lease keep-alive", lease, "--once")).isEqualTo("renewed for 60 s\n");
         store.ok("lease revoke", lease);
         assertThat(store.ok("get", "leased")).isEmpty();
-        assertThat(store.run("lease ttl", lease).err()).contains("lease " + lease + ": there is none");
+        assertThat(store.run("lease ttl", lease).err()).contains("lease " + lease + ": not found");
     }
 
     @Test
@@ -133,7 +133,7 @@ final class StoreCommandsTest {
     @Test
     void theFormatIsShownHeldAndReleased() {
         assertThat(store.ok("format", "hold"))
-                .isEqualTo("held at format 0: members can go back to releases that know it\n");
+                .isEqualTo("held at format 0: members can be downgraded to releases that support it\n");
         assertThat(format().path("formatHeld").asBoolean()).isTrue();
         assertThat(format().path("newestFormat").asInt()).isEqualTo(1);
 
@@ -218,9 +218,10 @@ final class StoreCommandsTest {
                             .lines())
                     .satisfiesExactly(
                             head -> assertThat(head).startsWith("NODE "),
-                            behind -> assertThat(behind).contains("at-PT48H ", "its clock is ", " behind that of "),
+                            behind ->
+                                    assertThat(behind).contains("at-PT48H ", "node clock is ", " behind the clock of "),
                             right -> assertThat(right).startsWith("atPT0S ").endsWith(" -"),
-                            ahead -> assertThat(ahead).contains("its clock is ", " ahead of this machine's"));
+                            ahead -> assertThat(ahead).contains("node clock is ", " ahead of this machine's"));
         }
     }
 
@@ -231,8 +232,8 @@ final class StoreCommandsTest {
                     .isEqualTo(new Run(
                             1,
                             "",
-                            "the store has no leader: of 2 members lost does not answer (expected: a majority that does);"
-                                    + " nothing was changed\n"));
+                            "the store has no leader: it needs a majority of its 2 members, but lost does not"
+                                    + " respond; nothing was changed\n"));
         }
     }
 
@@ -254,7 +255,7 @@ final class StoreCommandsTest {
 
         store.ok("backup", file.toString());
         assertThat(RunningStore.headgate("store", "verify", file.toString()).out())
-                .contains(": whole: ");
+                .contains(": intact: ");
         Run restore = RunningStore.headgate("store", "restore", file.toString(), "--data", restored.toString());
         assertThat(restore).extracting(Run::exitCode, Run::err).containsExactly(0, "");
         assertThat(RunningStore.headgate("store", "verify", restored.toString()).exitCode())
@@ -272,7 +273,7 @@ final class StoreCommandsTest {
         assertThat(RunningStore.headgate("store", "restore", file.toString(), "--data", restored.toString())
                         .err())
                 .contains("holds ")
-                .contains("(expected: an empty folder, or none)");
+                .contains("Use an empty or new directory.");
 
         String data = folder.resolve("of-three").toString();
         String three = "n1=https://127.0.1.1:1,n2=https://127.0.2.1:1,n3=https://127.0.3.1:1";
@@ -325,7 +326,7 @@ final class StoreCommandsTest {
     void aBackupAndASnapshotOfEtcdAreToldApart() throws IOException {
         Path backup = Files.writeString(folder.resolve("no-snapshot"), "HGATEBAK");
         assertThat(RunningStore.headgate("store", "import", backup.toString()).err())
-                .contains("is a backup of Headgate's store");
+                .contains("is a Headgate backup");
 
         Path snapshot = Files.write(folder.resolve("snapshot"), new byte[8_192]);
         assertThat(RunningStore.headgate(
@@ -336,7 +337,7 @@ final class StoreCommandsTest {
                         folder.resolve("no").toString()))
                 .satisfies(run -> assertThat(run.exitCode()).isEqualTo(1))
                 .satisfies(run -> assertThat(run.err())
-                        .startsWith(snapshot + ": it is no snapshot of etcd")
+                        .startsWith(snapshot + ": not an etcd snapshot")
                         .endsWith("; nothing was written\n"));
         assertThat(folder.resolve("no")).doesNotExist();
     }
@@ -353,7 +354,7 @@ final class StoreCommandsTest {
         flip(restored.resolve("checkpoint"), 300);
 
         assertThat(RunningStore.headgate("store", "verify", file.toString()))
-                .isEqualTo(new Run(1, file + ":40: LOST: piece 0: the checksum does not fit\n", ""));
+                .isEqualTo(new Run(1, file + ":40: LOST: chunk 0: checksum mismatch\n", ""));
         Run folderRun = RunningStore.headgate("store", "verify", restored.toString());
         assertThat(folderRun.exitCode()).isEqualTo(1);
         assertThat(folderRun.out())

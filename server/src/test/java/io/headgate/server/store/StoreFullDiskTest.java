@@ -120,6 +120,6 @@ final class StoreFullDiskTest {
     }
 
     private static boolean saysThatItsDiskIsFull(String status) {
-        return status.contains("its disk is full") && status.contains("NOSPACE@");
+        return status.contains("the disk is full") && status.contains("NOSPACE@");
     }
 }

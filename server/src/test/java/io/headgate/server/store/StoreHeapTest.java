@@ -94,7 +94,7 @@ final class StoreHeapTest {
         }
         try (StoreMemberProcess smaller = member(TINY_MIB)) {
             smaller.start();
-            assertThat(smaller.awaitOwnEnd(Await.LIMIT)).contains("its data do not fit the heap");
+            assertThat(smaller.awaitOwnEnd(Await.LIMIT)).contains("the data does not fit in the heap");
         }
     }
 

@@ -71,7 +71,7 @@ class StoreImportTest {
             new Etcdctl(folder).ok("--endpoints=" + etcd.endpoint(), "snapshot", "save", snapshot.toString());
             Run imported = RunningStore.headgate("store", "import", snapshot.toString(), "--data", member.toString());
             assertThat(imported.exitCode()).as(imported.err()).isZero();
-            assertThat(imported.out()).contains(": a snapshot, whose hash fits; ");
+            assertThat(imported.out()).contains(": snapshot, hash verified; ");
             assertThat(RunningStore.headgate("store", "verify", member.toString())
                             .exitCode())
                     .isZero();

@@ -116,7 +116,7 @@ final class StoreLiveCommandsTest {
                 "value(\"i\") = \"2\"\n\nput i then\n\nput i else\nget i\n\n".getBytes(StandardCharsets.UTF_8)));
         try {
             assertThat(store.ok("txn", "-i"))
-                    .isEqualTo("compares:\nif they hold (get, put, del):\nif not (get, put, del):\n"
+                    .isEqualTo("compares:\non success (get, put, del):\non failure (get, put, del):\n"
                             + "FAILURE\n\nOK\n\ni\nelse\n");
         } finally {
             System.setIn(before);
@@ -137,7 +137,7 @@ final class StoreLiveCommandsTest {
         Await.until("the key goes with the lease", () -> store.ok("get", "l").isEmpty());
         try (LiveCommand keepAlive = live("lease keep-alive", lease)) {
             assertThat(keepAlive.ended()).isEqualTo(1);
-            assertThat(keepAlive.said()).isEqualTo("lease " + lease + ": it has ended, or never was\n");
+            assertThat(keepAlive.said()).isEqualTo("lease " + lease + ": expired or not found\n");
         }
     }
 

@@ -58,7 +58,7 @@ final class StoreMembersTest {
             demandOneStore();
         }
 
-        assertThat(ok("member transfer", "3")).isEqualTo("leads: 3\n");
+        assertThat(ok("member transfer", "3")).isEqualTo("leader: 3\n");
         assertThat(leader()).isEqualTo(places.get(2));
         demandOneStore();
 
@@ -134,9 +134,9 @@ final class StoreMembersTest {
         dismiss(lost);
         assertThat(RunningStore.headgate("store", "member", "replace", "n9", "--endpoints", endpoints())
                         .err())
-                .contains("n9: no such member; nothing was done");
+                .contains("n9: no such member; nothing was changed");
         assertThat(ok("member replace", lost.name()))
-                .startsWith("member 4 takes the place of " + lost.name())
+                .startsWith("member 4 replaces " + lost.name())
                 .contains("--listen-peer " + lost.peerUrl());
         ServedStore anew = ServedStore.start(
                 lost,
@@ -238,15 +238,15 @@ final class StoreMembersTest {
         join.addAll(List.of(peerTls("other")));
         try (CapturedLibraryLog log = new CapturedLibraryLog()) {
             start(fourth, join.toArray(String[]::new)).ready();
-            log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "a certificate for its address");
-            log.await("PeerNetwork", "cannot speak to member 1 at", "a certificate for its address");
+            log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "a certificate for its peer address");
+            log.await("PeerNetwork", "cannot reach member 1 at", "a certificate for its peer address");
             demandOutside(fourth);
         }
         Place plain = new Place(fourth.name(), "http", fourth.clientPort(), fourth.peerPort());
         try (CapturedLibraryLog log = new CapturedLibraryLog()) {
             start(plain).ready();
             log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "not an SSL/TLS record");
-            log.await("PeerNetwork", "cannot speak to member 1 at", "it has ended the connection");
+            log.await("PeerNetwork", "cannot reach member 1 at", "the peer closed the connection");
             demandOutside(fourth);
         }
         start(fourth, known).ready();
@@ -283,7 +283,9 @@ final class StoreMembersTest {
                         file + ".key");
             }
             log.await(
-                    "PeerNetwork", "does not listen to a peer at 127.0.0.1", "a certificate that is not for 127.0.0.1");
+                    "PeerNetwork",
+                    "does not listen to a peer at 127.0.0.1",
+                    "its certificate is not valid for 127.0.0.1");
         }
     }
 

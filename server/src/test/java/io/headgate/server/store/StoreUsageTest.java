@@ -42,11 +42,11 @@ final class StoreUsageTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             get                                                  | Missing required parameter: 'KEY'
-            get ''                                               | KEY: '' (expected: a key, or --prefix for all)
-            get a b --prefix                                     | END and --prefix (expected: one of them)
+            get ''                                               | KEY is empty. Give a key, or add --prefix
+            get a b --prefix                                     | END and --prefix cannot be used together
             get a --rev -1                                       | --rev: -1 (expected: 0 or more)
             get a --limit -1                                     | --limit: -1 (expected: 0 or more)
-            get a --keys-only --value-only                       | --keys-only and --value-only (expected: one of them)
+            get a --keys-only --value-only                       | --keys-only and --value-only cannot be used together
             get a --endpoints nowhere                            | 'nowhere' (expected: HOST:PORT
             get a --endpoints h:99999                            | 'h:99999' (expected: HOST:PORT
             get a --timeout 0                                    | --timeout: 0s (expected: 1ms..8760h)
@@ -55,10 +55,10 @@ final class StoreUsageTest {
             get a --cacert absent.pem                            | absent.pem
             get a -o xml                                         | 'xml'
             put a                                                | Missing required parameter: 'VALUE'
-            put '' v                                             | KEY: '' (expected: a key)
+            put '' v                                             | KEY must not be empty
             put a b --lease xyz                                  | 'xyz' (expected: up to 16 hexadecimal digits
             watch a --rev -1                                     | --rev: -1 (expected: 0 or more)
-            watch a -o yaml                                      | -o: yaml (expected: table or json
+            watch a -o yaml                                      | yaml is not supported for a stream of events (expected: table or json
             compact soon                                         | 'soon'
             lease grant soon                                     | 'soon'
             member remove xyz                                    | 'xyz' (expected: up to 16 hexadecimal digits
@@ -67,37 +67,37 @@ final class StoreUsageTest {
             bench --keys 0                                       | --keys: 0 (expected: 1..
             bench --value-bytes 0                                | --value-bytes: 0 (expected: 1..1048576)
             bench --request post                                 | 'post'
-            backup .                                             | FILE: . is there (expected: a new name)
-            verify absent                                        | absent: there is nothing
-            restore absent                                       | FILE: absent (expected: a backup that is there)
-            import absent                                        | FILE: absent (expected: a snapshot that is there)
+            backup .                                             | FILE: . already exists. Choose a new name.
+            verify absent                                        | absent: no such file or directory
+            restore absent                                       | FILE: absent does not exist or is not a file
+            import absent                                        | FILE: absent does not exist or is not a file
             import absent --bump-revision -1                     | --bump-revision: -1 (expected: 0..
             import absent --bump-revision soon                   | 'soon'
-            import absent --cluster n1=http://h:1,n2=https://h:2 | n2=https://h:2 (expected: http://, as the first one is)
-            import absent --name n3 --cluster n1=http://h:1      | --cluster: no n3 (expected: this member among
-            serve --listen-client http://0.0.0.0:2379            | --listen-client: http://0.0.0.0:2379 would serve whoever can reach it
+            import absent --cluster n1=http://h:1,n2=https://h:2 | n2=https://h:2 (expected: http://, like the first URL)
+            import absent --name n3 --cluster n1=http://h:1      | --cluster: member n3 is not listed. Set --name to one of
+            serve --listen-client http://0.0.0.0:2379            | --listen-client: http://0.0.0.0:2379 would accept remote connections
             serve --listen-peer http://10.1.2.3:2380             | https:// with --peer-cert, --peer-key and --peer-ca
             serve --listen-client tcp://127.0.0.1:1              | --listen-client: tcp://127.0.0.1:1 (expected: http://HOST:PORT
             serve --listen-peer http://127.0.0.1                 | --listen-peer: http://127.0.0.1 (expected: http://HOST:PORT
             serve --advertise-client http://x                    | --advertise-client: http://x (expected
             serve --join nowhere                                 | --join: nowhere (expected
-            serve --join http://h:1 --cluster default=http://h:2 | --join and --cluster (expected
-            serve --cluster n1=http://127.0.0.1:2380             | --cluster: no default (expected: this member among
+            serve --join http://h:1 --cluster default=http://h:2 | --join and --cluster cannot be used together
+            serve --cluster n1=http://127.0.0.1:2380             | --cluster: member default is not listed. Set --name to one of
             serve --cluster default=http://h                     | --cluster: default=http://h (expected: NAME=http://HOST:PORT)
             serve --cluster default=https://h:1                  | --cluster: default=https://h:1 (expected: http://
-            serve --cluster default=http://h:1,b=http://h:1      | a URL of its own for each member
+            serve --cluster default=http://h:1,b=http://h:1      | has duplicate URLs
             serve --listen-client https://127.0.0.1:1            | --listen-client: https (expected: --cert with it, and --key if
             serve --listen-peer https://127.0.0.1:1              | --listen-peer: https (expected: --peer-cert and --peer-ca with it
             serve --cert c.pem --key k.pem                       | --cert, --key, --client-ca (expected: with --listen-client https
             serve --peer-ca c.pem                                | --peer-cert, --peer-key, --peer-ca (expected: with --listen-peer https
             serve --client-ca absent.pem                         | --client-ca: absent.pem (expected: a file that can be read)
-            serve --listen-metrics 10.1.2.3:2381                 | --listen-metrics: 10.1.2.3:2381 (expected: an address of loopback
+            serve --listen-metrics 10.1.2.3:2381                 | --listen-metrics: 10.1.2.3:2381 is not a loopback address
             serve --quota-backend-bytes -1                       | --quota-backend-bytes: -1 (expected: 0 or more bytes)
             serve --watch-progress-notify-interval 50ms          | 50ms (expected: a duration such as 5s, 100ms..
-            serve --auto-compaction-retention soon               | soon (expected: a time such as 30m
-            serve --auto-compaction-mode revision --auto-compaction-retention 1h | 1h (expected: how many revisions
+            serve --auto-compaction-retention soon               | soon (expected: a duration such as 30m
+            serve --auto-compaction-mode revision --auto-compaction-retention 1h | 1h (expected: a number of revisions
             serve --auto-compaction-mode daily --auto-compaction-retention 1 | daily (expected: periodic or revision)
-            serve --name ' '                                     | --name: ' ' (expected: a name)
+            serve --name ' '                                     | --name: ' ' is blank
             """)
     void badUsageSaysWhatWasGivenAndWhatWasExpected(String command, String expected) {
         List<String> arguments = Pattern.compile("'([^']*)'|(\\S+)")
@@ -142,7 +142,7 @@ final class StoreUsageTest {
         var operations = new TxnScript();
         operations.line("");
         assertThatThrownBy(() -> operations.line("put a")).hasMessageContaining("line 2: put a (expected: get KEY");
-        assertThatThrownBy(() -> operations.line("put a \"b")).hasMessageContaining("whole quotes");
+        assertThatThrownBy(() -> operations.line("put a \"b")).hasMessageContaining("with a closing quote");
     }
 
     @Test
@@ -184,10 +184,10 @@ final class StoreUsageTest {
         String path = folder.toString();
         assertThat(RunningStore.headgate("store", "serve", "--data", path, "--name", "c")
                         .err())
-                .contains("the folder of member b (expected: that of c)");
+                .contains("belongs to member b, not c");
         assertThat(RunningStore.headgate("store", "serve", "--data", path, "--token", "other")
                         .err())
-                .contains("begun as t {a=http://h:1, b=http://h:2} (expected: other ");
+                .contains("created as t {a=http://h:1, b=http://h:2}, not other ");
     }
 
     @Test
@@ -196,7 +196,7 @@ final class StoreUsageTest {
         Run run = RunningStore.headgate("store", "serve", "--data", folder.toString());
 
         assertThat(run.exitCode()).isEqualTo(1);
-        assertThat(run.err()).contains("holds log-0000000001 but no member.json");
+        assertThat(run.err()).contains("contains log-0000000001 but no member.json");
     }
 
     @Test
@@ -204,10 +204,9 @@ final class StoreUsageTest {
         Files.writeString(folder.resolve(MemberFile.NAME), "{ \"format\": 2 }");
         assertThatThrownBy(() -> MemberFile.read(folder)).hasMessageContaining("format: 2 (expected: 1)");
         Files.writeString(folder.resolve(MemberFile.NAME), "{ \"format\": 1, \"cluster\": \"1\" }");
-        assertThatThrownBy(() -> MemberFile.read(folder))
-                .hasMessageEndingWith("no member (expected: what a member wrote there)");
+        assertThatThrownBy(() -> MemberFile.read(folder)).hasMessageEndingWith("invalid member file: no member");
         Files.writeString(folder.resolve(MemberFile.NAME), "{ \"form");
-        assertThatThrownBy(() -> MemberFile.read(folder)).hasMessageContaining("expected: what a member wrote there");
+        assertThatThrownBy(() -> MemberFile.read(folder)).hasMessageContaining("invalid member file: ");
     }
 
     @Test

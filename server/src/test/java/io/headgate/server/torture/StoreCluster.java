@@ -207,7 +207,7 @@ public final class StoreCluster implements AutoCloseable {
     /** Waits until the member there, which was removed, ends and says why, and deletes its folder. */
     void leave(int place, Duration limit) throws IOException, InterruptedException {
         String said = member(place).awaitOwnEnd(limit);
-        if (!said.contains("was removed from cluster")) {
+        if (!said.contains("was permanently removed from cluster")) {
             throw new IOException(name(place) + " was removed, and ended with: " + said);
         }
         members = members.stream().filter(each -> each != place).toList();

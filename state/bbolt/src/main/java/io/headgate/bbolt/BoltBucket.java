@@ -36,8 +36,7 @@ public final class BoltBucket {
         MemorySegment page = value.asSlice(HEAD_BYTES);
         if (page.byteSize() < BoltPage.HEAD_BYTES || BoltPage.kind(page) != BoltPage.LEAF) {
             throw new BoltException(
-                    entry.offset(),
-                    "a small bucket of " + value.byteSize() + " bytes without a leaf (expected: one in its value)");
+                    entry.offset(), "an inline bucket of " + value.byteSize() + " bytes has no leaf page");
         }
         return new BoltPage(page, page.address() - pages.file().address());
     }

@@ -53,7 +53,7 @@ record BoltMetaPage(long offset, int pageBytes, long root, long freeList, long p
         if (meta.pages < 2 || meta.pages > file.byteSize() / meta.pageBytes) {
             throw new BoltException(
                     file.byteSize(),
-                    "the file ends here (expected: after " + Long.toUnsignedString(meta.pages) + " pages of "
+                    "the file is truncated (expected: " + Long.toUnsignedString(meta.pages) + " pages of "
                             + meta.pageBytes + " bytes)");
         }
         return meta;
@@ -61,7 +61,7 @@ record BoltMetaPage(long offset, int pageBytes, long root, long freeList, long p
 
     private static BoltMetaPage read(MemorySegment file, long number, long offset) {
         if (file.byteSize() < offset + BYTES) {
-            throw new BoltException(file.byteSize(), "the file ends here (expected: two meta pages)");
+            throw new BoltException(file.byteSize(), "the file is truncated (expected: two meta pages)");
         }
         MemorySegment page = file.asSlice(offset, BYTES);
         MemorySegment meta = page.asSlice(BoltPage.HEAD_BYTES);
@@ -69,15 +69,15 @@ record BoltMetaPage(long offset, int pageBytes, long root, long freeList, long p
         if (meta.get(BoltPage.INT, 0) != MAGIC) {
             throw new BoltException(
                     begin,
-                    "it begins with " + hex(meta.get(BoltPage.INT, 0)) + " (expected: " + hex(MAGIC)
-                            + ", as a file of bbolt does)");
+                    "not a bbolt file: magic number " + hex(meta.get(BoltPage.INT, 0)) + " (expected: " + hex(MAGIC)
+                            + ")");
         }
         if (meta.get(BoltPage.INT, 4) != VERSION) {
             throw new BoltException(
                     begin + 4, "format version " + meta.get(BoltPage.INT, 4) + " (expected: " + VERSION + ")");
         }
         if (meta.get(BoltPage.LONG, CHECKED_BYTES) != Fnv.hash(meta.asSlice(0, CHECKED_BYTES))) {
-            throw new BoltException(begin + CHECKED_BYTES, "the checksum of meta page " + number + " does not fit");
+            throw new BoltException(begin + CHECKED_BYTES, "checksum mismatch in meta page " + number);
         }
         if (page.get(BoltPage.LONG, 0) != number || BoltPage.kind(page) != BoltPage.META) {
             throw new BoltException(

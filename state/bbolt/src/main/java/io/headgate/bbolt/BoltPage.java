@@ -45,7 +45,7 @@ final class BoltPage {
         this.size = size(bytes);
         if (HEAD_BYTES + (long) size * ELEMENT_BYTES > bytes.byteSize()) {
             throw new BoltException(
-                    offset + 10, size + " elements in " + bytes.byteSize() + " bytes (expected: as many as fit)");
+                    offset + 10, size + " elements do not fit in a page of " + bytes.byteSize() + " bytes");
         }
     }
 

@@ -19,13 +19,14 @@ record BoltPageTable(MemorySegment file, BoltMetaPage meta) {
         long named = file.get(BoltPage.LONG, offset);
         if (named != number) {
             throw new BoltException(
-                    offset, "page " + Long.toUnsignedString(named) + " (expected: " + number + ", by its place)");
+                    offset,
+                    "page " + Long.toUnsignedString(named) + " (expected: " + number + ", according to its offset)");
         }
         long further = Integer.toUnsignedLong(file.get(BoltPage.INT, offset + 12));
         if (further >= meta.pages() - number) {
             throw new BoltException(
                     offset + 12,
-                    "page " + number + " goes on in " + further + " more (expected: at most "
+                    "page " + number + " has " + further + " overflow pages (expected: at most "
                             + (meta.pages() - number - 1) + ")");
         }
         return file.asSlice(offset, (1 + further) * meta.pageBytes());

@@ -63,8 +63,8 @@ final class BoltStructureCheck {
         if (size < 0 || size > (page.byteSize() - begin) / Long.BYTES) {
             throw new BoltException(
                     offset + 10,
-                    Long.toUnsignedString(size) + " free pages in a list of " + page.byteSize()
-                            + " bytes (expected: as many as fit)");
+                    Long.toUnsignedString(size) + " entries do not fit in a free list of " + page.byteSize()
+                            + " bytes");
         }
         for (long i = 0; i < size; i++) {
             long at = begin + i * Long.BYTES;
@@ -91,7 +91,7 @@ final class BoltStructureCheck {
         }
         int bit = Math.toIntExact(number);
         if (taken.get(bit)) {
-            throw new BoltException(from, "page " + number + " once more (expected: one place for each, or free)");
+            throw new BoltException(from, "page " + number + " is referenced more than once");
         }
         taken.set(bit);
     }
@@ -104,11 +104,11 @@ final class BoltStructureCheck {
      */
     private void visit(BoltPage page, @Nullable MemorySegment from, @Nullable MemorySegment to, int level) {
         if (level > MOST_LEVELS) {
-            throw new BoltException(page.offset(0), "more than " + MOST_LEVELS + " levels (expected: a tree)");
+            throw new BoltException(page.offset(0), "the tree has more than " + MOST_LEVELS + " levels");
         }
         // Only a bucket that is empty has an empty page.
         if (page.size() == 0 && !(page.isLeaf() && from == null)) {
-            throw new BoltException(page.offset(0), "a page without elements (expected: one at least)");
+            throw new BoltException(page.offset(0), "a page has no elements");
         }
         for (int i = 0; i < page.size(); i++) {
             MemorySegment key = page.key(i);
@@ -116,8 +116,7 @@ final class BoltStructureCheck {
                     ? from == null || BoltPage.compare(from, key) <= 0
                     : BoltPage.compare(page.key(i - 1), key) < 0;
             if (key.byteSize() == 0 || !rises || (to != null && BoltPage.compare(key, to) >= 0)) {
-                throw new BoltException(
-                        page.offset(i), "a key that is not in its place (expected: keys that rise through the bucket)");
+                throw new BoltException(page.offset(i), "a key is out of order in its bucket");
             }
             if (page.isLeaf()) {
                 visitEntry(new BoltEntry(page, i), level);

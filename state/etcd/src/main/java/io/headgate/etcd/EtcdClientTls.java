@@ -26,7 +26,7 @@ public record EtcdClientTls(
 
     public EtcdClientTls {
         if (certificate == null && key != null) {
-            throw new IllegalArgumentException("key " + key + " (expected: a certificate with it)");
+            throw new IllegalArgumentException("key " + key + " was given without a certificate");
         }
     }
 

@@ -232,7 +232,7 @@ final class EtcdCommit {
             return new Answer.Ended(conflict);
         }
         if (adds.isEmpty()) {
-            throw new IllegalStateException("etcd says that something has changed and shows nothing: " + commit.id()
+            throw new IllegalStateException("etcd reported a conflict but returned no changed key: " + commit.id()
                     + " (expected: a key newer than " + commit.startedAt() + ")");
         }
         return new Answer.Sums(

@@ -102,7 +102,7 @@ public final class EtcdConnection implements AutoCloseable {
             } catch (StatusException e) {
                 throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
             } catch (TimeoutException e) {
-                String why = "nothing came for " + patience.toMillis() + " ms";
+                String why = "no response within " + patience.toMillis() + " ms";
                 call.cancel(why, e);
                 throw Status.DEADLINE_EXCEEDED.withDescription(why).asRuntimeException();
             } catch (InterruptedException e) {
@@ -116,7 +116,7 @@ public final class EtcdConnection implements AutoCloseable {
         public R next() {
             R its = hasNext() ? next : null;
             if (its == null) {
-                throw new NoSuchElementException("no more answers");
+                throw new NoSuchElementException("no more responses");
             }
             next = null;
             return its;

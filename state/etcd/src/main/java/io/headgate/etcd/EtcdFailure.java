@@ -89,11 +89,7 @@ final class EtcdFailure {
             case null, default -> reason(status);
         };
         if (reason == null) {
-            return new IllegalStateException(
-                    "etcd answers " + status
-                            + " (expected: what it has taken, or an error that the same request need not"
-                            + " meet again)",
-                    failed);
+            return new IllegalStateException("unexpected error from etcd: " + status, failed);
         }
         boolean isRefusedAtTheDoor = switch (reason) {
             case NO_LEADER, OVERLOADED, LEARNER, FORMAT -> true;
@@ -103,7 +99,7 @@ final class EtcdFailure {
                 reason,
                 isRefusedAtTheDoor || !hasLeft,
                 status.getCode() == Status.Code.DEADLINE_EXCEEDED
-                        ? "no answer in time"
+                        ? "timed out"
                         : status.getCode() + ": " + firstSentence(status.getDescription()),
                 failed);
     }

@@ -97,8 +97,9 @@ public final class EtcdSnapshot {
      */
     public static Contents read(Path path, long mostBytes, DoubleConsumer progress) throws IOException {
         if (!isOne(path)) {
-            throw new EtcdSnapshotException("it is no snapshot of etcd (expected: what etcdctl snapshot save has"
-                    + " written, or the file member/snap/db of a member that was stopped)");
+            throw new EtcdSnapshotException(
+                    "not an etcd snapshot. Use the output of etcdctl snapshot save, or member/snap/db of a stopped"
+                            + " etcd member");
         }
         SnapshotHash hash = SnapshotHash.of(path);
         var steps = new Progress(progress, hash.contentBytes(), /* steps= */ hash.isThere() ? 3 : 2);
@@ -113,7 +114,7 @@ public final class EtcdSnapshot {
             throw new EtcdSnapshotException(e.offset(), String.valueOf(e.getMessage()));
         } catch (InternalError e) {
             // What the JVM makes of a mapped file that ends earlier than it did, or of a disk that fails.
-            throw new IOException("it changed while it was read, or the disk failed: " + e.getMessage(), e);
+            throw new IOException("the file changed while it was read, or the disk failed: " + e.getMessage(), e);
         }
     }
 
@@ -138,8 +139,7 @@ public final class EtcdSnapshot {
     private BoltBucket bucket(String name) {
         return file.root()
                 .bucket(ascii(name))
-                .orElseThrow(
-                        () -> new EtcdSnapshotException("it has no bucket " + name + " (expected: a file of etcd)"));
+                .orElseThrow(() -> new EtcdSnapshotException("not an etcd database: it has no bucket " + name));
     }
 
     private static byte[] ascii(String text) {
@@ -154,10 +154,9 @@ public final class EtcdSnapshot {
                 .ifPresent(entry -> {
                     throw new EtcdSnapshotException(
                             entry.offset(),
-                            "authentication is switched on, and a store here has neither users nor roles: whoever"
-                                    + " connects could read and change everything (expected: a snapshot taken after"
-                                    + " etcdctl auth disable; headgate store serve --client-ca lets in who has a"
-                                    + " certificate)");
+                            "authentication is enabled, but Headgate's store has no users or roles, so every client"
+                                    + " would get full access. Take the snapshot after etcdctl auth disable, and"
+                                    + " restrict access with headgate store serve --client-ca");
                 });
     }
 
@@ -245,7 +244,7 @@ public final class EtcdSnapshot {
                     entry.offset(),
                     shown(key) + " has " + (key.size() + valueBytes) + " bytes at revision " + revision
                             + " (expected: at most " + MAX_COMMAND_BYTES
-                            + "; history that is compacted does not count)");
+                            + "; compacted history does not count)");
         }
     }
 
@@ -272,7 +271,7 @@ public final class EtcdSnapshot {
         try {
             return parser.parse(entry.value());
         } catch (InvalidProtocolBufferException e) {
-            throw new EtcdSnapshotException(entry.offset(), "its value is damaged: " + e.getMessage());
+            throw new EtcdSnapshotException(entry.offset(), "the value is corrupt: " + e.getMessage());
         }
     }
 
@@ -280,14 +279,14 @@ public final class EtcdSnapshot {
     private List<String> leftOut() {
         var leftOut = new ArrayList<String>();
         if (file.root().bucket(ascii("authUsers")).flatMap(BoltBucket::last).isPresent()) {
-            leftOut.add("its users and roles, which were not in force, are left out");
+            leftOut.add("users and roles are not imported; authentication was disabled");
         }
         file.root()
                 .bucket(ascii("alarm"))
                 .ifPresent(alarms -> alarms.forEach(entry -> {
                     if (isCorrupt(entry)) {
-                        leftOut.add(
-                                "etcd had raised the alarm CORRUPT: its members had different data, and this is one's");
+                        leftOut.add("etcd had raised the alarm CORRUPT: its members had diverged, and this snapshot has"
+                                + " the data of one of them");
                     }
                 }));
         return leftOut;
@@ -297,7 +296,7 @@ public final class EtcdSnapshot {
         try {
             return AlarmMember.parseFrom(alarm.key()).getAlarm() == AlarmType.CORRUPT;
         } catch (InvalidProtocolBufferException e) {
-            throw new EtcdSnapshotException(alarm.offset(), "an alarm is damaged: " + e.getMessage());
+            throw new EtcdSnapshotException(alarm.offset(), "an alarm record is corrupt: " + e.getMessage());
         }
     }
 

@@ -120,8 +120,8 @@ public final class EtcdStore implements Store {
 
     private static EtcdStore connect(ClientBuilder settings, Duration timeout, @Nullable FileReloader<SslContext> tls) {
         if (settings.user() != null || !settings.namespace().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "user: " + settings.user() + ", namespace: " + settings.namespace() + " (expected: neither)");
+            throw new IllegalArgumentException("users and namespaces are not supported (user: " + settings.user()
+                    + ", namespace: " + settings.namespace() + ")");
         }
         var captured = new CapturedChannel();
         // A range comes as one list, whatever it holds: gRPC's 4 MiB would only make the error less clear.
@@ -139,8 +139,8 @@ public final class EtcdStore implements Store {
             throw new Unavailable(
                     Unavailable.Reason.TIMEOUT,
                     /* definite= */ true,
-                    "no member of " + settings.target().replaceFirst("^ip:///", "") + " answers"
-                            + (isLate ? " in " + timeout.toSeconds() + " s" : "")
+                    "no member of " + settings.target().replaceFirst("^ip:///", "") + " responded"
+                            + (isLate ? " within " + timeout.toSeconds() + " s" : "")
                             + (met == null ? "" : ": " + ConnectionFailure.root(met)),
                     met == null ? failed : met);
         } catch (InterruptedException _) {

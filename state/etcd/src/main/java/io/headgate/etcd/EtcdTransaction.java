@@ -122,7 +122,7 @@ final class EtcdTransaction implements TransactionBackend {
                 throw new Unavailable(
                         Unavailable.Reason.TIMEOUT,
                         /* definite= */ false,
-                        "asked for the outcome of " + commit.id() + " when it had been forgotten");
+                        "the outcome of " + commit.id() + " is no longer recorded");
             }
             return null;
         }

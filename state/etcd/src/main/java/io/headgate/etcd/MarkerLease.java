@@ -68,10 +68,11 @@ final class MarkerLease {
                     new Unavailable(
                             cause.reason(),
                             /* definite= */ true,
-                            "no lease for outcomes: " + cause.getMessage(),
+                            "cannot get a lease for commit markers: " + cause.getMessage(),
                             cause);
                 case RefusedException cause -> cause;
-                case null, default -> new IllegalStateException("no lease for outcomes", failed.getCause());
+                case null, default ->
+                    new IllegalStateException("cannot get a lease for commit markers", failed.getCause());
             };
         }
     }

@@ -37,8 +37,7 @@ final class ReservedKeys {
     /** @throws IllegalArgumentException if the key is one of them */
     static void requireFree(Bytes key) {
         if (KEYS.contains(key)) {
-            throw new IllegalArgumentException(
-                    "key: " + key + " (expected: none that begins with " + KEYS.from() + ", which is reserved)");
+            throw new IllegalArgumentException("key " + key + " starts with the reserved prefix " + KEYS.from());
         }
     }
 

@@ -26,8 +26,8 @@ record SnapshotHash(Path file, long contentBytes, boolean isThere) {
         long size = Files.size(file);
         long rest = size % BLOCK_BYTES;
         if (rest != 0 && rest != BYTES) {
-            throw new EtcdSnapshotException("it has " + size + " bytes: it was cut, or something was added (expected: a"
-                    + " multiple of " + BLOCK_BYTES + ", and " + BYTES + " more for the hash of a snapshot)");
+            throw new EtcdSnapshotException("the file is truncated or has trailing data: " + size
+                    + " bytes (expected: a multiple of " + BLOCK_BYTES + ", plus " + BYTES + " for a snapshot's hash)");
         }
         return new SnapshotHash(file, size - rest, rest == BYTES);
     }
@@ -52,16 +52,14 @@ record SnapshotHash(Path file, long contentBytes, boolean isThere) {
             read(channel, contentBytes, buffer.clear().limit(BYTES));
         }
         if (!buffer.equals(ByteBuffer.wrap(digest.digest()))) {
-            throw new EtcdSnapshotException(
-                    contentBytes,
-                    "the hash does not fit: the snapshot is damaged (expected: SHA-256 of all before it)");
+            throw new EtcdSnapshotException(contentBytes, "SHA-256 mismatch: the snapshot is corrupt");
         }
     }
 
     private static void read(FileChannel channel, long at, ByteBuffer into) throws IOException {
         while (into.hasRemaining()) {
             if (channel.read(into, at + into.position()) < 0) {
-                throw new IOException("it became shorter while it was read");
+                throw new IOException("the file shrank while it was read");
             }
         }
         into.flip();

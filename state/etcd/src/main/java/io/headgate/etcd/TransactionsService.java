@@ -79,7 +79,7 @@ final class TransactionsService {
     private static Command.Commit decode(CommitRequest request) {
         if (request.getReadsCount() > EtcdLimits.COMMIT_READS) {
             throw bad("reads: " + request.getReadsCount() + " (expected: at most " + EtcdLimits.COMMIT_READS
-                    + "; merge neighbours)");
+                    + "). Merge adjacent ranges.");
         }
         List<KeyRange> reads = new ArrayList<>(request.getReadsCount());
         for (TransactionsProto.KeyRange read : request.getReadsList()) {
@@ -121,7 +121,7 @@ final class TransactionsService {
                 throw EtcdError.EMPTY_KEY.exception();
             }
             if (!keys.add(write.getKey())) {
-                throw bad("writes: two of " + KvRequests.bytes(write.getKey()) + " (expected: at most one for a key)");
+                throw bad("writes: more than one write to " + KvRequests.bytes(write.getKey()));
             }
             writes.add(write(write));
         }
@@ -138,7 +138,7 @@ final class TransactionsService {
                         write.getPut().getLease());
             case DELETE -> new Write.Delete(key);
             case ADD -> new Write.Add(key, write.getAdd());
-            case CHANGE_NOT_SET -> throw bad("writes: nothing for " + key + " (expected: put, delete or add)");
+            case CHANGE_NOT_SET -> throw bad("writes: no operation for " + key + " (expected: put, delete or add)");
         };
     }
 

@@ -98,7 +98,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         return switch (cause) {
             case StatusRuntimeException refused -> refused.getStatus();
             case Unavailable unavailable -> EtcdError.of(unavailable).status();
-            case null -> Status.INTERNAL.withDescription("no answer");
+            case null -> Status.INTERNAL.withDescription("no response");
             default -> Status.INTERNAL.withDescription(cause.toString()).withCause(cause);
         };
     }

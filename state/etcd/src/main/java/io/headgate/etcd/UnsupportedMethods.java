@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnsupportedMethods extends HandlerRegistry {
     private static final Map<String, String> WHY = Map.of(
-            "etcdserverpb.Auth", "there are no users and roles; client certificates decide who may connect",
-            "v3lockpb.Lock", "take a lease and put a key that must be absent",
-            "v3electionpb.Election", "take a lease and put a key that must be absent");
+            "etcdserverpb.Auth", "there are no users or roles; use client certificates to control access",
+            "v3lockpb.Lock", "use a client-side recipe based on leases and transactions, such as etcdctl lock or elect",
+            "v3electionpb.Election",
+                    "use a client-side recipe based on leases and transactions, such as etcdctl lock or elect");
 
     /** Clients with a user name ask this first, and go on without a token when there is no authentication. */
     private static final String AUTHENTICATE = "etcdserverpb.Auth/Authenticate";

@@ -22,7 +22,7 @@ class EtcdConnectionTest {
                     EtcdMethods.SNAPSHOT, SnapshotRequest.getDefaultInstance(), Duration.ofMillis(50));
             assertThatThrownBy(answers::hasNext)
                     .isInstanceOf(StatusRuntimeException.class)
-                    .hasMessageContaining("nothing came for 50 ms");
+                    .hasMessageContaining("no response within 50 ms");
         }
     }
 }

@@ -280,9 +280,9 @@ class EtcdSnapshotTest {
 
             assertThatThrownBy(() -> read(closed))
                     .isInstanceOf(EtcdSnapshotException.class)
-                    .hasMessageContaining("authentication is switched on");
+                    .hasMessageContaining("authentication is enabled");
             assertThat(read(open).leftOut())
-                    .containsExactly("its users and roles, which were not in force, are left out");
+                    .containsExactly("users and roles are not imported; authentication was disabled");
         }
     }
 
@@ -291,6 +291,6 @@ class EtcdSnapshotTest {
         Path text = Files.writeString(folder.resolve("text"), "no snapshot\n");
         assertThatThrownBy(() -> read(text))
                 .isInstanceOf(EtcdSnapshotException.class)
-                .hasMessageContaining("it is no snapshot of etcd");
+                .hasMessageContaining("not an etcd snapshot");
     }
 }

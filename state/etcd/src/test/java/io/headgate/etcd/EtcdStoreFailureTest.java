@@ -48,7 +48,7 @@ class EtcdStoreFailureTest {
             port = gone.address().getPort();
         }
         assertThat(failure(() -> connect(port)))
-                .hasMessageContaining("no member of 127.0.0.1:" + port + " answers in 1 s: ")
+                .hasMessageContaining("no member of 127.0.0.1:" + port + " responded within 1 s: ")
                 .hasMessageContaining("Connection refused")
                 .hasRootCauseInstanceOf(IOException.class);
     }

@@ -123,10 +123,10 @@ class TransactionsTest {
                 "headgate: bad transaction: id: 5 bytes (expected: 16)");
         assertRefused(
                 commit(1, start).addWrites(write("a")).addWrites(write("a")).build(),
-                "headgate: bad transaction: writes: two of a (expected: at most one for a key)");
+                "headgate: bad transaction: writes: more than one write to a");
         assertRefused(
                 commit(1, start).addWrites(Write.newBuilder().setKey(key("a"))).build(),
-                "headgate: bad transaction: writes: nothing for a (expected: put, delete or add)");
+                "headgate: bad transaction: writes: no operation for a (expected: put, delete or add)");
         assertRefused(commit(1, start).setLevelValue(9).build(), "headgate: bad transaction: level");
         assertRefused(commit(1, start).addWrites(Write.newBuilder().setAdd(1)).build(), EtcdError.EMPTY_KEY.text());
         var tooManyReads = commit(1, start);

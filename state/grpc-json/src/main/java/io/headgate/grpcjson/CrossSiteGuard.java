@@ -35,12 +35,12 @@ public final class CrossSiteGuard {
         for (String origin : head.headers().getAll(HttpHeaderNames.ORIGIN)) {
             String from = origin.substring(origin.lastIndexOf('/') + 1); // it has no path
             if (hosts.stream().noneMatch(from::equalsIgnoreCase)) {
-                return "headgate: origin: " + origin + " (expected: none, as this is no server for web pages)";
+                return "headgate: origin: " + origin + " is rejected: cross-origin requests are not allowed";
             }
         }
         for (String host : hosts) {
             if (isLoopback && !isLoopback(host)) {
-                return "headgate: host: " + host + " (expected: localhost or an address of loopback)";
+                return "headgate: host: " + host + " (expected: localhost or a loopback address)";
             }
         }
         return null;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcPortHttp1Handler extends ChannelInboundHandlerAdapter {
     private static final Status NO_REQUEST = Status.INVALID_ARGUMENT.withDescription(
-            "headgate: no request of HTTP/1.1 (expected: a first line of at most " + GrpcJsonLimits.LINE_BYTES
+            "headgate: invalid HTTP/1.1 request (expected: a request line of at most " + GrpcJsonLimits.LINE_BYTES
                     + " bytes and headers of at most " + GrpcJsonLimits.HEAD_BYTES + ")");
 
     private final GrpcPortHttpService service;

@@ -130,8 +130,10 @@ final class JsonServerCall<Q, R> extends ServerCall<Q, R> {
         try {
             json = write((Message) message);
         } catch (OutOfMemoryError tooLarge) { // outside the heap, which Netty counts
-            LOG.warn("{}: no memory for an answer", method.getFullMethodName(), tooLarge);
-            close(Status.RESOURCE_EXHAUSTED.withDescription("headgate: no memory for the answer"), new Metadata());
+            LOG.warn("{}: out of memory for a response", method.getFullMethodName(), tooLarge);
+            close(
+                    Status.RESOURCE_EXHAUSTED.withDescription("headgate: out of memory for the response"),
+                    new Metadata());
             return;
         }
         if (isOfManyAnswers) {
@@ -204,7 +206,7 @@ final class JsonServerCall<Q, R> extends ServerCall<Q, R> {
         if (whole != null) {
             whole.release();
         }
-        exchange.refuse(status.isOk() ? Status.INTERNAL.withDescription("headgate: no answer") : status);
+        exchange.refuse(status.isOk() ? Status.INTERNAL.withDescription("headgate: no response") : status);
     }
 
     private void end(Status status) {

@@ -127,12 +127,12 @@ final class ProtobufJsonReader {
     }
 
     private ByteString bytes() {
-        String text = text("text in Base64");
+        String text = text("a Base64 string");
         boolean isForUrls = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
         try {
             return ByteString.copyFrom((isForUrls ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text));
         } catch (IllegalArgumentException _) {
-            throw expected("text in Base64");
+            throw expected("a Base64 string");
         }
     }
 
@@ -169,7 +169,7 @@ final class ProtobufJsonReader {
                 default -> Integer.parseInt(text);
             };
         } catch (NumberFormatException _) {
-            throw expected("a number of " + field.getType().name().toLowerCase(Locale.ROOT));
+            throw expected("a number of type " + field.getType().name().toLowerCase(Locale.ROOT));
         }
     }
 

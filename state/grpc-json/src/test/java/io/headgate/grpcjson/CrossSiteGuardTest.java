@@ -63,7 +63,7 @@ class CrossSiteGuardTest {
             })
     void anyOtherNameIsRefusedThere(String host) {
         assertThat(CrossSiteGuard.refusal(request(host, "http://" + host), /* isLoopback= */ true))
-                .isEqualTo("headgate: host: " + host + " (expected: localhost or an address of loopback)");
+                .isEqualTo("headgate: host: " + host + " (expected: localhost or a loopback address)");
     }
 
     private static HttpRequest request(String host, @Nullable String origin) {

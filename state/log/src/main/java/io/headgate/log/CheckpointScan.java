@@ -77,7 +77,7 @@ final class CheckpointScan {
         }
         CheckpointTotals found = new CheckpointTotals(count, bytes, (int) all.getValue());
         if (!found.equals(totals)) {
-            return find(end, "it holds " + found + " (expected: " + totals + ")");
+            return find(end, "the checkpoint contains " + found + " (expected: " + totals + ")");
         }
         return new Checkpoint(name, file, header, totals, Arrays.copyOf(positions, count));
     }

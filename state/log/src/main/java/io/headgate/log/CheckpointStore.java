@@ -72,7 +72,7 @@ public final class CheckpointStore {
         disk.sync(outcome -> completion.accept(
                 outcome == SyncOutcome.DURABLE
                         ? new Opening.Ready(new CheckpointStore(disk, clusterId, found))
-                        : new Opening.Failed("the sync of the folder failed")));
+                        : new Opening.Failed("fsync of the data directory failed")));
     }
 
     /** How many bytes the file of the checkpoint in a folder has, whole or not; 0 if there is none. */

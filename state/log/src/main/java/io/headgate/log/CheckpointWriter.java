@@ -134,7 +134,7 @@ public final class CheckpointWriter {
         file.sync(ofFile -> {
             if (ofFile == SyncOutcome.FAILED || hasSyncFailed) {
                 state = State.OVER;
-                completion.accept(new End.Failed("the sync of " + CheckpointFormat.UNFINISHED_NAME + " failed"));
+                completion.accept(new End.Failed("fsync of " + CheckpointFormat.UNFINISHED_NAME + " failed"));
                 return;
             }
             disk.rename(CheckpointFormat.UNFINISHED_NAME, CheckpointFormat.NAME);
@@ -145,7 +145,7 @@ public final class CheckpointWriter {
     private End end(SyncOutcome ofFolder, CheckpointTotals totals) {
         state = State.OVER;
         if (ofFolder == SyncOutcome.FAILED) {
-            return new End.Failed("the sync of the folder failed after " + CheckpointFormat.NAME + " was renamed");
+            return new End.Failed("fsync of the data directory failed after " + CheckpointFormat.NAME + " was renamed");
         }
         Checkpoint checkpoint =
                 new Checkpoint(CheckpointFormat.NAME, file, header, totals, Arrays.copyOf(positions, chunks));

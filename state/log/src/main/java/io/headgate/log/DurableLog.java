@@ -351,7 +351,7 @@ public final class DurableLog {
                 synced(name, ofFile);
             }
         });
-        disk.sync(ofFolder -> synced("the folder", ofFolder));
+        disk.sync(ofFolder -> synced("the data directory", ofFolder));
     }
 
     private void synced(String what, SyncOutcome outcome) {
@@ -360,7 +360,7 @@ public final class DurableLog {
             return;
         }
         if (outcome == SyncOutcome.FAILED) {
-            die("the sync of " + what + " failed");
+            die("fsync of " + what + " failed");
             return;
         }
         underWay = null;
@@ -380,7 +380,7 @@ public final class DurableLog {
 
     private void checkAlive() {
         if (failure != null) {
-            throw new IllegalStateException("the log is dead: " + failure + " (expected: the process to end)");
+            throw new IllegalStateException("the log has failed: " + failure + ". Restart the process.");
         }
     }
 
@@ -431,7 +431,7 @@ public final class DurableLog {
             }
         }
         throw new IllegalStateException(
-                "record " + wanted + ": neither written nor waiting; the log is dead: " + failure);
+                "record " + wanted + ": neither written nor waiting; the log has failed: " + failure);
     }
 
     /** The ballot of the entry in a slot, faulty or not, or -1 if there is none. Does not read the disk. */

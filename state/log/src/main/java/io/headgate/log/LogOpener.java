@@ -92,8 +92,8 @@ final class LogOpener {
             return;
         }
         if (spare.isRefused()) {
-            completion.accept(
-                    new LogOpenResult.Failed("no room for a first segment of " + settings.segmentBytes() + " bytes"));
+            completion.accept(new LogOpenResult.Failed(
+                    "not enough disk space for the first segment of " + settings.segmentBytes() + " bytes"));
             return;
         }
         try {
@@ -118,7 +118,7 @@ final class LogOpener {
             segments.add(first);
             sync(first);
         } catch (DiskException refused) {
-            completion.accept(new LogOpenResult.Failed("the first segment: " + refused.getMessage()));
+            completion.accept(new LogOpenResult.Failed("cannot create the first segment: " + refused.getMessage()));
         }
     }
 
@@ -133,7 +133,7 @@ final class LogOpener {
         disk.sync(ofFolder -> {
             if (ofFile == SyncOutcome.FAILED || ofFolder == SyncOutcome.FAILED) {
                 completion.accept(new LogOpenResult.Failed(
-                        "the sync of " + LogSegment.name(last.number) + " or of its folder failed"));
+                        "fsync of " + LogSegment.name(last.number) + " or of its directory failed"));
             } else {
                 begin();
             }
@@ -151,6 +151,6 @@ final class LogOpener {
         log.begin(outcome -> completion.accept(
                 outcome == SyncOutcome.DURABLE
                         ? new LogOpenResult.Ready(log, recovery)
-                        : new LogOpenResult.Failed(log.failure().orElse("a sync failed"))));
+                        : new LogOpenResult.Failed(log.failure().orElse("fsync failed"))));
     }
 }

@@ -96,7 +96,7 @@ final class LogScan {
         SegmentHeader header =
                 bytes.capacity() < SegmentHeader.BYTES ? null : SegmentHeader.read(bytes, name, identity);
         contents.lost(header == null ? WrittenSummary.UNKNOWN : header.before());
-        find(name, 0, Severity.LOST, "segments before it are missing");
+        find(name, 0, Severity.LOST, "earlier segments are missing");
     }
 
     private void scan(int number, DiskFile file, @Nullable Integer before, boolean isLast) {
@@ -111,7 +111,7 @@ final class LogScan {
                     name,
                     file.size(),
                     Severity.REPAIRABLE,
-                    "the file's size: " + file.size() + " (expected: " + size + ")");
+                    "wrong file size: " + file.size() + " (expected: " + size + ")");
             bytes = resized(bytes, size);
         }
         SegmentScan scan = new SegmentScan(this, number, isLast, bytes);
@@ -130,7 +130,7 @@ final class LogScan {
                 lastBatch);
         scan.run();
         if (isLast && header == null && scan.end() == SegmentHeader.BYTES) {
-            find(name, 0, Severity.HARMLESS, "a segment that was not begun when the power failed");
+            find(name, 0, Severity.HARMLESS, "the segment was still unused at the time of a crash");
             return;
         }
         lastHeader = header == null ? begin : header;
@@ -173,7 +173,7 @@ final class LogScan {
                             ? header.lastBatch()
                             : isOneSegment ? header.previous() : WrittenSummary.UNKNOWN,
                     scan);
-            find(name, 0, Severity.LOST, missing + " batches before it are missing or unreadable");
+            find(name, 0, Severity.LOST, missing + " earlier batches are missing or unreadable");
         }
         nextSequence = Math.max(nextSequence, header.firstSequence());
         lastBatch = header.lastBatch();
@@ -187,7 +187,7 @@ final class LogScan {
         if (missing > 0) {
             // It speaks of the batch right before it, which is not the missing one if that was salvaged.
             lose(missing == 1 && !isSalvaged ? previous : WrittenSummary.UNKNOWN, scan);
-            find(name, place, Severity.LOST, missing + " batches before it are missing or unreadable");
+            find(name, place, Severity.LOST, missing + " earlier batches are missing or unreadable");
         }
         nextSequence = sequence;
         isUnaccounted = false;

@@ -114,7 +114,7 @@ record SegmentHeader(
                     copy + 8L,
                     "format version",
                     version,
-                    "1.." + DurableLog.NEWEST_VERSION + "; it takes a newer release of headgate");
+                    "1.." + DurableLog.NEWEST_VERSION + "; this file needs a newer release of headgate");
         }
     }
 

@@ -219,11 +219,12 @@ final class SegmentScan {
                             isHardState ? record.head().payloadBytes() : 0));
         }
         if (chain.isComplete()) {
-            log.find(name, place, Severity.REPAIRABLE, "the index of a batch is unreadable, its records are not");
+            log.find(
+                    name, place, Severity.REPAIRABLE, "the index of a batch is unreadable, but its records are intact");
             written = written.with(chain.summary());
             log.salvaged(chain.summary());
         } else {
-            log.find(name, place, Severity.LOST, "a batch is unreadable, with its index");
+            log.find(name, place, Severity.LOST, "a batch and its index are unreadable");
             written = written.with(chain.summary());
             log.unaccounted();
         }
@@ -266,7 +267,7 @@ final class SegmentScan {
 
     private int torn() {
         isTorn = true;
-        log.find(name, place, Severity.HARMLESS, "a batch that was torn by a crash before it was durable");
+        log.find(name, place, Severity.HARMLESS, "torn write: a crash interrupted a batch before it was durable");
         return place;
     }
 }

@@ -255,7 +255,7 @@ final class CheckpointStoreTest {
         disk.failSyncs();
         writer.finish(ends::add);
         disk.endSyncs();
-        assertThat(ends).containsExactly(new CheckpointWriter.End.Failed("the sync of checkpoint-unfinished failed"));
+        assertThat(ends).containsExactly(new CheckpointWriter.End.Failed("fsync of checkpoint-unfinished failed"));
         assertThat(checkpoints.newest()).isEmpty();
         assertThat(begin(checkpoints, 5).isOpen()).as("another one may begin").isTrue();
     }

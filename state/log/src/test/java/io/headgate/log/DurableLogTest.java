@@ -158,11 +158,11 @@ final class DurableLogTest {
         disk.failSyncs();
         disk.endSyncs();
         assertThat(outcomes).containsExactly(SyncOutcome.FAILED, SyncOutcome.FAILED);
-        assertThat(log.failure()).contains("the sync of log-0000000001 failed");
+        assertThat(log.failure()).contains("fsync of log-0000000001 failed");
         disk.kill();
         log.sync(outcomes::add);
         assertThat(outcomes).hasSize(3).last().isEqualTo(SyncOutcome.FAILED);
-        assertThatThrownBy(() -> append(3, 10)).hasMessageStartingWith("the log is dead: ");
+        assertThatThrownBy(() -> append(3, 10)).hasMessageStartingWith("the log has failed: ");
         log.maintain();
         disk.endSyncs();
         disk.failPower(0);
@@ -262,7 +262,7 @@ final class DurableLogTest {
         log.maintain();
         disk.failSyncs();
         disk.endSyncs();
-        assertThat(told).containsExactly("the sync of log-0000000001 failed");
+        assertThat(told).containsExactly("fsync of log-0000000001 failed");
         log.whenDead(told::add);
         assertThat(told).hasSize(2);
     }
@@ -274,7 +274,7 @@ final class DurableLogTest {
         disk.failSyncs();
         disk.endSyncs();
         assertThat(openings)
-                .containsExactly(new LogOpenResult.Failed("the sync of log-0000000001 or of its folder failed"));
+                .containsExactly(new LogOpenResult.Failed("fsync of log-0000000001 or of its directory failed"));
     }
 
     @Test
@@ -420,7 +420,9 @@ final class DurableLogTest {
         full.setFull(true);
         List<LogOpenResult> openings = new ArrayList<>();
         DurableLog.open(full, OpenLog.IDENTITY, OpenLog.SMALL, openings::add);
-        assertThat(openings).containsExactly(new LogOpenResult.Failed("no room for a first segment of 32768 bytes"));
+        assertThat(openings)
+                .containsExactly(
+                        new LogOpenResult.Failed("not enough disk space for the first segment of 32768 bytes"));
         assertThat(full.list()).isEmpty();
     }
 

@@ -77,7 +77,7 @@ final class CopyReader {
                     .decode(ByteBuffer.wrap(line.toByteArray()))
                     .toString();
         } catch (CharacterCodingException _) {
-            throw wrong(SqlState.INVALID_TEXT, "a text that is not UTF-8");
+            throw wrong(SqlState.INVALID_TEXT, "the text is not valid UTF-8");
         }
         line.reset();
         isEscaped = false;

@@ -91,7 +91,10 @@ final class CursorSession implements SqlSession {
         String options = parts.group(2).toUpperCase(Locale.ROOT);
         if (options.contains("BINARY") || (options.contains("SCROLL") && !options.contains("NO"))) {
             throw new SqlRefused(
-                    SqlState.NOT_SUPPORTED, "a cursor that is BINARY or SCROLL", parts.start(2) + 1, "NO SCROLL");
+                    SqlState.NOT_SUPPORTED,
+                    "BINARY and SCROLL cursors are not supported",
+                    parts.start(2) + 1,
+                    "Declare the cursor with NO SCROLL and without BINARY.");
         }
         boolean isHeld = parts.group(3) != null
                 && parts.group(3).strip().toUpperCase(Locale.ROOT).startsWith("WITH ");
@@ -111,7 +114,7 @@ final class CursorSession implements SqlSession {
                         SqlState.NO_ACTIVE_TRANSACTION,
                         "DECLARE CURSOR can only be used in transaction blocks",
                         0,
-                        "BEGIN before it, or WITH HOLD");
+                        "Run BEGIN first, or declare the cursor WITH HOLD.");
             }
             if (cursors.containsKey(name) || cursors.size() == MOST) {
                 throw new SqlRefused(
@@ -133,7 +136,10 @@ final class CursorSession implements SqlSession {
                 : count.isEmpty() ? 1 : Long.parseLong(count);
         if (most < 0 || !(direction.isEmpty() || direction.matches("NEXT|FORWARD|ALL"))) {
             throw new SqlRefused(
-                    SqlState.NOT_SUPPORTED, "cursors go forward only", 0, "FETCH FORWARD, a number, or ALL");
+                    SqlState.NOT_SUPPORTED,
+                    "cursor can only scan forward",
+                    0,
+                    "Use FETCH FORWARD with a count or ALL.");
         }
         Cursor cursor = cursor(name(parts.group(4)));
         boolean isMove = parts.group(1).equalsIgnoreCase("MOVE");

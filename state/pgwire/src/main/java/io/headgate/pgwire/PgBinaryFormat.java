@@ -154,7 +154,7 @@ final class PgBinaryFormat {
             // Told below.
         }
         throw new SqlRefused(
-                SqlState.INVALID_TEXT, length + " bytes that are no binary value of type " + type.postgresName());
+                SqlState.INVALID_TEXT, "invalid binary value of " + length + " bytes for type " + type.postgresName());
     }
 
     private static Object read(SqlType type, ByteBuffer bytes) {

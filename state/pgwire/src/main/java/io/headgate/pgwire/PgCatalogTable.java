@@ -45,7 +45,7 @@ record PgCatalogTable(
 
     @Override
     public String comment() {
-        return "As PostgreSQL has it.";
+        return "Same as in PostgreSQL.";
     }
 
     @Override

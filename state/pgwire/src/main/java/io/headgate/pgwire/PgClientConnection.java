@@ -186,7 +186,7 @@ final class PgClientConnection implements Runnable {
                 case Step.SpeakTls _ -> {
                     // What is there already was sent in plain text by somebody who would have it pass for encrypted.
                     if (!reader.isEmpty() || tls == null) {
-                        throw new PgProtocolViolation("data between a wish for TLS and TLS");
+                        throw new PgProtocolViolation("received unencrypted data after SSL request");
                     }
                     answer('S');
                     speakTls(tls, settings.knowsCertificates(), null, reception);
@@ -232,7 +232,7 @@ final class PgClientConnection implements Runnable {
         secure.setSSLParameters(parameters);
         secure.startHandshake();
         if (begun != null && !PROTOCOL_NAME.equals(secure.getApplicationProtocol())) {
-            throw new IOException("TLS for another protocol");
+            throw new IOException("the TLS client negotiated another application protocol");
         }
         in = secure.getInputStream();
         out = new PgMessageWriter(secure.getOutputStream());
@@ -253,7 +253,7 @@ final class PgClientConnection implements Runnable {
                     SqlState.TOO_MANY_CONNECTIONS,
                     "sorry, too many clients already",
                     0,
-                    "at most " + server.settings().seats()));
+                    "The limit is " + server.settings().seats() + " connections."));
             return;
         }
         deadline = null;
@@ -275,7 +275,7 @@ final class PgClientConnection implements Runnable {
                 message = isEnding ? null : next();
             }
             if (isEnding) {
-                sayLast(new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the node ends"));
+                sayLast(new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down"));
             }
         } finally {
             session = null;

@@ -108,8 +108,8 @@ final class PgMessageReader {
         }
         int length = number(from);
         if (length < 2 * LENGTH_BYTES || length > MAX_OPENING_BYTES) {
-            throw new PgProtocolViolation("the first message has a length of " + length + " (expected: a client of"
-                    + " PostgreSQL, which sends 8.." + MAX_OPENING_BYTES + " bytes)");
+            throw new PgProtocolViolation("invalid length of the startup packet: " + length + " (expected: 8.."
+                    + MAX_OPENING_BYTES + " bytes). Is this a PostgreSQL client?");
         }
         if (to - from < length) {
             return null;
@@ -129,7 +129,7 @@ final class PgMessageReader {
             checkEnd(body);
             return message;
         } catch (BufferUnderflowException | Wrong e) {
-            throw new PgProtocolViolation("the first message cannot be read: " + why(e));
+            throw new PgProtocolViolation("invalid startup packet: " + why(e));
         }
     }
 
@@ -141,7 +141,7 @@ final class PgMessageReader {
         char type = (char) (bytes[from] & 0xff);
         int length = number(from + 1) - LENGTH_BYTES;
         if (TYPES.indexOf(type) < 0 || length < 0) {
-            throw new PgProtocolViolation("a message of type 0x" + Integer.toHexString(type) + " and length "
+            throw new PgProtocolViolation("invalid message of type 0x" + Integer.toHexString(type) + " and length "
                     + (length + LENGTH_BYTES) + " (expected: PostgreSQL's protocol, version 3)");
         }
         if (length > maxBytes) {
@@ -152,7 +152,7 @@ final class PgMessageReader {
             skipped = new Garbled(
                     type,
                     SqlState.PROGRAM_LIMIT,
-                    "a message of " + length + " bytes (expected: at most " + maxBytes + ")");
+                    "the message is too large: " + length + " bytes (expected: at most " + maxBytes + ")");
             return next();
         }
         if (to - from < head + length) {
@@ -224,12 +224,12 @@ final class PgMessageReader {
     }
 
     private static String why(Exception e) {
-        return e instanceof Wrong ? String.valueOf(e.getMessage()) : "it ends too early";
+        return e instanceof Wrong ? String.valueOf(e.getMessage()) : "it is truncated";
     }
 
     private static void checkEnd(ByteBuffer body) throws Wrong {
         if (body.hasRemaining()) {
-            throw new Wrong(SqlState.PROTOCOL_VIOLATION, body.remaining() + " bytes too many");
+            throw new Wrong(SqlState.PROTOCOL_VIOLATION, body.remaining() + " trailing bytes");
         }
     }
 
@@ -255,7 +255,7 @@ final class PgMessageReader {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException _) {
-            throw new Wrong(SqlState.INVALID_TEXT, "a text that is not UTF-8 (expected: client_encoding UTF8)");
+            throw new Wrong(SqlState.INVALID_TEXT, "the text is not valid UTF-8 (expected: client_encoding UTF8)");
         }
     }
 
@@ -288,7 +288,7 @@ final class PgMessageReader {
         for (int left = count(body); left > 0; left--) {
             int length = body.getInt();
             if (length < -1) {
-                throw new Wrong(SqlState.PROTOCOL_VIOLATION, "a value of length " + length);
+                throw new Wrong(SqlState.PROTOCOL_VIOLATION, "invalid value length " + length);
             }
             values.add(length == -1 ? null : slice(body, length));
         }

@@ -169,7 +169,7 @@ final class PgQueryProtocol implements AutoCloseable {
                     PgClientMessage.GssWanted _,
                     PgClientMessage.Cancel _,
                     PgClientMessage.Password _ ->
-                throw new PgProtocolViolation("a client that is known says who it is");
+                throw new PgProtocolViolation("unexpected startup or password message after authentication");
         }
         return true;
     }
@@ -180,7 +180,7 @@ final class PgQueryProtocol implements AutoCloseable {
     private void attempt(boolean isSimple, Step step) throws IOException {
         if (copy != null) {
             fail(
-                    new SqlRefused(SqlState.PROTOCOL_VIOLATION, "another message than rows during COPY from stdin"),
+                    new SqlRefused(SqlState.PROTOCOL_VIOLATION, "unexpected message type during COPY from stdin"),
                     isSimple || copy.isSimple);
             return;
         }
@@ -336,9 +336,7 @@ final class PgQueryProtocol implements AutoCloseable {
         List<SqlColumn> columns = prepared.statement == null ? List.of() : prepared.statement.columns();
         int values = bind.values().size();
         if (values != types.size()) {
-            throw new SqlRefused(
-                    SqlState.PROTOCOL_VIOLATION,
-                    values + " parameters (expected: " + types.size() + ", as the statement has)");
+            throw new SqlRefused(SqlState.PROTOCOL_VIOLATION, values + " parameters (expected: " + types.size() + ")");
         }
         checkFormats(bind.areBinary(), values);
         checkFormats(bind.wantBinary(), columns.size());
@@ -573,7 +571,7 @@ final class PgQueryProtocol implements AutoCloseable {
         } catch (SqlRefused refused) {
             fail(refused, its.isSimple);
         } catch (RuntimeException e) {
-            LOG.warn("a copy failed", e);
+            LOG.warn("COPY failed", e);
             fail(new SqlRefused(SqlState.INTERNAL, "internal error, see the server's log: " + e), its.isSimple);
         }
     }

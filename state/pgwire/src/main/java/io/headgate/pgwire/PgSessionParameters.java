@@ -137,7 +137,10 @@ final class PgSessionParameters {
         String encoding = wanted.getOrDefault("client_encoding", "UTF8");
         if (!encoding.replaceAll("[^A-Za-z0-9]", "").matches("(?i)utf8|unicode|sqlascii|auto")) {
             throw new SqlRefused(
-                    SqlState.NOT_SUPPORTED, "client_encoding " + encoding, 0, "UTF8, as with PGCLIENTENCODING=UTF8");
+                    SqlState.NOT_SUPPORTED,
+                    "client_encoding " + encoding + " is not supported",
+                    0,
+                    "Use UTF8, for example with PGCLIENTENCODING=UTF8.");
         }
     }
 }

@@ -59,13 +59,13 @@ final class PgStartupHandshake {
         return switch (message) {
             case PgClientMessage.TlsWanted _ -> {
                 if (isEncrypted) {
-                    throw new PgProtocolViolation("TLS inside of TLS");
+                    throw new PgProtocolViolation("SSL request on a connection that already uses TLS");
                 }
                 yield hasTls ? new Step.SpeakTls() : new Step.Decline();
             }
             case PgClientMessage.GssWanted _ -> {
                 if (hasAskedForGss) {
-                    throw new PgProtocolViolation("GSSAPI, a second time");
+                    throw new PgProtocolViolation("repeated GSSAPI encryption request");
                 }
                 hasAskedForGss = true;
                 yield new Step.Decline();
@@ -73,22 +73,31 @@ final class PgStartupHandshake {
             case PgClientMessage.Cancel(var key) -> new Step.Cancel(key);
             case StartUp its -> begin(its);
             case PgClientMessage.Password(var password) when startUp != null -> decide(startUp, password);
-            default -> throw new PgProtocolViolation("a message from a client that is not known yet");
+            default -> throw new PgProtocolViolation("unexpected message before authentication");
         };
     }
 
     private Step begin(StartUp its) {
         if (its.major() != 3) {
-            return refuse(SqlState.NOT_SUPPORTED, "protocol " + its.major() + "." + its.minor(), "version 3");
+            return refuse(
+                    SqlState.NOT_SUPPORTED,
+                    "unsupported frontend protocol " + its.major() + "." + its.minor(),
+                    "Use protocol version 3.");
         }
         if (its.settings().getOrDefault("user", "").isEmpty()) {
-            return refuse(SqlState.INVALID_PASSWORD, "no user", "a name");
+            return refuse(SqlState.INVALID_PASSWORD, "no user name in the startup packet", "Specify a user name.");
         }
         if (!its.settings().getOrDefault("replication", "off").matches("(?i)off|false|no|0")) {
-            return refuse(SqlState.NOT_SUPPORTED, "replication", "queries");
+            return refuse(
+                    SqlState.NOT_SUPPORTED,
+                    "replication connections are not supported",
+                    "Connect without the replication parameter.");
         }
         if (!isEncrypted && !from.isLoopbackAddress()) {
-            return refuse(SqlState.INVALID_PASSWORD, "a connection without TLS", "sslmode=require or better");
+            return refuse(
+                    SqlState.INVALID_PASSWORD,
+                    "remote connections must use TLS",
+                    "Connect with sslmode=require or stricter.");
         }
         try {
             PgSessionParameters.checkEncoding(its.settings());

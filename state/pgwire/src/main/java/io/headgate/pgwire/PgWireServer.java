@@ -123,7 +123,7 @@ public final class PgWireServer implements AutoCloseable {
                 welcome(client);
             } catch (IOException e) {
                 if (!isClosed) {
-                    LOG.warn("a client was not accepted: {}", e.getMessage());
+                    LOG.warn("could not accept a SQL connection: {}", e.getMessage());
                     // There may be no descriptors left, which takes a while.
                     LockSupport.parkNanos(LOOKS.toNanos());
                 }

@@ -422,8 +422,10 @@ final class ClientsTest {
                             statement.executeQuery(
                                     "SELECT quote_ident(column_name) AS \"column\", data_type AS \"type\""
                                             + " FROM information_schema.columns WHERE CASE WHEN"
-                                            + " array_length(parse_ident('ships'),1) = 2 THEN quote_ident(table_schema) ="
-                                            + " (parse_ident('ships'))[1] AND quote_ident(table_name) = (parse_ident('ships'))[2]"
+                                            + " array_length(parse_ident('ships'),1) = 2 THEN"
+                                            + " quote_ident(table_schema) ="
+                                            + " (parse_ident('ships'))[1] AND quote_ident(table_name) ="
+                                            + " (parse_ident('ships'))[2]"
                                             + " ELSE quote_ident(table_name) = 'ships' AND " + inPath + " END"),
                             "column",
                             "type"))
@@ -555,7 +557,7 @@ final class ClientsTest {
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             browser.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(new String(browser.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .contains("expected: a client of PostgreSQL");
+                    .contains("Is this a PostgreSQL client?");
         }
     }
 

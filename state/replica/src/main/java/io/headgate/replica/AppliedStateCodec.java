@@ -145,7 +145,7 @@ final class AppliedStateCodec implements AutoCloseable {
                 }
                 return decode(checkpoint.header().slot(), store.finish(), membership(checkpoint), first);
             } catch (CodecException e) {
-                throw new MalformedDataException("state of a checkpoint: " + e.getMessage());
+                throw new MalformedDataException("malformed checkpoint state: " + e.getMessage());
             }
         }
     }
@@ -162,9 +162,9 @@ final class AppliedStateCodec implements AutoCloseable {
             int version = Byte.toUnsignedInt(from.get());
             int format = version - ClusterFormats.version(0);
             if (format < 0 || format > ClusterFormats.NEWEST) {
-                throw new MalformedDataException("format of a checkpoint's state: " + version + " (expected: "
+                throw new MalformedDataException("unsupported checkpoint format " + version + " (expected: "
                         + ClusterFormats.version(0) + ".." + ClusterFormats.version(ClusterFormats.NEWEST)
-                        + "; it takes a newer release of headgate)");
+                        + "). It needs a newer release of headgate.");
             }
             Map<Long, MemberDirectoryEntry> directory = new TreeMap<>();
             for (int left = from.getInt(); left > 0; left--) {
@@ -178,7 +178,7 @@ final class AppliedStateCodec implements AutoCloseable {
             }
             return new AppliedState(format, slot, keyspace, membership, directory, lastBatches);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new MalformedDataException("state of a checkpoint: " + e);
+            throw new MalformedDataException("malformed checkpoint state: " + e);
         }
     }
 }

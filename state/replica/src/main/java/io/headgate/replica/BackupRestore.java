@@ -76,8 +76,9 @@ public final class BackupRestore {
     /** What to say of a store that would take more than that. */
     public static String tooLarge(long storeBytes) {
         long heapMebibytes = StoreCapacity.heapBytes(storeBytes) >> 20;
-        return "its data do not fit the heap of " + (HeapUsage.now().mostBytes() >> 20) + " MiB (expected: about "
-                + heapMebibytes + " MiB, here and where it is served, as by HEADGATE_OPTS=-Xmx" + heapMebibytes + "m)";
+        return "the data does not fit in the heap of " + (HeapUsage.now().mostBytes() >> 20)
+                + " MiB. This command and the members need about " + heapMebibytes + " MiB: set HEADGATE_OPTS=-Xmx"
+                + heapMebibytes + "m";
     }
 
     private void promiseNothing(DurableLog log, RandomGenerator random) {
@@ -86,7 +87,7 @@ public final class BackupRestore {
         log.keep(MemberStorage.DISK, ByteBuffer.allocate(Long.BYTES).putLong(0, number));
         log.sync(outcome -> {
             if (outcome == SyncOutcome.FAILED) {
-                fail("the sync of the log failed");
+                fail("fsync of the log failed");
             } else {
                 openCheckpoints();
             }

@@ -85,28 +85,29 @@ final class BatchCodec {
         try {
             byte format = from.get();
             if (format != FORMAT) {
-                throw new MalformedDataException("format of a batch: " + format + " (expected: " + FORMAT + ")");
+                throw new MalformedDataException("unsupported batch format " + format + " (expected: " + FORMAT + ")");
             }
             BatchId name = new BatchId(from.getLong(), from.getLong(), from.getLong());
             long timeMillis = from.getLong();
             List<Content> known = made.apply(name);
             return new CommandBatch(name, timeMillis, known == null ? decodeContents(from) : known);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new MalformedDataException("batch: " + e);
+            throw new MalformedDataException("malformed batch: " + e);
         }
     }
 
     private static List<Content> decodeContents(ByteBuffer from) {
         int count = from.getInt();
         if (count < 0 || count > from.remaining() / (1 + Integer.BYTES)) {
-            throw new MalformedDataException("contents of a batch: " + count + " in " + from.remaining() + " bytes");
+            throw new MalformedDataException("malformed batch: " + count + " items in " + from.remaining() + " bytes");
         }
         List<Content> contents = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             byte kind = from.get();
             int length = from.getInt();
             if (length < 0 || length > from.remaining()) {
-                throw new MalformedDataException("content of a batch: " + length + " bytes in " + from.remaining());
+                throw new MalformedDataException(
+                        "malformed batch: an item of " + length + " bytes in " + from.remaining());
             }
             ByteBuffer one = from.slice(from.position(), length);
             from.position(from.position() + length);
@@ -115,7 +116,8 @@ final class BatchCodec {
                         case STORE -> new Content.ForStore(CommandCodec.decode(one));
                         case DIRECTORY -> new Content.ForDirectory(DirectoryCodec.decode(one));
                         case CLUSTER_FORMAT -> new Content.ForFormat(one.getInt());
-                        default -> throw new MalformedDataException("kind of a content: " + kind + " (expected: 0..2)");
+                        default ->
+                            throw new MalformedDataException("unknown batch item type " + kind + " (expected: 0..2)");
                     });
         }
         return contents;

@@ -152,8 +152,7 @@ final class Checkpointer {
         // After a full disk, maintain tries it again.
         if (writing == null && !isFinishing && !isReserveReleased) {
             environment.log(
-                    "slot " + slot + " of the log cannot be read (expected: a disk that keeps what it is given);"
-                            + " a checkpoint takes its place");
+                    "slot " + slot + " of the log cannot be read; writing a checkpoint to replace it. Check the disk.");
             var _ = begin(state);
         }
     }
@@ -173,7 +172,7 @@ final class Checkpointer {
         }
         if (receiving != null || isFinishing || state.slot() == 0) {
             future.completeExceptionally(Unavailable.answer(
-                    Unavailable.Reason.OVERLOADED, /* definite= */ true, "there is no state of its own to write"));
+                    Unavailable.Reason.OVERLOADED, /* definite= */ true, "the member has no state to checkpoint yet"));
             return future;
         }
         try {
@@ -311,7 +310,7 @@ final class Checkpointer {
             CheckpointParts.First first = CheckpointParts.decodeFirst(part.bytes());
             if (isOlderThanOwn(first.header())) {
                 throw new MalformedDataException(
-                        "checkpoint of slot " + first.header().slot() + ", older than there is");
+                        "checkpoint of slot " + first.header().slot() + " is older than the current one");
             }
             receiving = checkpoints.receive(first.header(), first.totals());
             receivingSlot = part.slot();

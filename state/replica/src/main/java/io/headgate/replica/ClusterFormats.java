@@ -67,8 +67,8 @@ final class ClusterFormats {
 
     /** Why a member ends that is too old for its cluster. */
     static String tooOld(int format, int newest) {
-        return "the cluster has format " + format + ", this release knows up to " + newest
-                + " (expected: a newer release of headgate)";
+        return "the cluster has format " + format + ", but this release supports formats up to " + newest
+                + ". Start the member with a newer release of headgate.";
     }
 
     // Since which format there is what. A new kind does not compile until it has its row.

@@ -166,7 +166,7 @@ final class DiskSyncer {
             times.add(tookNanos);
             return SyncOutcome.DURABLE;
         } catch (IOException failed) {
-            LOG.error("a sync failed; what is durable is unknown", failed);
+            LOG.error("fsync failed; recent writes may not be durable", failed);
             return SyncOutcome.FAILED;
         }
     }

@@ -23,7 +23,7 @@ final class EntryKindCodec {
             case COMMANDS -> EntryKind.COMMANDS;
             case NOOP -> EntryKind.NOOP;
             case MEMBERSHIP -> EntryKind.MEMBERSHIP;
-            default -> throw new MalformedDataException("kind of an entry: " + number + " (expected: 0..2)");
+            default -> throw new MalformedDataException("unknown entry type " + number + " (expected: 0..2)");
         };
     }
 }

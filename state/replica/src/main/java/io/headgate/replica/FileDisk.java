@@ -78,7 +78,8 @@ public final class FileDisk implements Disk, AutoCloseable {
             FileLock lock = tryLock(lockChannel);
             if (lock == null) {
                 lockChannel.close();
-                throw new IOException(folder + ": in use by another process (expected: a folder of one's own)");
+                throw new IOException(
+                        folder + ": in use by another process. Each member needs its own data directory.");
             }
             return new FileDisk(folder, FileChannel.open(folder, StandardOpenOption.READ), lockChannel, lock, owner);
         } catch (IOException failed) {
@@ -144,7 +145,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             shortage = ResourceShortage.ROOM;
             return file;
         } catch (FileAlreadyExistsException _) {
-            throw new DiskException(Reason.EXISTS, what + " " + path(name) + ": there is such a file");
+            throw new DiskException(Reason.EXISTS, what + " " + path(name) + ": the file already exists");
         } catch (NoSuchFileException _) {
             throw missing(what, name);
         } catch (IOException failed) {
@@ -205,13 +206,13 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     private DiskException missing(String what, String name) {
-        return new DiskException(Reason.NOT_FOUND, what + " " + path(name) + ": there is no such file");
+        return new DiskException(Reason.NOT_FOUND, what + " " + path(name) + ": no such file");
     }
 
     private Path path(String name) {
         if (name.isEmpty() || name.equals(LOCK) || name.contains("/") || name.startsWith(".")) {
             throw new IllegalArgumentException(
-                    "name: \"" + name + "\" (expected: a file's, without a folder, not " + LOCK + ")");
+                    "name: \"" + name + "\" (expected: a file name without a directory, other than " + LOCK + ")");
         }
         return folder.resolve(name);
     }

@@ -135,7 +135,7 @@ final class FileDiskFile implements DiskFile {
             failed.addSuppressed(again);
             return new UncheckedIOException(failed);
         }
-        return new DiskException(Reason.FULL, "write " + path + " at " + position + ": no room");
+        return new DiskException(Reason.FULL, "write " + path + " at " + position + ": no space left");
     }
 
     @Override

@@ -329,7 +329,7 @@ final class LeaderRequestHandler {
     void refused(long tag, PaxosRejection reason) {
         Confirmed read = reads.remove(tag);
         if (read != null && reason == PaxosRejection.OVERLOADED) {
-            read.asker.accept(failed(Unavailable.Reason.OVERLOADED, "too many reads wait"));
+            read.asker.accept(failed(Unavailable.Reason.OVERLOADED, "too many pending reads"));
         }
         Change change = changes.remove(tag);
         if (change == null) {
@@ -337,10 +337,10 @@ final class LeaderRequestHandler {
         }
         switch (reason) {
             case NOT_CAUGHT_UP ->
-                change.asker.accept(refused(ChangeRefused.Reason.NOT_CAUGHT_UP, "the learner has not got the log yet"));
+                change.asker.accept(refused(ChangeRefused.Reason.NOT_CAUGHT_UP, "the learner has not caught up yet"));
             case CHANGE_UNDER_WAY -> putOff(change);
             case NOT_ADJACENT ->
-                change.asker.accept(failed(Unavailable.Reason.OVERLOADED, "another change of members is under way"));
+                change.asker.accept(failed(Unavailable.Reason.OVERLOADED, "another membership change is in progress"));
             case OVERLOADED, TRANSFERRING ->
                 change.asker.accept(failed(Unavailable.Reason.OVERLOADED, "the leader is busy: " + reason));
             case NOT_LEADER -> {}
@@ -357,7 +357,7 @@ final class LeaderRequestHandler {
             waiting.add(new PutOff(wanted, change.asker));
         } else {
             change.asker.accept(
-                    failed(Unavailable.Reason.OVERLOADED, MOST_WAITING_CHANGES + " changes of members wait"));
+                    failed(Unavailable.Reason.OVERLOADED, MOST_WAITING_CHANGES + " membership changes are pending"));
         }
     }
 
@@ -417,7 +417,7 @@ final class LeaderRequestHandler {
         if (transfer != null) {
             asker.accept(failed(
                     Unavailable.Reason.OVERLOADED,
-                    "leadership is being handed over to member " + Long.toHexString(transferTo)));
+                    "leadership is being transferred to member " + Long.toHexString(transferTo)));
             return;
         }
         if (!state.membership().isVoter(to)) {
@@ -438,6 +438,8 @@ final class LeaderRequestHandler {
         asker.accept(
                 isDone
                         ? new Answer.Done(0, 0)
-                        : failed(Unavailable.Reason.TIMEOUT, "member " + Long.toHexString(to) + " did not take over"));
+                        : failed(
+                                Unavailable.Reason.TIMEOUT,
+                                "member " + Long.toHexString(to) + " did not become the leader in time"));
     }
 }

@@ -98,7 +98,7 @@ final class PeerCodec {
         int format = (begin & VERSION_BITS) - ClusterFormats.version(0);
         boolean isTooLong = bytes > GREETING_BYTES && format <= ClusterFormats.NEWEST;
         if ((begin & ~VERSION_BITS) != MAGIC || format < 0 || isTooLong) {
-            throw new MalformedDataException("a connection that does not begin as one between members");
+            throw new MalformedDataException("the connection does not start with the peer protocol's preamble");
         }
         return new PeerHandshake(frame.readLong(), frame.readLong(), frame.readLong(), frame.readLong(), format);
     }
@@ -305,11 +305,11 @@ final class PeerCodec {
         try {
             PeerMessage message = message(frame);
             if (frame.isReadable()) {
-                throw new MalformedDataException("a message with " + frame.readableBytes() + " bytes too many");
+                throw new MalformedDataException("a peer message has " + frame.readableBytes() + " trailing bytes");
             }
             return message;
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new MalformedDataException("message of a member: " + e);
+            throw new MalformedDataException("malformed peer message: " + e);
         }
     }
 
@@ -329,7 +329,7 @@ final class PeerCodec {
                 long from = frame.readLong();
                 long to = frame.readLong();
                 if (frame.getByte(frame.readerIndex()) == DETOUR) {
-                    throw new MalformedDataException("a detour within a detour");
+                    throw new MalformedDataException("nested relayed message");
                 }
                 yield new PeerMessage.Detour(from, to, message(frame));
             }
@@ -403,7 +403,7 @@ final class PeerCodec {
                 yield new PaxosMessage.Learn(ballot, entries, chosenThrough);
             }
             case PART -> new PaxosMessage.Part(ballot, part(frame));
-            default -> throw new MalformedDataException("kind of a message: " + kind);
+            default -> throw new MalformedDataException("unknown message type " + kind);
         };
     }
 
@@ -438,7 +438,7 @@ final class PeerCodec {
             case REMOVE -> new Question.Change(new MembershipChange.Remove(frame.readLong()));
             case UPDATE -> new Question.Change(new MembershipChange.Update(frame.readLong(), texts(frame)));
             case PROMOTE -> new Question.Change(new MembershipChange.Promote(frame.readLong()));
-            default -> throw new MalformedDataException("kind of a question: " + kind);
+            default -> throw new MalformedDataException("unknown request type " + kind);
         };
     }
 
@@ -451,7 +451,7 @@ final class PeerCodec {
                 yield new Answer.Failed(Unavailable.Reason.valueOf(text(frame)), definite, text(frame));
             }
             case REFUSED -> new Answer.Refused(ChangeRefused.Reason.valueOf(text(frame)), text(frame));
-            default -> throw new MalformedDataException("kind of an answer: " + kind);
+            default -> throw new MalformedDataException("unknown response type " + kind);
         };
     }
 

@@ -37,18 +37,20 @@ record PeerHandshake(long cluster, long from, long disk, long to, int format) {
      */
     String refuses(PeerHandshake other, long knownDisk) {
         if (other.cluster != cluster) {
-            return "it is of cluster " + Long.toHexString(other.cluster) + ", this is " + Long.toHexString(cluster);
+            return "the peer belongs to cluster " + Long.toHexString(other.cluster) + ", but this is cluster "
+                    + Long.toHexString(cluster);
         }
         if (other.to != from) {
-            return "it means member " + Long.toHexString(other.to) + ", this is " + Long.toHexString(from);
+            return "the peer wants to reach member " + Long.toHexString(other.to) + ", but this is member "
+                    + Long.toHexString(from);
         }
         if (other.from == from || other.from == 0) {
-            return "it says it is member " + Long.toHexString(other.from);
+            return "the peer claims to be member " + Long.toHexString(other.from);
         }
         return knownDisk == 0 || knownDisk == other.disk
                 ? ""
                 : "member " + Long.toHexString(other.from)
-                        + " comes with another disk than it had, and does not know what it promised"
-                        + " (expected: to be removed, and a new member to be added)";
+                        + " has a different data directory than before and has lost its durable state. Replace it with"
+                        + " headgate store member replace.";
     }
 }

@@ -60,7 +60,7 @@ sealed interface PeerMessage {
     record Detour(long from, long to, PeerMessage message) implements PeerMessage {
         public Detour {
             if (message instanceof Detour) {
-                throw new IllegalArgumentException("a detour within a detour");
+                throw new IllegalArgumentException("nested relayed message");
             }
         }
     }

@@ -222,14 +222,16 @@ final class PeerNetwork implements AutoCloseable {
             isTls |= root instanceof SSLException;
         }
         return isTls
-                ? "no TLS: " + words(root)
-                        + " (expected: that each shows a certificate for its address, of an authority that"
-                        + " the other trusts)"
+                ? "TLS handshake failed: " + words(root)
+                        + ". Each member needs a certificate for its peer address, signed by a CA that the others"
+                        + " trust."
                 : words(root);
     }
 
     private static String words(Throwable failure) {
-        return failure instanceof ReadTimeoutException ? "it says nothing" : ConnectionFailure.words(failure);
+        return failure instanceof ReadTimeoutException
+                ? "timed out waiting for the peer"
+                : ConnectionFailure.words(failure);
     }
 
     /** One peer that this member speaks to. */
@@ -350,7 +352,7 @@ final class PeerNetwork implements AutoCloseable {
                 if (PeerCodec.decode(frame) instanceof PeerMessage.Removed removed) {
                     receiver.receive(peer.member, removed);
                 } else {
-                    end(context, "it speaks where it is to listen");
+                    end(context, "the peer sent an unexpected message");
                 }
             } finally {
                 frame.release();
@@ -365,14 +367,14 @@ final class PeerNetwork implements AutoCloseable {
         /** A peer that is stopped does that, and one that refuses this member, without a word. */
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            end(context, "it has ended the connection (if it goes on so, its log says why)");
+            end(context, "the peer closed the connection. If this repeats, check its log.");
         }
 
         private void end(ChannelHandlerContext context, String why) {
             if (!hasEnded && !peer.ended) {
                 hasEnded = true;
                 complain(
-                        "cannot speak to member " + Long.toHexString(peer.member),
+                        "cannot reach member " + Long.toHexString(peer.member),
                         AddressText.withPort(peer.address.getHostString(), peer.address.getPort()),
                         why);
             }
@@ -431,9 +433,9 @@ final class PeerNetwork implements AutoCloseable {
                 Certificate shown = tls.engine().getSession().getPeerCertificates()[0];
                 return shown instanceof X509Certificate its && CertificateHostMatcher.include(its, host)
                         ? ""
-                        : "it says it is member " + Long.toHexString(known.member)
-                                + ", and shows a certificate that is not for " + host
-                                + " (expected: that each shows a certificate for its address)";
+                        : "the peer claims to be member " + Long.toHexString(known.member)
+                                + ", but its certificate is not valid for " + host
+                                + ". Each member needs a certificate for its peer address.";
             } catch (SSLPeerUnverifiedException _) {
                 return ""; // nobody was asked for one
             }
@@ -444,7 +446,7 @@ final class PeerNetwork implements AutoCloseable {
             Object from = context.channel().remoteAddress() instanceof InetSocketAddress address
                     ? AddressText.of(address.getAddress())
                     : context.channel().remoteAddress();
-            complain("does not listen to a peer", from, why);
+            complain("connection rejected: this member does not listen to a peer", from, why);
             context.close();
         }
 

@@ -118,7 +118,9 @@ final class PendingBatches {
         long taken = Keyspace.footprint(bytes);
         if (heapBytes + taken > mostBytes) {
             future.completeExceptionally(Unavailable.answer(
-                    Unavailable.Reason.OVERLOADED, /* definite= */ true, heapBytes + " bytes are under way"));
+                    Unavailable.Reason.OVERLOADED,
+                    /* definite= */ true,
+                    heapBytes + " bytes of commands are in flight"));
             return future;
         }
         if (isFilling() && (filledBytes + bytes > FULL_BYTES || contents.size() >= FULL_CONTENTS)) {
@@ -176,7 +178,7 @@ final class PendingBatches {
         for (Waiting batch : List.copyOf(waiting)) {
             if (batch.isLeaders) {
                 waiting.remove(batch);
-                fail(batch, Unavailable.Reason.LEADER_CHANGED, /* definite= */ false, "another member leads");
+                fail(batch, Unavailable.Reason.LEADER_CHANGED, /* definite= */ false, "the leader changed");
             }
         }
     }
@@ -214,11 +216,7 @@ final class PendingBatches {
      */
     void installed(BatchId last) {
         while (!waiting.isEmpty() && !waiting.element().name.isAfter(last)) {
-            fail(
-                    waiting.remove(),
-                    Unavailable.Reason.LEADER_CHANGED,
-                    /* definite= */ false,
-                    "applied elsewhere, or never");
+            fail(waiting.remove(), Unavailable.Reason.LEADER_CHANGED, /* definite= */ false, "the outcome is unknown");
         }
     }
 

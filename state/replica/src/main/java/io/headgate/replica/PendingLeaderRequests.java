@@ -62,7 +62,7 @@ final class PendingLeaderRequests {
     long add(Question question, long deadlineNanos, CompletableFuture<Long> future) {
         if (open.size() >= MOST) {
             future.completeExceptionally(Unavailable.answer(
-                    Unavailable.Reason.OVERLOADED, /* definite= */ true, MOST + " questions are open"));
+                    Unavailable.Reason.OVERLOADED, /* definite= */ true, MOST + " requests to the leader are pending"));
             return 0;
         }
         open.put(++lastId, new Open(question, deadlineNanos, future));
@@ -144,7 +144,9 @@ final class PendingLeaderRequests {
         answered.removeIf(each -> each.deadlineNanos - nowNanos <= 0 && late.add(each));
         for (Open each : late) {
             each.future.completeExceptionally(Unavailable.answer(
-                    Unavailable.Reason.TIMEOUT, /* definite= */ isHarmless(each.question), "not answered in time"));
+                    Unavailable.Reason.TIMEOUT,
+                    /* definite= */ isHarmless(each.question),
+                    "the leader did not respond in time"));
         }
     }
 

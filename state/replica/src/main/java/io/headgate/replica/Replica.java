@@ -59,7 +59,7 @@ final class Replica {
     static final long MAINTENANCE_NANOS = 1_000_000_000;
 
     /** Why a member that was removed takes no requests. */
-    static final String REMOVED = "it was removed from the cluster for good";
+    static final String REMOVED = "this member was permanently removed from the cluster";
 
     /**
      * A member that was removed goes on for so long: who asked it for that is still told, and the others learn what
@@ -207,8 +207,8 @@ final class Replica {
             return CompletableFuture.failedFuture(Unavailable.answer(
                     Unavailable.Reason.FORMAT,
                     /* definite= */ true,
-                    "the cluster has format " + state.format() + ", this takes " + since
-                            + " (expected: that all members are upgraded, and nobody holds the format)"));
+                    "the cluster has format " + state.format() + ", but this request needs format " + since
+                            + ". Upgrade all members, and run headgate store format release if the format is held."));
         }
         Optional<io.headgate.store.Refusal> refusal = CommandCodec.check(command);
         if (refusal.isPresent()) {
@@ -351,7 +351,8 @@ final class Replica {
         List<String> wrong = new ArrayList<>(errors);
         PaxosStatus consensus = paxos.status();
         if (consensus.isForgetful()) {
-            wrong.add("it has lost what it promised, and does not vote: remove it and add a new member");
+            wrong.add("the member has lost its durable state and does not vote. Replace it with headgate store member"
+                    + " replace.");
         }
         if (storage.isFull()) {
             wrong.add(environment.shortage().complaint);
@@ -385,7 +386,7 @@ final class Replica {
         isOver = true;
         knowsAll = false;
         if (over.isEmpty()) {
-            over = "the member stops";
+            over = "the member is stopping";
         }
         batches.stop(Unavailable.Reason.STOPPED, over);
         questions.stop(Unavailable.Reason.STOPPED, over);
@@ -415,7 +416,7 @@ final class Replica {
 
     private void leaveIfRemoved() {
         if (wasRemoved(identity.memberId())) {
-            leave("as its log says");
+            leave("according to its log");
         }
     }
 
@@ -464,7 +465,7 @@ final class Replica {
                         question,
                         answer -> peers.send(from, new PeerMessage.Tell(id, answer)));
             case PeerMessage.Tell(var id, var answer) -> questions.answer(id, answer, state.slot());
-            case PeerMessage.Removed() -> leave("as member " + from + " says");
+            case PeerMessage.Removed() -> leave("according to member " + from);
             // These are about the ways, and go directly only.
             case PeerMessage.Hears _, PeerMessage.Full _, PeerMessage.Detour _ -> {}
         }
@@ -629,7 +630,7 @@ final class Replica {
             return BatchCodec.decode(entry.payload().buffer(), batches::contents);
         } catch (MalformedDataException | CodecException e) {
             throw new ReleaseTooOldException("slot " + entry.slot() + " of the log: " + e.getMessage()
-                    + " (expected: the release that the other members run)");
+                    + ". Start the member with the release that the other members run.");
         }
     }
 
@@ -691,7 +692,7 @@ final class Replica {
         questions.applied(state.slot());
         storage.installed(sequence);
         leaveIfRemoved();
-        environment.log("took over the state after slot " + state.slot() + " from another member");
+        environment.log("installed a snapshot up to slot " + state.slot() + " from another member");
     }
 
     /** Puts a member into the directory. */
@@ -709,7 +710,10 @@ final class Replica {
     private void follow(long next) {
         boolean wasLeading = leads();
         if (leader != next) {
-            environment.log(next == 0 ? "knows no leader" : "follows member " + next + ", leader before: " + leader);
+            environment.log(
+                    next == 0
+                            ? "lost the leader"
+                            : "the leader is now member " + next + ", previous leader: " + leader);
         }
         leader = next;
         counters.leaderChanged();

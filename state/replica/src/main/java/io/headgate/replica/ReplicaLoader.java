@@ -119,9 +119,9 @@ final class ReplicaLoader {
     /** If so much of a checkpoint fills the heap, all of it needs that much more, and a quarter to work with. */
     static String tooLarge(long readBytes, long bytes, long heapBytes) {
         double whole = (double) bytes / Math.max(1, Math.min(readBytes, bytes));
-        return "its data do not fit the heap of " + (heapBytes >> 20) + " MiB (expected: about "
-                + ((long) (heapBytes * whole * 1.25) >> 20) + " MiB, as by HEADGATE_OPTS=-Xmx"
-                + ((long) (heapBytes * whole * 1.25) >> 20) + "m)";
+        return "the data does not fit in the heap of " + (heapBytes >> 20) + " MiB. The member needs about "
+                + ((long) (heapBytes * whole * 1.25) >> 20) + " MiB: set HEADGATE_OPTS=-Xmx"
+                + ((long) (heapBytes * whole * 1.25) >> 20) + "m";
     }
 
     private void opened(LogOpenResult opening) {
@@ -226,7 +226,7 @@ final class ReplicaLoader {
                             new RecoveredState(HardState.INITIAL, FOUNDING_SLOT, state.membership(), List.of()),
                             state);
                 case CheckpointWriter.End.Failed(var reason) ->
-                    environment.fatal("the founding state cannot be written: " + reason);
+                    environment.fatal("the initial state cannot be written: " + reason);
             }
         });
     }
@@ -293,7 +293,7 @@ final class ReplicaLoader {
                 then.run();
             } else {
                 environment.fatal(
-                        "the log could not be made durable: " + log.failure().orElse("a sync failed"));
+                        "the log could not be made durable: " + log.failure().orElse("fsync failed"));
             }
         });
     }

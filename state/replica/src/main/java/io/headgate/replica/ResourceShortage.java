@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
  */
 enum ResourceShortage {
     /** A disk without room, or a user's quota that is used up. */
-    ROOM("its disk is full"),
+    ROOM("the disk is full"),
 
     /** Of the process, or of the whole system. */
-    DESCRIPTORS("it may have no more files open (expected: a higher limit, as by ulimit -n)");
+    DESCRIPTORS("too many open files. Raise the limit (ulimit -n).");
 
     /** What is wrong with a member that lacks it. */
     final String complaint;

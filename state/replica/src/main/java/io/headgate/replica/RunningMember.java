@@ -105,7 +105,7 @@ public final class RunningMember implements Member, AutoCloseable {
                 long heapBytes = HeapUsage.now().mostBytes();
                 ReplicaLoader.open(identity, settings.within(heapBytes), environment, replica -> {
                     environment.replica = replica;
-                    var _ = replica.removed().thenRun(() -> LOG.error("the member ends: {}", Replica.REMOVED));
+                    var _ = replica.removed().thenRun(() -> LOG.error("the member is stopping: {}", Replica.REMOVED));
                     long quotaBytes = StoreCapacity.quotaBytes(settings.quotaBytes(), heapBytes);
                     RunningMember member =
                             new RunningMember(loop, environment, network, replica, quotaBytes, identity.clusterId());
@@ -273,8 +273,8 @@ public final class RunningMember implements Member, AutoCloseable {
             return task.get();
         } catch (OutOfMemoryError e) {
             environment.outOfMemory(e);
-            return CompletableFuture.failedFuture(
-                    Unavailable.answer(Unavailable.Reason.STOPPED, /* definite= */ false, "the member has no memory"));
+            return CompletableFuture.failedFuture(Unavailable.answer(
+                    Unavailable.Reason.STOPPED, /* definite= */ false, "the member is out of memory"));
         }
     }
 
@@ -379,8 +379,8 @@ public final class RunningMember implements Member, AutoCloseable {
             } catch (ReleaseTooOldException e) {
                 fatal(String.valueOf(e.getMessage()));
             } catch (RuntimeException e) {
-                LOG.error("the member cannot go on", e);
-                fatal("a wrong program: " + e);
+                LOG.error("the member cannot continue", e);
+                fatal("internal error: " + e);
             } catch (OutOfMemoryError e) {
                 outOfMemory(e);
             }
@@ -390,7 +390,7 @@ public final class RunningMember implements Member, AutoCloseable {
         void outOfMemory(OutOfMemoryError error) {
             lastWords = null;
             fatal(error.getMessage() + ": " + (Runtime.getRuntime().maxMemory() >> 20)
-                    + " MiB of heap are too little for the store (expected: more, as by HEADGATE_OPTS=-Xmx2g)");
+                    + " MiB of heap is not enough for the store. Raise it, for example with HEADGATE_OPTS=-Xmx2g.");
         }
 
         @Override
@@ -475,7 +475,7 @@ public final class RunningMember implements Member, AutoCloseable {
             if (!isDead) {
                 isDead = true;
                 try {
-                    LOG.error("the member ends: {}", reason);
+                    LOG.error("the member is stopping: {}", reason);
                     if (replica != null) {
                         replica.stop();
                     }

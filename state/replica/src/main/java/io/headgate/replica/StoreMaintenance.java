@@ -19,7 +19,7 @@ import java.util.function.Function;
 final class StoreMaintenance {
     /** What is wrong with a member whose store has reached its quota, or the end of the heap. */
     static final String COMPLAINT =
-            "its store is full (expected: that somebody compacts it, deletes keys, or gives it a larger heap or quota)";
+            "the store is full. Compact its history, delete keys, or raise the heap size or quota.";
 
     /** Revisions that were compacted and are freed in one turn: a millisecond of work. */
     private static final int TIDIED_PER_TURN = 1_000;
@@ -102,7 +102,7 @@ final class StoreMaintenance {
         }
         long old = compaction.due(keyspace.revision(), keyspace.compactedRevision(), leads, now);
         if (old != 0) {
-            environment.log("compacts to revision " + old);
+            environment.log("compacting to revision " + old);
             var _ = log.apply(new Command.Compact(old));
         }
         if (!isTidying) {
@@ -113,7 +113,7 @@ final class StoreMaintenance {
     private void raise() {
         isFull = true;
         if (!isAlarmChanging && !keyspace.alarms().contains(alarm)) {
-            environment.warn(COMPLAINT + ": " + keyspace.storeBytes() + " bytes, room for " + room.limitBytes());
+            environment.warn(COMPLAINT + " It uses " + keyspace.storeBytes() + " of " + room.limitBytes() + " bytes.");
             change(/* raised= */ true);
         }
     }
@@ -121,7 +121,7 @@ final class StoreMaintenance {
     private void clear() {
         isFull = false;
         if (!isAlarmChanging && keyspace.alarms().contains(alarm)) {
-            environment.warn("the store has room again");
+            environment.warn("the store is no longer full");
             change(/* raised= */ false);
         }
     }

@@ -53,8 +53,8 @@ final class LaterGreetingTest {
             greeting.readBytes(other.getOutputStream(), greeting.readableBytes());
 
             assertThat(end.get(1, TimeUnit.MINUTES))
-                    .isEqualTo("the cluster has format 9, this release knows up to " + ClusterFormats.NEWEST
-                            + " (expected: a newer release of headgate)");
+                    .isEqualTo("the cluster has format 9, but this release supports formats up to "
+                            + ClusterFormats.NEWEST + ". Start the member with a newer release of headgate.");
         } finally {
             loop.submit(disk::close).sync();
             group.shutdownGracefully(/* quietPeriod= */ 0, /* timeout= */ 5, TimeUnit.SECONDS);

@@ -189,8 +189,9 @@ final class RollingUpgradeTest {
                     two.start();
                     cluster.run(two);
                 })
-                .hasMessage("the cluster has format 1, this release knows up to 0"
-                        + " (expected: a newer release of headgate)");
+                .hasMessage(
+                        "the cluster has format 1, but this release supports formats up to 0. Start the member with a"
+                                + " newer release of headgate.");
     }
 
     @Test
@@ -200,7 +201,8 @@ final class RollingUpgradeTest {
                 .isInstanceOfSatisfying(Unavailable.class, refused -> {
                     assertThat(refused.reason()).isEqualTo(Unavailable.Reason.FORMAT);
                     assertThat(refused.definite()).isTrue();
-                    assertThat(refused).hasMessageContaining("the cluster has format 0, this takes 1");
+                    assertThat(refused)
+                            .hasMessageContaining("the cluster has format 0, but this request needs format 1");
                 });
 
         upgrade(three);

@@ -13,7 +13,7 @@ public final class AbortedException extends RuntimeException {
     private final int attempts;
 
     public AbortedException(int attempts, String lastOutcome) {
-        super(attempts + " attempts, the last one: " + lastOutcome);
+        super("aborted after " + attempts + " attempts; last outcome: " + lastOutcome);
         this.attempts = attempts;
     }
 

@@ -58,14 +58,14 @@ final class BackupFormat {
         if (bytes.getLong(0) != MAGIC) {
             throw new BackupException(
                     0,
-                    "it is no backup of a store: it begins with " + Long.toHexString(bytes.getLong(0)) + " (expected: "
+                    "not a store backup: magic number " + Long.toHexString(bytes.getLong(0)) + " (expected: "
                             + Long.toHexString(MAGIC) + ")");
         }
         if (bytes.getInt(8) != VERSION) {
             throw new BackupException(8, "format version " + bytes.getInt(8) + " (expected: " + VERSION + ")");
         }
         if (bytes.getInt(12) != checksum(bytes.slice(16, HEADER_BYTES - 16))) {
-            throw new BackupException(12, "the header's checksum does not fit");
+            throw new BackupException(12, "checksum mismatch in the header");
         }
         return new BackupHeader(bytes.getLong(16), bytes.getLong(24), bytes.getLong(32));
     }

@@ -53,7 +53,7 @@ public final class BackupReader {
         while (zeros.hasRemaining()) {
             if (zeros.get() != 0) {
                 throw new BackupException(
-                        offset - zeros.remaining() - 1, "a byte that is not 0 after the end of the state");
+                        offset - zeros.remaining() - 1, "non-zero padding after the end of the state");
             }
         }
         String sum = checkDigest();
@@ -68,16 +68,16 @@ public final class BackupReader {
         if (length < 0 || length > BackupFormat.PIECE_BYTES) {
             throw new BackupException(
                     begin,
-                    "piece " + number + ": " + length + " bytes (expected: 0.." + BackupFormat.PIECE_BYTES + ")");
+                    "chunk " + number + ": " + length + " bytes (expected: 0.." + BackupFormat.PIECE_BYTES + ")");
         }
         ByteBuffer bytes = take(length);
         if (head.getInt() != BackupFormat.checksum(number, bytes)) {
-            throw new BackupException(begin, "piece " + number + ": the checksum does not fit");
+            throw new BackupException(begin, "chunk " + number + ": checksum mismatch");
         }
         try {
             state.read(bytes);
         } catch (CodecException e) {
-            throw new BackupException(begin, "piece " + number + ": " + e.getMessage());
+            throw new BackupException(begin, "chunk " + number + ": " + e.getMessage());
         }
         return length > 0;
     }
@@ -88,10 +88,10 @@ public final class BackupReader {
         long begin = offset;
         ByteBuffer written = take(BackupFormat.DIGEST_BYTES);
         if (!written.equals(ByteBuffer.wrap(computed))) {
-            throw new BackupException(begin, "the digest of the whole does not fit");
+            throw new BackupException(begin, "SHA-256 mismatch for the whole file");
         }
         if (from.read() >= 0) {
-            throw new BackupException(offset, "bytes after the end");
+            throw new BackupException(offset, "trailing bytes after the end of the backup");
         }
         return HexFormat.of().formatHex(computed);
     }
@@ -102,8 +102,9 @@ public final class BackupReader {
             if (keyspace.slot() != header.slot() || keyspace.revision() != header.revision()) {
                 throw new BackupException(
                         0,
-                        "it holds slot " + keyspace.slot() + ", revision " + keyspace.revision() + " (expected: "
-                                + header.slot() + ", " + header.revision() + ", as its header says)");
+                        "the backup contains slot " + keyspace.slot() + ", revision " + keyspace.revision()
+                                + " (expected: " + header.slot() + ", " + header.revision()
+                                + ", according to its header)");
             }
             return keyspace;
         } catch (CodecException e) {
@@ -114,7 +115,7 @@ public final class BackupReader {
     private ByteBuffer take(int size) throws IOException {
         byte[] bytes = new byte[size];
         if (from.readNBytes(bytes, 0, size) < size) {
-            throw new BackupException(offset, "it ends too early: " + size + " bytes more were expected");
+            throw new BackupException(offset, "the file is truncated: " + size + " more bytes were expected");
         }
         offset += size;
         return ByteBuffer.wrap(bytes);

@@ -116,12 +116,12 @@ public final class EphemeralMember implements Member, AutoCloseable {
 
     @Override
     public CompletableFuture<List<MemberInfo>> change(MembershipChange change) {
-        throw new UnsupportedOperationException("a member in memory stays alone");
+        throw new UnsupportedOperationException("an in-memory member does not support membership changes");
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(long to) {
-        throw new UnsupportedOperationException("a member in memory stays alone");
+        throw new UnsupportedOperationException("an in-memory member does not support membership changes");
     }
 
     @Override

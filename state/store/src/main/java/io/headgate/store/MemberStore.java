@@ -164,11 +164,11 @@ public final class MemberStore implements Store {
             throw new Unavailable(
                     Unavailable.Reason.TIMEOUT,
                     /* definite= */ false,
-                    "no answer within " + timeout.toMillis() + " ms");
+                    "no response within " + timeout.toMillis() + " ms");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new Unavailable(
-                    Unavailable.Reason.TIMEOUT, /* definite= */ false, "interrupted while waiting for an answer");
+                    Unavailable.Reason.TIMEOUT, /* definite= */ false, "interrupted while waiting for a response");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof Unavailable answer) {
                 throw new Unavailable(answer.reason(), answer.definite(), String.valueOf(answer.getMessage()), answer);

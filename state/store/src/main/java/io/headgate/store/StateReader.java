@@ -173,8 +173,9 @@ public final class StateReader {
 
         private static void check(KeyValue version, boolean fits) {
             if (!fits) {
-                throw new CodecException(version.key() + " of revision " + version.modRevision() + ", version "
-                        + version.version() + ", lease " + version.lease() + ": does not fit to what came before");
+                throw new CodecException(
+                        version.key() + " of revision " + version.modRevision() + ", version " + version.version()
+                                + ", lease " + version.lease() + ": inconsistent with the preceding records");
             }
         }
 

@@ -276,7 +276,7 @@ public final class Transaction {
 
     private void checkOpen() {
         if (sent != null) {
-            throw new IllegalStateException("transaction " + id + " was committed (expected: not yet)");
+            throw new IllegalStateException("transaction " + id + " is already committed");
         }
     }
 

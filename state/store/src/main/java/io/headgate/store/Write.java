@@ -35,7 +35,7 @@ public sealed interface Write {
     /** A key has at least one byte, as in etcd. */
     static void checkKey(Bytes key) {
         if (key.isEmpty()) {
-            throw new IllegalArgumentException("key: empty (expected: a byte at least)");
+            throw new IllegalArgumentException("the key must not be empty");
         }
     }
 }

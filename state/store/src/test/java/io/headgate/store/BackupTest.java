@@ -57,7 +57,7 @@ class BackupTest {
         bytes[BackupFormat.HEADER_BYTES + BackupFormat.PIECE_HEAD_BYTES + BackupFormat.PIECE_BYTES + 100] ^= 1;
 
         assertThatThrownBy(() -> BackupReader.read(new ByteArrayInputStream(bytes)))
-                .hasMessageContaining("piece 1: the checksum does not fit")
+                .hasMessageContaining("chunk 1: checksum mismatch")
                 .extracting(e -> ((BackupException) e).offset())
                 .isEqualTo((long) BackupFormat.HEADER_BYTES + BackupFormat.PIECE_HEAD_BYTES + BackupFormat.PIECE_BYTES);
     }
@@ -76,7 +76,7 @@ class BackupTest {
 
         assertThatThrownBy(() -> BackupReader.read(new ByteArrayInputStream(bytes.array())))
                 .isInstanceOf(BackupException.class)
-                .hasMessage("the digest of the whole does not fit");
+                .hasMessage("SHA-256 mismatch for the whole file");
     }
 
     @HegelTest
@@ -87,7 +87,7 @@ class BackupTest {
 
         assertThatThrownBy(() -> BackupReader.read(new ByteArrayInputStream(bytes)))
                 .isInstanceOf(BackupException.class)
-                .hasMessage("the digest of the whole does not fit");
+                .hasMessage("SHA-256 mismatch for the whole file");
     }
 
     @Test
