@@ -40,19 +40,20 @@ public final class ConfigCommit {
     @Option(
             names = {"-m", "--message"},
             paramLabel = "TEXT",
-            description = "Why; for headgate history.")
+            description = "Reason for the change, shown by headgate history.")
     private String message = "";
 
     @Option(
             names = "--force",
-            description = "Also if a host loses its last endpoint for new clients, or the last site is drained.")
+            description = "Apply the change even if it leaves a host without endpoints for new clients or drains"
+                    + " the last site.")
     private boolean force;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How long to wait until every node serves it; 10s unless given, 0 for not at all.")
+            description = "How long to wait for every node to serve the change; 0 does not wait (default: 10s).")
     private Duration wait = Duration.ofSeconds(10);
 
     public StoreClientOptions client() {
@@ -112,7 +113,7 @@ public final class ConfigCommit {
             throws InterruptedException {
         for (NodeRegistry.Entry node : NodeRegistry.absent(store)) {
             if (node.state() == NodeRegistry.State.LOST) {
-                client.warn(node.node() + " is " + node.words() + ": it takes this over when it is back");
+                client.warn(node.node() + " is " + node.words() + "; it will load this revision when it returns");
             }
         }
         try (ProgressReporter work = client.waiting(() -> "waiting for the nodes")) {
@@ -132,17 +133,17 @@ public final class ConfigCommit {
                 switch (said.answer()) {
                     case SERVES -> {
                         if (told.add(node.node())) {
-                            client.warn(node.node() + " serves it");
+                            client.warn(node.node() + " serves this revision");
                         }
                     }
                     case REFUSES -> {
                         isRefused = true;
                         if (told.add(node.node())) {
-                            client.warn(node.node() + " stays at revision " + node.revision() + ": "
-                                    + String.join("; ", node.problems()));
+                            client.warn(node.node() + " rejected the change and stays at revision " + node.revision()
+                                    + ": " + String.join("; ", node.problems()));
                         }
                     }
-                    case NONE -> missing.add(node.node() + " (at " + node.revision() + ")");
+                    case NONE -> missing.add(node.node() + " (at revision " + node.revision() + ")");
                 }
             }
             if (missing.isEmpty()) {
@@ -152,7 +153,7 @@ public final class ConfigCommit {
             if (deadlineNanos - System.nanoTime() <= 0) {
                 return patience.isZero()
                         ? CommandLine.ExitCode.OK
-                        : client.failed("not yet served by " + String.join(", ", missing));
+                        : client.failed("timed out: the revision is not yet served by " + String.join(", ", missing));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

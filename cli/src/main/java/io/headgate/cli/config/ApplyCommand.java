@@ -25,18 +25,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "apply",
         description = {
-            "Put the objects of files into the configuration that the nodes of a store share: all of them or none."
-                    + " Objects that are in no file stay as they are, unless --prune is given."
+            "Apply configuration files to the shared configuration, atomically. Objects that are not in"
+                    + " the files are kept, unless --prune is set."
         },
         mixinStandardHelpOptions = true)
 public final class ApplyCommand implements Callable<Integer> {
     @Mixin
     private ConfigCommit commit = new ConfigCommit();
 
-    @Parameters(arity = "0..*", paramLabel = "FILE", description = "Configuration files, or folders of them.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "FILE",
+            description = "Configuration files, or directories that contain them.")
     private List<Path> files = List.of();
 
-    @Option(names = "--prune", description = "Remove every object that is in none of the files.")
+    @Option(names = "--prune", description = "Remove every object that is not in the files.")
     private boolean isWhole;
 
     @Option(
@@ -49,17 +52,17 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(
             names = "--base",
             paramLabel = "REVISION",
-            description = "The revision that the files were made from: objects that others have changed since are not"
-                    + " overwritten. Unless given, the one that is there now.")
+            description = "Revision that the files are based on. The change is rejected if it would overwrite a"
+                    + " later change (default: the latest revision).")
     private @Nullable Long base;
 
-    @Option(names = "--dry-run", description = "Check it and show what would change, and change nothing.")
+    @Option(names = "--dry-run", description = "Validate the files and show the changes without applying them.")
     private boolean isPreview;
 
     @Override
     public Integer call() throws InterruptedException {
         if (files.isEmpty() && removed.isEmpty()) {
-            return commit.client().failed("nothing to apply (expected: FILE..., or --remove)");
+            return commit.client().failed("nothing to apply. Pass at least one FILE, or --remove.");
         }
         ConfigFiles read;
         try {

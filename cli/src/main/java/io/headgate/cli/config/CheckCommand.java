@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate check FILE...}: validates configuration files and reports every problem. */
 @Command(
         name = "check",
-        description = "Check configuration files and print everything that is wrong with them.",
+        description = "Validate configuration files and print all errors and warnings.",
         mixinStandardHelpOptions = true)
 public final class CheckCommand implements Callable<Integer> {
 
@@ -37,13 +37,14 @@ public final class CheckCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "The files to check, each on its own.")
+    @Parameters(arity = "1..*", paramLabel = "FILE", description = "Files to validate. Each is validated separately.")
     private List<Path> files = List.of();
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "text: problems to standard error; json: an array of problems to standard output.")
+            description = "Output format: text prints problems to standard error; json prints an array of problems"
+                    + " to standard output.")
     private Output output = Output.TEXT;
 
     @Override

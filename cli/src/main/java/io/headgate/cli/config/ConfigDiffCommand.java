@@ -20,18 +20,24 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "diff",
         description = {
-            "Show, object by object and field by field, what a revision of the shared configuration changed, what"
-                    + " differs between two, or what files would change."
+            "Show the changes that a revision of the shared configuration made, the differences between"
+                    + " two revisions, or the changes that applying files would make."
         },
         mixinStandardHelpOptions = true)
 public final class ConfigDiffCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Parameters(arity = "1..*", paramLabel = "REVISION|FILE", description = "One revision, two of them, or files.")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "REVISION|FILE",
+            description = "One revision, two revisions, or configuration files.")
     private List<String> what = List.of();
 
-    @Option(names = "--prune", description = "As headgate apply --prune: objects that are in no file would go.")
+    @Option(
+            names = "--prune",
+            description =
+                    "Show objects that are not in the files as removed, as headgate apply --prune would remove them.")
     private boolean isWhole;
 
     @Override

@@ -26,7 +26,8 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 /** {@code headgate get}: prints the shared configuration as a file. */
 @Command(
         name = "get",
-        description = "Print the configuration that nodes share, or some of its objects, as a file for headgate apply.",
+        description =
+                "Print the shared configuration, or some of its objects, in the format that headgate apply" + " reads.",
         mixinStandardHelpOptions = true)
 public final class ConfigGetCommand implements Callable<Integer> {
     /** Objects in a line for people. */
@@ -38,10 +39,10 @@ public final class ConfigGetCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "OBJECT",
-            description = "Such as pools/api, or pools for all of them; everything unless given.")
+            description = "An object such as pools/api, or a kind such as pools (default: all objects).")
     private List<String> objects = List.of();
 
-    @Option(names = "--revision", paramLabel = "N", description = "As it was then; the newest unless given.")
+    @Option(names = "--revision", paramLabel = "N", description = "Revision to print (default: the latest).")
     private @Nullable Long revision;
 
     /** A configuration, or a part of it, as people edit it. */
@@ -52,30 +53,30 @@ public final class ConfigGetCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (objects.contains("nodes")) {
-            return client.failed("nodes are no objects of the configuration (expected: headgate nodes)");
+            return client.failed("nodes are not part of the configuration. Run headgate nodes to list them.");
         }
         return client.withStore(store -> {
             var shared = new ConfigRepository(store);
             ConfigRevision asked = revision == null
                     ? shared.newest()
                     : shared.revision(revision)
-                            .orElseThrow(() -> new ConfigRejectedException(
-                                    List.of("revision " + revision + " (expected: one of headgate history)")));
+                            .orElseThrow(() -> new ConfigRejectedException(List.of("revision " + revision
+                                    + " not found. Run headgate history to list the revisions.")));
             Set<ConfigObjectId> wanted = new HashSet<>();
             objects.forEach(name -> wanted.add(ConfigObjectId.parse(name)));
             Mapping document = new ConfigEditor(
                             shared, ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
                     .document(asked, wanted);
             if (document.members().isEmpty()) {
-                return client.failed("revision " + asked.number() + " has none of them (expected: "
+                return client.failed("no such object in revision " + asked.number() + ". "
                         + (asked.objects().size() > MAX_NAMED
-                                ? "some of its " + asked.objects().size() + " objects, which headgate get shows"
-                                : "one of " + asked.objects().keySet())
-                        + ")");
+                                ? "Run headgate get to see its "
+                                        + asked.objects().size() + " objects."
+                                : "Its objects are " + asked.objects().keySet() + "."));
             }
             Object plain = Objects.requireNonNull(ConfigObjects.plain(document));
-            client.warn("revision " + asked.number() + "; after editing: headgate apply --base " + asked.number()
-                    + " FILE");
+            client.warn("revision " + asked.number() + "; to apply your edits, run: headgate apply --base "
+                    + asked.number() + " FILE");
             client.print(text(plain), plain);
             return CommandLine.ExitCode.OK;
         });

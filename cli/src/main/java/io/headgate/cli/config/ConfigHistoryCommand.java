@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
 /** {@code headgate history}: lists the revisions of the shared configuration with their authors, times and reasons. */
 @Command(
         name = "history",
-        description = "List who changed the configuration that nodes share, or their secret, newest first.",
+        description = "List the revisions of the shared configuration and the rotations of the nodes' secret,"
+                + " newest first.",
         mixinStandardHelpOptions = true)
 public final class ConfigHistoryCommand implements Callable<Integer> {
     private static final int MAX_NAMED = 4;
@@ -25,7 +26,7 @@ public final class ConfigHistoryCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Option(names = "--limit", paramLabel = "N", description = "How many; 20 unless given.")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of entries (default: 20).")
     private int limit = 20;
 
     @Override
@@ -43,7 +44,10 @@ public final class ConfigHistoryCommand implements Callable<Integer> {
                     Column.text("MESSAGE"));
             SecretRotation.history(store, limit, ConfigHistoryCommand::row, ConfigHistoryCommand::row)
                     .forEach(table::row);
-            client.print(table.isEmpty() ? "no configuration yet: headgate apply FILE\n" : table.render());
+            client.print(
+                    table.isEmpty()
+                            ? "no configuration yet. Run headgate apply FILE to create one.\n"
+                            : table.render());
             return CommandLine.ExitCode.OK;
         });
     }

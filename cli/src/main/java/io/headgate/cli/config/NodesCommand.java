@@ -32,8 +32,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "nodes",
         description = {
-            "List the nodes that share a configuration, and what they serve. A node that has died stays in the list"
-                    + " until it is back, or removed."
+            "List the nodes that share the configuration and the revision that each serves. A lost or"
+                    + " stopped node stays listed until it returns or is removed."
         },
         subcommands = NodesCommand.Remove.class,
         mixinStandardHelpOptions = true)
@@ -53,7 +53,7 @@ public final class NodesCommand implements Callable<Integer> {
             absent.forEach(node -> rows.add(RowCells.of(NodeRow.ABSENT, NodeRow.ABSENT.json(node))));
             client.print(
                     rows.isEmpty()
-                            ? "no node is there\n"
+                            ? "no nodes are registered\n"
                             : TextTable.of(rows).render() + zones(nodes) + scaling(ScalingController.orders(store)),
                     rows.stream().map(RowCells::json).toList());
             return CommandLine.ExitCode.OK;
@@ -63,13 +63,13 @@ public final class NodesCommand implements Callable<Integer> {
     /** {@code headgate nodes remove}. */
     @Command(
             name = "remove",
-            description = "Take nodes off the list that are lost or stopped, and will not come back.",
+            description = "Remove lost or stopped nodes from the node registry.",
             mixinStandardHelpOptions = true)
     static final class Remove implements Callable<Integer> {
         @Mixin
         private StoreClientOptions client = new StoreClientOptions();
 
-        @Parameters(arity = "1..*", paramLabel = "NODE", description = "As headgate nodes names it.")
+        @Parameters(arity = "1..*", paramLabel = "NODE", description = "Node name, as listed by headgate nodes.")
         private List<String> names = List.of();
 
         @Override
@@ -81,7 +81,7 @@ public final class NodesCommand implements Callable<Integer> {
                 }
                 client.print(
                         removed.stream()
-                                .map(node -> node.node() + ", " + node.words() + ", is removed\n")
+                                .map(node -> "removed " + node.node() + " (" + node.words() + ")\n")
                                 .collect(Collectors.joining()),
                         removed);
                 return CommandLine.ExitCode.OK;

@@ -10,20 +10,24 @@ import picocli.CommandLine.Parameters;
 /** {@code headgate rollback}: commits a new revision with the contents of an earlier one. */
 @Command(
         name = "rollback",
-        description = "Make the shared configuration what it was at a revision. That is a new revision, too.",
+        description = "Roll the shared configuration back to an earlier revision. This creates a new revision and"
+                + " leaves site drains unchanged.",
         mixinStandardHelpOptions = true)
 public final class RollbackCommand implements Callable<Integer> {
     @Mixin
     private ConfigCommit commit = new ConfigCommit();
 
-    @Parameters(index = "0", paramLabel = "REVISION", description = "One of headgate history.")
+    @Parameters(
+            index = "0",
+            paramLabel = "REVISION",
+            description = "Revision to restore, as listed by headgate history.")
     private long revision;
 
     @Override
     public Integer call() throws InterruptedException {
         return commit.run(
                 Path.of("").toAbsolutePath(),
-                "as revision " + revision,
+                "rollback to revision " + revision,
                 (editor, signature) -> editor.rollback(revision, commit.force(), signature));
     }
 }

@@ -38,39 +38,42 @@ public final class SiteDrainCommand implements Callable<Integer> {
     @Mixin
     private ConfigCommit commit = new ConfigCommit();
 
-    @Parameters(index = "0", paramLabel = "site", description = "The word site.")
+    @Parameters(index = "0", paramLabel = "site", description = "The literal word site.")
     private String kind = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "A site of the shared configuration.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NAME",
+            description = "Name of a site in the shared configuration.")
     private String site = "";
 
     @Option(
             names = OVER,
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description =
-                    "Let clients leave one after the other, the last ones after this time; all at once unless given.")
+            description = "Move clients away gradually over this period (default: all at once).")
     private @Nullable Duration over;
 
     @Option(
             names = SHARE,
             paramLabel = "PERCENT",
-            description = "Let this part of the clients leave, such as 5%%; all of them unless given.")
+            description = "Percentage of clients to move away, such as 5%% (default: all).")
     private String share = "100%";
 
     @Option(
             names = FOR,
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "Let them come back by themselves after this time.")
+            description = "Undrain the site automatically after this time.")
     private @Nullable Duration lasting;
 
     public static CommandLine drain() {
-        return named(DRAIN, "Send no new clients to a site. Those that are there may stay.");
+        return named(DRAIN, "Stop sending new clients to a site. Clients that still reach it are served.");
     }
 
     public static CommandLine undrain() {
-        CommandLine undrain = named("undrain", "Send clients to a site again.");
+        CommandLine undrain = named("undrain", "Resume sending clients to a drained site.");
         for (String option : List.of(OVER, SHARE, FOR)) {
             undrain.getCommandSpec().remove(undrain.getCommandSpec().findOption(option));
         }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code headgate wait}: waits until every node serves a revision. */
 @Command(
         name = "wait",
-        description = "Wait until every node serves a revision of the shared configuration, or a newer one.",
+        description = "Wait until every node serves the given revision of the shared configuration, or a newer one.",
         mixinStandardHelpOptions = true)
 public final class WaitCommand implements Callable<Integer> {
     private static final DurationBounds PATIENCE = new DurationBounds(Duration.ofMillis(1), Duration.ofHours(1));
@@ -24,14 +24,18 @@ public final class WaitCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "REVISION", description = "The newest unless given.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "REVISION",
+            description = "Revision to wait for (default: the latest).")
     private @Nullable Long revision;
 
     @Option(
             names = "--for",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How long at most; 1m unless given.")
+            description = "Maximum time to wait (default: 1m).")
     private Duration patience = Duration.ofMinutes(1);
 
     @Override

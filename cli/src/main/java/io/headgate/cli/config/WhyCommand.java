@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 /** {@code headgate why}: shows the revisions that changed an object of the shared configuration. */
 @Command(
         name = "why",
-        description =
-                "Say who or what has changed an object of the shared configuration, when, why and how; newest first.",
+        description = "Show the change history of one object of the shared configuration, newest first: author,"
+                + " time, message and diff.",
         mixinStandardHelpOptions = true)
 public final class WhyCommand implements Callable<Integer> {
     private static final int MOST = 10;
@@ -33,7 +33,10 @@ public final class WhyCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Parameters(arity = "1..2", paramLabel = "OBJECT", description = "Such as site east, pool api, or pools/api.")
+    @Parameters(
+            arity = "1..2",
+            paramLabel = "OBJECT",
+            description = "The object, such as site east, pool api or pools/api.")
     private List<String> words = List.of();
 
     @Override
@@ -46,7 +49,7 @@ public final class WhyCommand implements Callable<Integer> {
                             ConfigFiles.elsewhere(Path.of("").toAbsolutePath()))
                     .changes(id, MOST);
             if (changes.isEmpty()) {
-                return client.failed(id + " (expected: an object of the newest revision; headgate get lists them)");
+                return client.failed(id + " not found in the latest revision. Run headgate get to list the objects.");
             }
             var text = new StringBuilder();
             for (Change change : changes) {

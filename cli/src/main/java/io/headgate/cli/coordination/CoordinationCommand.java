@@ -12,8 +12,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "coordination",
         description = {
-            "Say which operations need other processes, and what happens when none can be reached.",
-            "With a subcommand: look at a design of your own."
+            "List which operations need coordination between nodes, and how each behaves during a network"
+                    + " partition.",
+            "The subcommands analyse a design of your own."
         },
         subcommands = {ClaimCommands.Check.class, ClaimCommands.Explain.class, ClaimCommands.Frontier.class},
         mixinStandardHelpOptions = true)
@@ -21,7 +22,7 @@ public final class CoordinationCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The table; docs/guides/shared-configuration.md has it too, and a test compares them. */
+    /** The table; docs/reference/partitions.md has it too, and a test compares them. */
     public static String table() {
         var table =
                 new TextTable(Column.text("OPERATION"), Column.text("NEEDS"), Column.text("BY"), Column.text("ALONE"));

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate dns diff NOW THEN}: shows how another configuration would change clients' DNS responses. */
 @Command(
         name = "diff",
-        description = "Say which clients another configuration would send to another site, before it is in force.",
+        description = "Show which client networks a proposed configuration would send to a different site.",
         mixinStandardHelpOptions = true)
 final class DnsDiffCommand implements Callable<Integer> {
     /** What people read; json has all. */
@@ -40,10 +40,10 @@ final class DnsDiffCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "NOW", description = "The configuration file that is in force.")
+    @Parameters(index = "0", paramLabel = "NOW", description = "The current configuration file.")
     private Path now = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "THEN", description = "The configuration file to compare it with.")
+    @Parameters(index = "1", paramLabel = "THEN", description = "The proposed configuration file.")
     private Path then = Path.of("");
 
     @Mixin
@@ -97,18 +97,19 @@ final class DnsDiffCommand implements Callable<Integer> {
                 text.append('\n').append(table(change.moves()));
             }
         }
-        return text.isEmpty() ? "no host is answered by site in both files\n" : text.toString();
+        return text.isEmpty() ? "no host has a DNS policy in both files\n" : text.toString();
     }
 
     private static String summary(DnsMapChange change) {
         int networks = change.moves().size();
         String moved =
-                networks == 0 ? "nobody moves" : networks + (networks == 1 ? " network moves" : " networks move");
+                networks == 0 ? "no networks move" : networks + (networks == 1 ? " network moves" : " networks move");
         return change.host() + ": " + moved
                 + (change.movedPercent() == null
                         ? ""
                         : ", " + shown(change.movedPercent()) + "% of the demand; mean round trip "
-                                + shown(change.nowMillis()) + " ms now, " + shown(change.thenMillis()) + " ms then");
+                                + shown(change.nowMillis()) + " ms before, " + shown(change.thenMillis())
+                                + " ms after");
     }
 
     private static String table(List<DnsMapChange.Move> moves) {
@@ -124,7 +125,7 @@ final class DnsDiffCommand implements Callable<Integer> {
                     shown(move.toMillis()));
         }
         int more = moves.size() - MAX_ROWS;
-        return table.render() + (more > 0 ? "and " + more + " more: -o json\n" : "");
+        return table.render() + (more > 0 ? "and " + more + " more (use -o json to list all)\n" : "");
     }
 
     /** {@code -} for what is not known. */

@@ -18,19 +18,19 @@ import picocli.CommandLine.Spec;
 /** {@code headgate dns explain HOST CLIENT}: explains the DNS response that a client would receive. */
 @Command(
         name = "explain",
-        description = "Say what a client is answered for a host, and why.",
+        description = "Show which sites DNS returns to a client for a host, and why.",
         mixinStandardHelpOptions = true)
 final class DnsExplainCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "HOST", description = "The name that is asked for.")
+    @Parameters(index = "0", paramLabel = "HOST", description = "The queried host name.")
     private String host = "";
 
     @Parameters(
             index = "1",
             paramLabel = "CLIENT",
-            description = "The client's address, or that of its resolver if it does not tell the client's.")
+            description = "IP address of the client, or of its resolver if that sends no EDNS Client Subnet.")
     private String client = "";
 
     @Mixin
@@ -59,10 +59,8 @@ final class DnsExplainCommand implements Callable<Integer> {
                     site.reason());
         }
         return explained.host() + " for " + explained.client() + ": policy " + explained.policy() + ", ttl "
-                + explained.ttlSeconds() + "s, the same for all of " + explained.network() + "\n"
-                + (explained.outcome().isEmpty() ? "" : explained.outcome() + "\n")
-                + "\n"
-                + table.render();
+                + explained.ttlSeconds() + "s, scope " + explained.network() + "\n"
+                + (explained.outcome().isEmpty() ? "" : explained.outcome() + "\n") + "\n" + table.render();
     }
 
     /** {@code -} if the host has no such address. */

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate dns map [HOST]}: prints which client networks are sent to which sites. */
 @Command(
         name = "map",
-        description = "Show which sites are answered to which networks.",
+        description = "Show which sites DNS returns to each client network.",
         mixinStandardHelpOptions = true)
 public final class DnsMapCommand implements Callable<Integer> {
     @Spec
@@ -25,7 +25,7 @@ public final class DnsMapCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "HOST",
-            description = "The name that is asked for; all hosts unless given.")
+            description = "Host name to show (default: all hosts).")
     private String host = "";
 
     @Mixin
@@ -50,6 +50,7 @@ public final class DnsMapCommand implements Callable<Integer> {
                     DnsExplainer.shown(network.answeredByType()),
                     String.join(" ", network.order()));
         }
-        return table.render() + (networks.more() == 0 ? "" : "and " + networks.more() + " more: --file FILE\n");
+        return table.render()
+                + (networks.more() == 0 ? "" : "and " + networks.more() + " more (use --file FILE to list all)\n");
     }
 }

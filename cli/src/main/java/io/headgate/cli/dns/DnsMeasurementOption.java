@@ -14,8 +14,7 @@ final class DnsMeasurementOption {
             names = "--measured",
             paramLabel = "REPORT",
             arity = "1..*",
-            description =
-                    "What nodes have measured: the files of headgate run --round-trips, one or more of each node.")
+            description = "Round-trip reports written by headgate run --round-trips, at least one per node.")
     private List<Path> reports = List.of();
 
     /** @throws IOException naming the file that cannot be used */

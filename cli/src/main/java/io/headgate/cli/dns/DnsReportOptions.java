@@ -32,7 +32,8 @@ final class DnsReportOptions {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Ask this configuration file instead of a running node. What is down is not known then.")
+            description = "Evaluate this configuration file instead of querying a running node. Health is not"
+                    + " taken into account.")
     private @Nullable Path file;
 
     @Mixin
@@ -77,8 +78,8 @@ final class DnsReportOptions {
             reply = client.get(path);
         } catch (ConnectException e) {
             throw new IOException(
-                    "nobody answers on " + address + " (expected: a node that runs with admin: { bind: \"" + address
-                            + "\" }, or --file FILE)",
+                    "cannot connect to " + address + ". Check that a node is running with admin: { bind: \"" + address
+                            + "\" }, or use --file FILE.",
                     e);
         }
         if (reply.status() != 200) {

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate dns solve FILE MAP}: computes a network-to-site map from measured round-trip times and demand. */
 @Command(
         name = "solve",
-        description = "Make the next map of sites from what nodes have measured, and say what it would change.",
+        description = "Compute the next GeoDNS map from the nodes' round-trip reports and show what it would change.",
         mixinStandardHelpOptions = true)
 final class DnsSolveCommand implements Callable<Integer> {
     private static final int MAX_ROWS = 50;
@@ -51,21 +51,24 @@ final class DnsSolveCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The configuration file. Its sites need a capacity.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The configuration file. Each site needs a capacity.")
     private Path file = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "MAP", description = "The map of dns.maps, one with a file of its own.")
+    @Parameters(
+            index = "1",
+            paramLabel = "MAP",
+            description = "Name of a map in dns.maps. The map must have a file key.")
     private String name = "";
 
     @Mixin
     private DnsMeasurementOption measured = new DnsMeasurementOption();
 
-    @Option(names = "--down", paramLabel = "SITE", description = "A site that serves nobody; repeatable.")
+    @Option(names = "--down", paramLabel = "SITE", description = "Treat this site as down. Repeatable.")
     private List<String> down = List.of();
 
     @Option(
             names = "--write",
-            description = "Put the map in the place of the one before; nodes follow within a second.")
+            description = "Replace the map file with the result. Nodes that read the file reload it within a second.")
     private boolean write;
 
     @Mixin
@@ -87,10 +90,10 @@ final class DnsSolveCommand implements Callable<Integer> {
             if (clients.isEmpty()) {
                 throw new IOException(
                         measurements.hasClients(names, nowSeconds)
-                                ? "too few connections were measured (expected: at least " + FleetRoundTrips.ENOUGH
-                                        + " from one network; a node measures some of them only)"
-                                : "no clients are known (expected: --measured with reports of the last 15 minutes from "
-                                        + ProblemCollector.listed(names) + ")");
+                                ? "too few connections were measured. A network needs at least "
+                                        + FleetRoundTrips.ENOUGH + " samples, and nodes sample only some connections."
+                                : "no client measurements found. Pass --measured with reports from the"
+                                        + " last 15 minutes for " + ProblemCollector.listed(names) + ".");
             }
             MapPlan plan = MapSolver.solve(new MapProblem(sites, clients, before, MapGoals.DEFAULT));
             if (write) {
@@ -108,10 +111,7 @@ final class DnsSolveCommand implements Callable<Integer> {
         switch (output.format()) {
             case TABLE -> {
                 out.print(render(solution));
-                out.println(
-                        write
-                                ? "written to " + target
-                                : "not written (expected: --write to put it into " + target + ")");
+                out.println(write ? "written to " + target : "dry run. Use --write to save the map to " + target);
             }
             case JSON -> out.print(new String(Json.page(solution), StandardCharsets.UTF_8));
         }
@@ -126,7 +126,8 @@ final class DnsSolveCommand implements Callable<Integer> {
             }
         }
         throw new ParameterException(
-                spec.commandLine(), file + ": no dns.maps." + name + ".file (expected: a map with a file of its own)");
+                spec.commandLine(),
+                file + ": dns.maps." + name + ".file is not set. Set it to the file that the map is written to.");
     }
 
     private List<MapProblem.Site> sites(Configuration frontDoor) {
@@ -136,7 +137,8 @@ final class DnsSolveCommand implements Callable<Integer> {
             if (capacity == null) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        file + ": no sites." + site.name() + ".capacity (expected: new connections a second)");
+                        file + ": sites." + site.name()
+                                + ".capacity is not set. Set it to the site's capacity in new connections per second.");
             }
             MapProblem.State state = site.isDrained() ? MapProblem.State.DRAINED : MapProblem.State.UP;
             sites.add(new MapProblem.Site(
@@ -169,8 +171,8 @@ final class DnsSolveCommand implements Callable<Integer> {
     private static String render(DnsMapSolution solution) {
         return String.format(
                         Locale.ROOT,
-                        "%d networks, %.1f connections/s, mean round trip %s ms;"
-                                + " %.1f%% of them move now, %.1f%% later%n%n",
+                        "%d networks, %.1f connections/s, mean round trip %s ms; %.1f%% of the demand"
+                                + " moves now, %.1f%% later%n%n",
                         solution.networks(),
                         solution.connectionsPerSecond(),
                         DnsDiffCommand.shown(solution.meanMillis()),
@@ -186,13 +188,13 @@ final class DnsSolveCommand implements Callable<Integer> {
                 text("SITE"), text("STATE"), number("CONNECTIONS/S"), number("OF CAPACITY %"), text("IF IT WERE LOST"));
         for (DnsMapSolution.Site site : sites) {
             Double unborne = site.unborneIfLost();
-            String borne = unborne == null ? "-" : "the others can bear it";
+            String borne = unborne == null ? "-" : "other sites have room";
             table.row(
                     site.site(),
                     site.state(),
                     DnsDiffCommand.shown(site.connectionsPerSecond()),
                     DnsDiffCommand.shown(site.percentOfCapacity()),
-                    unborne == null || unborne == 0 ? borne : DnsDiffCommand.shown(unborne) + "/s too many");
+                    unborne == null || unborne == 0 ? borne : DnsDiffCommand.shown(unborne) + "/s over capacity");
         }
         return table.render();
     }
@@ -211,6 +213,6 @@ final class DnsSolveCommand implements Callable<Integer> {
                     change.reason());
         }
         int more = changes.size() - MAX_ROWS;
-        return table.render() + (more > 0 ? "and " + more + " more: -o json\n" : "");
+        return table.render() + (more > 0 ? "and " + more + " more (use -o json to list all)\n" : "");
     }
 }

@@ -65,7 +65,8 @@ final class LocalCopyWriter implements AutoCloseable {
         } catch (IOException e) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    "revision " + copy.revision().number() + " is served but not kept for a start without the store: "
+                    "could not save a local copy of revision " + copy.revision().number()
+                            + "; the node serves it, but cannot restart with it while the store is unavailable: "
                             + e.getMessage());
         }
     }

@@ -212,7 +212,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
                 node.store().toString(),
                 files == null ? null : files.toString(),
                 isUp,
-                isUp ? null : now == null ? "it has not answered yet" : now.why(),
+                isUp ? null : now == null ? "no response from the store yet" : now.why(),
                 found == null ? 0 : found.revision().number(),
                 present(),
                 knownSecrets());
@@ -234,7 +234,9 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
             return Files.readString(kept);
         } catch (IOException e) {
             events.publish(
-                    NodeEvent.Kind.PROBLEM, kept + ": " + e + " (expected: a file that the node can make and read)");
+                    NodeEvent.Kind.PROBLEM,
+                    "could not create or read the node identity file " + kept + ": " + e
+                            + ". Check the permissions of the data directory.");
             return UUID.randomUUID().toString();
         }
     }

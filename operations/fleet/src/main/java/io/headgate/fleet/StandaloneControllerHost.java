@@ -133,7 +133,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
                 inFile.forEach((key, value) -> store.put(Bytes.of(key), Bytes.of(value)));
             }
             case Attempt.Failed<Kept>(var why) ->
-                LOG.warn("{}: {} (expected: what a node has written there); it begins anew", file, why);
+                LOG.warn("cannot parse the state file {}: {}; starting with empty state", file, why);
         }
     }
 
@@ -155,7 +155,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
                 PrivateFiles.replace(file, Json.line(new Kept(values)).getBytes(StandardCharsets.UTF_8));
                 inFile = values;
             } catch (IOException e) {
-                LOG.warn("{}: {}; after a restart it begins anew", file, e.toString());
+                LOG.warn("cannot write the state file {}: {}; this state will be lost on restart", file, e.toString());
             }
         }
         written = now;

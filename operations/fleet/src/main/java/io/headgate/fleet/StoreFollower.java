@@ -310,9 +310,9 @@ public final class StoreFollower implements AutoCloseable {
     private void tellNameIsTaken() {
         events.publish(
                 NodeEvent.Kind.PROBLEM,
-                "another node has the name " + node.name()
-                        + " (expected: a node.name of its own); this one is not"
-                        + " among headgate nodes, nor does it share health checks");
+                "another node is already named " + node.name()
+                        + ". This node is not listed by headgate nodes and does not share health checks. Give it a"
+                        + " unique node.name.");
     }
 
     private void hear(List<io.headgate.store.Event> events) {
@@ -350,9 +350,9 @@ public final class StoreFollower implements AutoCloseable {
         LocalConfigCopy found = newest;
         events.publish(
                 NodeEvent.Kind.STORE,
-                node.store() + (now.isUp() ? " answers" : " cannot be used: " + now.why()) + "; "
+                node.store() + (now.isUp() ? " is reachable" : " is unavailable: " + now.why()) + "; "
                         + (found == null
-                                ? "no configuration yet: headgate apply"
+                                ? "no configuration yet (run headgate apply)"
                                 : "revision " + found.revision().number() + " is the newest known"));
     }
 }

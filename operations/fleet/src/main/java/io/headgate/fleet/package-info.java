@@ -17,7 +17,7 @@
  * <h2>Store keys</h2>
  *
  * <p>All keys are below {@code /headgate/}, with one prefix for each subject, so that a store's owner can let nodes
- * write there and nowhere else. Put new keys below a new prefix, and add it here and to docs/guides/shared-configuration.md.
+ * write there and nowhere else. Put new keys below a new prefix, and add it here and to docs/reference/partitions.md.
  *
  * <ul>
  *   <li>{@code config/}: the configuration; {@code fleet.config} describes the layout.

@@ -57,8 +57,8 @@ final class ConfigChangeApplier {
                 .map(ConfigObjectId::name)
                 .sorted()
                 .collect(Collectors.joining(", "));
-        throw new ConfigRejectedException(List.of(id.kind().replaceFirst("s$", "") + " " + id.name() + " (expected: "
-                + (known.isEmpty() ? "a configuration with " + id.kind() : "one of " + known) + ")"));
+        throw new ConfigRejectedException(List.of(id.kind().replaceFirst("s$", "") + " " + id.name() + " not found ("
+                + (known.isEmpty() ? "the configuration has no " + id.kind() : "expected: one of " + known) + ")"));
     }
 
     /** Who describes a site and does not say whether it is drained does not decide that. */
@@ -90,12 +90,12 @@ final class ConfigChangeApplier {
         Member next;
         if (wanted.site() == null) {
             if (all != null && all.value() instanceof Mapping) {
-                throw misplaced(wanted, "the name of a site, as it has endpoints by site");
+                throw misplaced(wanted, "the pool lists its endpoints by site. Specify a site.");
             }
             next = list(wanted.endpoints(), all, pool);
         } else {
             if (all == null || !(all.value() instanceof Mapping bySite)) {
-                throw misplaced(wanted, "no site, as its endpoints have none");
+                throw misplaced(wanted, "the pool does not list its endpoints by site. Omit the site.");
             }
             next = with(
                     wanted.site(), list(wanted.endpoints(), bySite.members().get(wanted.site()), pool), all, bySite);
@@ -104,8 +104,8 @@ final class ConfigChangeApplier {
     }
 
     private static ConfigRejectedException misplaced(ConfigChange.Endpoints wanted, String expected) {
-        return new ConfigRejectedException(List.of("endpoints of pool " + wanted.pool()
-                + (wanted.site() == null ? "" : " at " + wanted.site()) + " (expected: " + expected + ")"));
+        return new ConfigRejectedException(List.of("cannot set the endpoints of pool " + wanted.pool()
+                + (wanted.site() == null ? "" : " at " + wanted.site()) + ": " + expected));
     }
 
     /** {@code object} with another member, at the same place if it has one of that name. */

@@ -165,9 +165,9 @@ public final class ConfigEditor {
 
     private ConfigRevision required(long number) {
         return shared.revision(number)
-                .orElseThrow(() ->
-                        new ConfigRejectedException(List.of("revision " + number + " (expected: one of the newest "
-                                + ConfigRepository.KEPT + "; headgate history lists them)")));
+                .orElseThrow(() -> new ConfigRejectedException(
+                        List.of("revision " + number + " not found. Only the latest " + ConfigRepository.KEPT
+                                + " are guaranteed to be kept; run headgate history to list them.")));
     }
 
     @FunctionalInterface
@@ -236,7 +236,7 @@ public final class ConfigEditor {
                         next.keySet().stream().map(ConfigObjectId::toString).toList();
                 conflicts.add(id + ": no such object"
                         + ProblemCollector.didYouMean(SpellingSuggestions.to(id.toString(), names))
-                        + " (expected: one of headgate get)");
+                        + " (headgate get lists the objects)");
             }
         }
         if (!conflicts.isEmpty()) {
@@ -280,9 +280,9 @@ public final class ConfigEditor {
         if (was == null ? is == null : isKeptAlike(was, is)) {
             return Optional.empty();
         }
-        String what = is == null ? "removed since" : "changed at revision " + is.changed() + ", after";
-        return Optional.of(id + ": " + what + " revision " + from.number()
-                + ", which this change is made from (expected: a change of what is there now; headgate diff shows it)");
+        String what = is == null ? "removed after" : "changed at revision " + is.changed() + ", after";
+        return Optional.of(id + ": " + what + " base revision " + from.number()
+                + ". Run headgate diff to see the conflict, then redo your change on the latest revision.");
     }
 
     /**
@@ -309,7 +309,7 @@ public final class ConfigEditor {
             fresh.removeAll(ConfigRisks.of(served));
             if (!fresh.isEmpty()) {
                 throw new ConfigRejectedException(fresh.stream()
-                        .map(risk -> risk + " (expected: --force, if that is meant)")
+                        .map(risk -> risk + ". Use --force if this is intended.")
                         .toList());
             }
         }

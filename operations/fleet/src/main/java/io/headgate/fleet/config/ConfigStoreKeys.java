@@ -89,8 +89,8 @@ final class ConfigStoreKeys {
 
     /** Somebody else writes below {@link #ROOT}, or has deleted from there. */
     static IllegalStateException damaged(String what) {
-        return new IllegalStateException("the configuration in the store is damaged: " + what
-                + " (expected: keys below " + ROOT + " that only headgate writes)");
+        return new IllegalStateException("the configuration in the store is corrupt: " + what
+                + ". Make sure that only Headgate writes keys under " + ROOT);
     }
 
     static KeyRange objects(String batch) {

@@ -41,8 +41,8 @@ record RevisionDraft(
     /** A value that the store takes. */
     static Bytes sized(String what, Bytes value) {
         if (value.size() > RevisionLimits.MAX_VALUE_BYTES) {
-            throw new ConfigRejectedException(List.of(what + ": " + value.size() + " bytes (expected: at most "
-                    + RevisionLimits.MAX_VALUE_BYTES + " as JSON)"));
+            throw new ConfigRejectedException(List.of(what + " is too large: " + value.size()
+                    + " bytes (expected: at most " + RevisionLimits.MAX_VALUE_BYTES + " as JSON)"));
         }
         return value;
     }

@@ -122,8 +122,8 @@ public final class SiteDrainState {
                 ConfigProblem.Kind.VALUE,
                 written.keyAt(),
                 "sites." + id.name(),
-                "it stays drained, as nothing is said of that (expected: headgate undrain site " + id.name()
-                        + ", or drain: false, if clients are to come again)",
+                "the site stays drained because the file does not set drain. To undrain it, run headgate"
+                        + " undrain site " + id.name() + " or set drain: false.",
                 List.of());
     }
 }

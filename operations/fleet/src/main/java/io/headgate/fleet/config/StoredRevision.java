@@ -42,7 +42,7 @@ sealed interface StoredRevision {
         Changed changed = Json.read(text.toArray(), Changed.class);
         if (changed.layout != LAYOUT) {
             throw new IllegalStateException("revision " + changed.number + " of the configuration has layout "
-                    + changed.layout + " (expected: " + LAYOUT + "; it takes a newer release of headgate)");
+                    + changed.layout + " (expected: " + LAYOUT + "). Upgrade to a newer release of Headgate.");
         }
         return changed;
     }

@@ -59,7 +59,7 @@ public final class LeaderLease {
         private static final long serialVersionUID = 1;
 
         private LostException(String loop, String node) {
-            super(node + " does not act for " + loop + " any more", null, false, false);
+            super(node + " no longer holds the leader lease for " + loop, null, false, false);
         }
     }
 

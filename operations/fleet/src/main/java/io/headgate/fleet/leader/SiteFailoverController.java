@@ -51,7 +51,7 @@ public final class SiteFailoverController implements SingletonController<SiteFai
     public record Decision(String site, boolean isDrained, String why) {
         /** {@code site east is drained: lost ...}, once that is done. */
         public String words() {
-            return "site " + site + (isDrained ? " is drained: " : " is back: ") + why;
+            return "site " + site + (isDrained ? " is drained: " : " is undrained: ") + why;
         }
     }
 

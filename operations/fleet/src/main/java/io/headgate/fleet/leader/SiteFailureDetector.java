@@ -77,7 +77,9 @@ final class SiteFailureDetector {
             boolean isThere = nodes.containsKey(site.name());
             if (site.isDrained() && site.isByLoop() && isThere && nowNanos - its.sinceNanos >= BACK_NANOS) {
                 decisions.add(new Decision(
-                        site.name(), /* isDrained= */ false, String.join(", ", its.nodes) + " back for 60 s"));
+                        site.name(),
+                        /* isDrained= */ false,
+                        "recovered: " + String.join(", ", its.nodes) + " reporting for 60 s"));
             } else if (!site.isDrained()
                     && !isThere
                     && !takesOne
@@ -87,7 +89,7 @@ final class SiteFailureDetector {
                 decisions.add(new Decision(
                         site.name(),
                         /* isDrained= */ true,
-                        "lost: nothing has been heard of " + String.join(", ", its.nodes) + " for 20 s"));
+                        "lost: no report from " + String.join(", ", its.nodes) + " for 20 s"));
             }
         }
         return decisions;

@@ -103,8 +103,8 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             socket = new DatagramSocket(bind);
         } catch (IOException e) {
             throw new IOException(
-                    "node.gossip: " + BoundAddresses.shown(bind) + ": " + e.getMessage()
-                            + " (expected: an address of this machine and a port that is free for UDP)",
+                    "node.gossip: cannot bind " + BoundAddresses.shown(bind) + ": " + e.getMessage()
+                            + ". Use an address of this machine and a free UDP port.",
                     e);
         }
         thread = Thread.ofPlatform().daemon().name("headgate-gossip").start(this::run);

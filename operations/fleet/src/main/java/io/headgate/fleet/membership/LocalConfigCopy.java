@@ -63,7 +63,7 @@ public record LocalConfigCopy(
             // JSON's null is nothing, too.
             case Attempt.Made<LocalConfigCopy>(var copy) -> Optional.ofNullable(copy);
             case Attempt.Failed<LocalConfigCopy>(var why) -> {
-                LOG.warn("{}: {} (expected: what a node has written there); the store has to answer first", file, why);
+                LOG.warn("cannot parse the local configuration copy {}: {}; waiting for the store instead", file, why);
                 yield Optional.empty();
             }
         };

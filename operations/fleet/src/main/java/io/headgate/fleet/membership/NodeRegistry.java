@@ -132,7 +132,7 @@ public final class NodeRegistry {
         return store.run(IsolationLevel.SERIALIZABLE, transaction -> {
             if (transaction.get(NodeReport.key(node)).isPresent()) {
                 throw new ConfigRejectedException(
-                        List.of(node + " is there (expected: a node that is lost or stopped)"));
+                        List.of("node " + node + " is still running. Only lost or stopped nodes can be removed."));
             }
             Entry entry = transaction
                     .get(key(node))
@@ -147,7 +147,7 @@ public final class NodeRegistry {
     private static ConfigRejectedException unknown(String node, List<String> names) {
         return new ConfigRejectedException(
                 List.of("no node " + node + ProblemCollector.didYouMean(SpellingSuggestions.to(node, names))
-                        + " (expected: one that headgate nodes lists as lost or stopped)"));
+                        + " (headgate nodes lists the lost and stopped nodes)"));
     }
 
     /** Writes down who has come and who has gone since the last look. Costs nothing if nobody has. */

@@ -44,29 +44,29 @@ public final class NodeRow {
             .with(
                     text("node", "The name of the node.", NodeRegistry.Entry::node, shown("NODE")),
                     optionalText(
-                            "site", "Where it was; null: none was given.", NodeRegistry.Entry::site, shown("SITE")),
+                            "site", "The node's site; null if it has none.", NodeRegistry.Entry::site, shown("SITE")),
                     count(
                             "revision",
-                            "The last revision that it was seen to serve; 0 for none.",
+                            "The last revision that the node reported serving; 0 for none.",
                             NodeRegistry.Entry::revision,
                             shown("REVISION")),
                     word(
                             "state",
-                            "How it is, as far as the others know.",
+                            "The node's state, as seen by the other nodes.",
                             Arrays.stream(NodeRegistry.State.values())
                                     .map(NodeRegistry.State::code)
                                     .toList(),
                             entry -> entry.state().code()),
                     text(
                             "since",
-                            "When that was noticed; empty: nobody was there to see it.",
+                            "When the state was detected; empty if no other node was running to detect it.",
                             NodeRegistry.Entry::since),
                     words(SINCE, _ -> NOTHING),
                     number(SECRET, _ -> NOTHING),
                     words(
                             PROBLEM,
                             row -> NodeRegistry.Entry.words(row.text("state"), row.text("since"))
-                                    + " (headgate nodes remove " + row.text("node") + ", if it will not come back)"));
+                                    + " (if permanent, run headgate nodes remove " + row.text("node") + ")"));
 
     private NodeRow() {}
 
@@ -80,39 +80,45 @@ public final class NodeRow {
         return Relation.<NodeReport>of("NodeReport")
                 .with(
                         text("node", "The name of the node.", NodeReport::node, shown("NODE")),
-                        optionalText("site", "Where it is; null: none was given.", NodeReport::site, shown("SITE")),
-                        text("identity", "Tells it from another node of the same name.", NodeReport::identity),
+                        optionalText("site", "The node's site; null if it has none.", NodeReport::site, shown("SITE")),
+                        text("identity", "An id that distinguishes nodes with the same name.", NodeReport::identity),
                         optionalText(
                                 "gossip",
-                                "Where it hears of other nodes' health checks; null: it checks by itself.",
+                                "The node's gossip address; null if it does not share health checks.",
                                 NodeReport::gossip),
                         count(
                                 "revision",
-                                "The revision that it serves; 0 for none.",
+                                "The revision that the node serves; 0 for none.",
                                 NodeReport::revision,
                                 shown("REVISION")),
-                        text("time", "When that came into force there.", NodeReport::time, shown(SINCE)),
-                        count("refused", "A newer revision that it does not take; 0 for none.", NodeReport::refused),
-                        StatusColumn.items("problems", "Why it does not take it.", String.class, NodeReport::problems),
-                        optionalText("revisionId", "The id of the revision that it serves.", NodeReport::revisionId),
-                        optionalText("refusedId", "The id of the revision that it refuses.", NodeReport::refusedId),
+                        text("time", "When that revision became active on the node.", NodeReport::time, shown(SINCE)),
+                        count("refused", "A newer revision that the node rejected; 0 for none.", NodeReport::refused),
+                        StatusColumn.items(
+                                "problems",
+                                "The reasons why the node rejected that revision.",
+                                String.class,
+                                NodeReport::problems),
+                        optionalText("revisionId", "The id of the active revision.", NodeReport::revisionId),
+                        optionalText("refusedId", "The id of the rejected revision.", NodeReport::refusedId),
                         optionalItems(
                                 "zones",
-                                "Zones that it reads from its own files, and their serial numbers.",
+                                "The zones that the node loads from local zone files, with their serial" + " numbers.",
                                 NodeReport.ZoneSerial.class,
                                 NodeReport::zones),
                         optionalCount(
                                 "layout",
-                                "The newest layout of revisions that it reads; null: the first one.",
+                                "The newest revision layout that the node can read; null means the first" + " layout.",
                                 report -> report.layout() == null ? null : (long) report.layout()),
                         part(
                                 "secrets",
-                                "The nodes' secrets; null: it learns no other while it runs.",
+                                "The shared secrets that the node knows; null if it cannot load a new"
+                                        + " secret while running.",
                                 SharedConfigRow.SECRETS,
                                 NodeReport::secrets),
                         optionalText(
                                 "answers",
-                                "Where it answers what other nodes ask; null: it does not.",
+                                "The address at which the node serves queries from other nodes; null if it"
+                                        + " does not.",
                                 NodeReport::answers),
                         number(SECRET, NodeRow::secret),
                         words(PROBLEM, row -> problem(row, newest, now)));
@@ -126,7 +132,7 @@ public final class NodeRow {
     /** What keeps a node from doing its part. */
     private static String problem(RowCells node, ConfigRevision newest, Instant now) {
         if (node.count("refused") != 0) {
-            return "refuses " + node.count("refused") + ": "
+            return "rejected revision " + node.count("refused") + ": "
                     + node.texts("problems").getFirst();
         }
         String clock = clock(node, newest, now);
@@ -142,7 +148,7 @@ public final class NodeRow {
         // Such a node prefers no endpoints, and stands for a site that nobody is sent to.
         return site.isEmpty() || sites.isEmpty() || sites.contains(site)
                 ? NOTHING
-                : "no site " + site + ProblemCollector.didYouMean(SpellingSuggestions.to(site, sites))
+                : "unknown site " + site + ProblemCollector.didYouMean(SpellingSuggestions.to(site, sites))
                         + " (expected: one of " + ProblemCollector.listed(sites) + ")";
     }
 
@@ -154,14 +160,14 @@ public final class NodeRow {
         Instant served = node.time("time");
         Duration ahead = Duration.between(now, served);
         if (ahead.compareTo(CLOCKS_APART) > 0) {
-            return "its clock is " + ahead.toMinutes() + " min ahead of this machine's";
+            return "node clock is " + ahead.toMinutes() + " min ahead of this machine's";
         }
         Duration behind =
                 node.count("revision") == newest.number() && !newest.time().isEmpty()
                         ? Duration.between(served, Instant.parse(newest.time()))
                         : Duration.ZERO;
         return behind.compareTo(CLOCKS_APART) > 0
-                ? "its clock is " + behind.toMinutes() + " min behind that of " + newest.author()
+                ? "node clock is " + behind.toMinutes() + " min behind the clock of " + newest.author()
                 : "";
     }
 }

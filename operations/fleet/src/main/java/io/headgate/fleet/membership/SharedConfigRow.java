@@ -42,49 +42,54 @@ public record SharedConfigRow(
             .with(
                     count(
                             "uses",
-                            "The number of the secret that it uses.",
+                            "The number of the secret that the node uses.",
                             FleetSecrets.Known::uses,
                             gauge("headgate_config_secret")
-                                    .saying("The number of the nodes' secret that the node uses; of nodes"
-                                            + " that share their configuration.")),
+                                    .saying("Number of the shared secret that the node uses. Only on nodes"
+                                            + " with a shared configuration.")),
                     items(
                             "accepts",
-                            "The numbers of all that it accepts, this one included.",
+                            "The numbers of all secrets that the node accepts, including the one it uses.",
                             Long.class,
                             FleetSecrets.Known::accepts),
                     optionalItems(
                             "hears",
-                            "The nodes that it hears, while one of the secrets is to be used next.",
+                            "The nodes that this node receives gossip from; set only while a rotation is" + " pending.",
                             String.class,
                             FleetSecrets.Known::hears));
 
     public static final Relation<SharedConfigRow> RELATION = Relation.<SharedConfigRow>of("shared")
             .with(
                     text("node", "The name of the node.", SharedConfigRow::node),
-                    optionalText("site", "Null: none was given.", SharedConfigRow::site),
+                    optionalText("site", "The node's site; null if it has none.", SharedConfigRow::site),
                     text("store", "The addresses of the store's members.", SharedConfigRow::store),
                     optionalText(
                             "files",
-                            "The folders of the files that the configuration may name; null: any.",
+                            "The directories that the configuration may reference files in; null means any.",
                             SharedConfigRow::files),
                     flag(
                             "isUp",
-                            "Whether the store answers.",
+                            "Whether the store is reachable.",
                             SharedConfigRow::isUp,
                             gauge("headgate_config_store_up")
-                                    .saying("1 while the store of the configuration answers, 0 while not.")),
-                    optionalText("problem", "Why it does not answer.", SharedConfigRow::problem),
+                                    .saying("1 if the configuration store is reachable, otherwise 0.")),
+                    optionalText("problem", "Why the store is unavailable.", SharedConfigRow::problem),
                     count(
                             "newest",
-                            "The newest revision that the node has heard of; 0 for none.",
+                            "The newest revision known to the node; 0 for none.",
                             SharedConfigRow::newest,
                             gauge("headgate_config_newest_revision")
-                                    .saying("The newest revision that the node has heard of; of nodes that"
-                                            + " share their configuration, as the next one.")),
+                                    .saying("Newest configuration revision known to the node. Only on nodes"
+                                            + " with a shared configuration.")),
                     items(
                             "present",
-                            "Nodes that share their health checks, this one included; none if it checks by itself.",
+                            "The nodes that share health checks, including this one; empty if this node"
+                                    + " does not share them.",
                             String.class,
                             SharedConfigRow::present),
-                    part("secrets", "The nodes' secrets; null before it has any.", SECRETS, SharedConfigRow::secrets));
+                    part(
+                            "secrets",
+                            "The shared secrets that the node knows; null until it has loaded one.",
+                            SECRETS,
+                            SharedConfigRow::secrets));
 }

@@ -27,22 +27,24 @@ public record QuotaSyncRow(
             .with(
                     optionalText(
                             "divider",
-                            "The node that divides limits; null if this one has not heard of any.",
+                            "The node that divides global rate limits into shares; null if unknown.",
                             QuotaSyncRow::divider),
                     seconds(
                             "leaseSeconds",
-                            "How long the node's parts of limits hold if it does not reach the store again; 0: each"
-                                    + " limit does what its away says.",
+                            "How long the node's shares of global limits stay valid without contact with"
+                                    + " the store. At 0, each limit follows its away setting.",
                             QuotaSyncRow::leaseSeconds,
                             gauge("headgate_shares_lease_seconds")),
                     optionalCount(
                             "nodes",
-                            "Nodes that limits are divided among; of the node that divides them.",
+                            "Number of nodes that global limits are divided among. Only on the node that"
+                                    + " divides them.",
                             QuotaSyncRow::nodes,
                             gauge("headgate_shares_nodes")),
                     optionalCount(
                             "unconfirmed",
-                            "How many of these may still use what they were given before, so that others wait for it.",
+                            "Number of nodes that have not confirmed their new share. Other nodes wait for"
+                                    + " the quota that they may still use.",
                             QuotaSyncRow::unconfirmed,
                             gauge("headgate_shares_unconfirmed_nodes")));
 }

@@ -107,7 +107,7 @@ public record FleetSecrets(Secret used, @Nullable Next next, List<Old> old) {
                     .filter(number -> number != uses)
                     .map(String::valueOf)
                     .collect(Collectors.joining(" and "));
-            return "secret " + uses + " is used" + (others.isEmpty() ? "" : ", " + others + " accepted");
+            return "secret " + uses + " is active" + (others.isEmpty() ? "" : ", " + others + " accepted");
         }
 
         public boolean areSameSecrets(Known other) {
@@ -176,7 +176,8 @@ public record FleetSecrets(Secret used, @Nullable Next next, List<Old> old) {
      */
     public FleetSecrets begin(String hex, String time, String author, Duration keep) {
         if (next != null) {
-            throw new IllegalStateException(next.secret + " is on its way (expected: one at a time)");
+            throw new IllegalStateException(
+                    "a rotation to " + next.secret + " is already in progress. Wait for it to finish.");
         }
         return new FleetSecrets(used, new Next(new Secret(newest() + 1, hex, time, author), keep.toSeconds()), old);
     }
@@ -218,7 +219,8 @@ public record FleetSecrets(Secret used, @Nullable Next next, List<Old> old) {
                 revision,
                 drawn.time,
                 drawn.author,
-                "the nodes' secret is changed" + (next == null ? " at once; " + before.used + " counts no more" : ""));
+                "rotated the nodes' secret"
+                        + (next == null ? " immediately; " + before.used + " is no longer accepted" : ""));
     }
 
     /** The nodes that must still accept the next secret before it is used; empty if there is no next secret. */
@@ -278,8 +280,7 @@ public record FleetSecrets(Secret used, @Nullable Next next, List<Old> old) {
 
     /** {@code secret 2 is used, 1 accepted until 2026-12-21T10:00:00Z}. */
     public String summary() {
-        return used + " is used"
-                + (next == null ? "" : ", " + next.secret.number + " accepted and used next")
+        return used + " is active" + (next == null ? "" : ", " + next.secret.number + " accepted and pending")
                 + old.stream()
                         .map(each -> ", " + each.secret.number + " accepted until " + each.until)
                         .collect(Collectors.joining());

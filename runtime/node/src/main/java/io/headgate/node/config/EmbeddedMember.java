@@ -82,8 +82,7 @@ public final class EmbeddedMember implements AutoCloseable {
             try {
                 events.publish(
                         NodeEvent.Kind.PROBLEM,
-                        "member " + name + " of the store has ended: " + why + " (expected: that somebody starts the"
-                                + " node again when that is mended)");
+                        "store member " + name + " has stopped: " + why + ". Fix the cause, then restart the node.");
             } finally {
                 // Also when there is no memory for words: closing the member gives some.
                 ended.run();

@@ -26,9 +26,12 @@ public record EmbeddedMemberRow(
     public static final Relation<EmbeddedMemberRow> RELATION = Relation.<EmbeddedMemberRow>of("member")
             .with(
                     text("name", "The name of the member.", EmbeddedMemberRow::name),
-                    text("id", "Empty once it has ended.", EmbeddedMemberRow::id),
-                    flag("isLeader", "Whether it leads.", EmbeddedMemberRow::isLeader),
-                    flag("hasLeader", "Whether it knows a leader; it can serve then.", EmbeddedMemberRow::hasLeader),
-                    count("revision", "The newest revision that it has.", EmbeddedMemberRow::revision),
-                    optionalText("problem", "What is wrong with it.", EmbeddedMemberRow::problem));
+                    text("id", "The member id; empty once the member has stopped.", EmbeddedMemberRow::id),
+                    flag("isLeader", "Whether the member is the leader.", EmbeddedMemberRow::isLeader),
+                    flag(
+                            "hasLeader",
+                            "Whether the member knows a leader, which it needs to serve requests.",
+                            EmbeddedMemberRow::hasLeader),
+                    count("revision", "The member's latest store revision.", EmbeddedMemberRow::revision),
+                    optionalText("problem", "The member's current error, if any.", EmbeddedMemberRow::problem));
 }

@@ -72,7 +72,8 @@ public final class NodeConfigWatcher {
             }
             case null -> {
                 refusals.refused(
-                        List.of(file + ": it cannot be read, or is no node's file (expected: store or member in it)"),
+                        List.of(file + ": the file is unreadable or is not a node file. A node file must have a"
+                                + " store or member key."),
                         revision);
                 yield false;
             }
@@ -84,8 +85,7 @@ public final class NodeConfigWatcher {
         if (!fixed.isEmpty()) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    file + " " + String.join(", ", fixed)
-                            + ": the node goes on as it was started (expected: a restart, to change that)",
+                    file + ": changes to " + String.join(", ", fixed) + " take effect only after a restart",
                     fields(entry("file", file.toString()), entry("key", String.join(", ", fixed))));
         }
         // A node whose own file says nothing of it may have an endpoint by the configuration that it shares.

@@ -220,7 +220,7 @@ public record NodeFile(
         /** One, or a list of them. */
         private @Nullable List<Path> folders(YamlValue value) {
             if (value.isEmptyList()) {
-                return value.wrong("at least one folder");
+                return value.wrong("at least one directory");
             }
             if (!value.isScalar()) {
                 return value.list(this::shared);
@@ -232,14 +232,13 @@ public record NodeFile(
         private @Nullable Path shared(YamlValue value) {
             Path folder = folder(value);
             if (folder != null && !Files.isDirectory(folder)) {
-                value.warning(Kind.FILE, folder + " (expected: a folder that is there)");
+                value.warning(Kind.FILE, "directory " + folder + " does not exist");
             } else if (folder != null
                     && Path.of(root.at().file()).toAbsolutePath().normalize().startsWith(folder)) {
                 value.warning(
                         Kind.FILE,
-                        folder
-                                + " has this very file in it, which the shared configuration could then name"
-                                + " (expected: a folder for nothing else)");
+                        folder + " contains this node file, so the shared configuration could reference it. Use a"
+                                + " dedicated directory.");
             }
             return folder;
         }
@@ -249,7 +248,7 @@ public record NodeFile(
             InetSocketAddress address = AddressReader.bind(value);
             return address == null || !address.getAddress().isAnyLocalAddress()
                     ? address
-                    : value.wrong("an address by which the other nodes reach this one");
+                    : value.wrong("a specific IP address that the other nodes can reach");
         }
 
         /** @param member of this node, which is asked if nothing else is said */
@@ -276,9 +275,9 @@ public record NodeFile(
                         .findFirst()
                         .ifPresent(endpoint -> endpoints.warning(
                                 Kind.VALUE,
-                                endpoint
-                                        + " is asked in plain text: whoever is on the way reads the configuration and"
-                                        + " the nodes' secret (expected: https://, or ca beside it)"));
+                                "the connection to " + endpoint
+                                        + " is not encrypted, which exposes the configuration and the nodes' secret."
+                                        + " Use https:// or set ca."));
             }
         }
 
@@ -288,7 +287,7 @@ public record NodeFile(
             Path cert = section.read("cert", this::file);
             Path key = section.read("key", this::file);
             if (section.has("key") && !section.has("cert")) {
-                section.conflict("key", "alone (expected: cert beside it)");
+                section.conflict("key", "requires cert. Set both, or neither.");
                 return null;
             }
             boolean isRead = section.has("ca") == (ca != null)
@@ -328,7 +327,9 @@ public record NodeFile(
                     "watch-progress-notify-interval", value -> value.duration(MemberValues.PROGRESS_INTERVALS));
             if (section.has("join") && section.has("cluster")) {
                 section.conflict(
-                        "join", "beside cluster (expected: cluster if it begins with this member, join if not)");
+                        "join",
+                        "cannot be combined with cluster. Use cluster for an initial member, and"
+                                + " join for one added later.");
             }
             return client == null || peer == null || files == null
                     ? null
@@ -359,7 +360,8 @@ public record NodeFile(
             try {
                 return text == null ? null : MemberValues.retention(mode, text);
             } catch (IllegalArgumentException _) {
-                return value.wrong("30m or 12h; with auto-compaction-mode: revision a number, such as 1000");
+                return value.wrong("a duration such as 30m or 12h, or a number such as 1000 with auto-compaction-mode:"
+                        + " revision");
             }
         }
 
@@ -381,11 +383,11 @@ public record NodeFile(
             }
             boolean isTls = "https".equals(url.getScheme());
             if (isTls && !files.areAll()) {
-                return value.wrong("ca, cert and key beside it, as others are to be known by their certificates");
+                return value.wrong("ca, cert and key in the same section, which https:// requires");
             }
             return isTls || MemberValues.isLoopback(url.getHost())
                     ? url
-                    : value.wrong("an address of loopback, or https:// with ca, cert and key");
+                    : value.wrong("a loopback address, or https:// with ca, cert and key");
         }
 
         private static @Nullable Map<String, URI> cluster(YamlValue value) {
@@ -425,7 +427,8 @@ public record NodeFile(
             Path file = files.folder().resolve(name).normalize();
             return Files.isReadable(file)
                     ? file
-                    : value.error(Kind.FILE, file + " (expected: a PEM file that can be read)");
+                    : value.error(
+                            Kind.FILE, "cannot read " + file + ". Check that the PEM file exists and is readable.");
         }
     }
 
@@ -452,7 +455,7 @@ public record NodeFile(
     public String summary() {
         return "node " + name + (site == null ? "" : " in " + site)
                 + (isEdge ? ", configuration from the store at " + store : "")
-                + (files == null ? "" : ", its files in " + files)
+                + (files == null ? "" : ", files allowed in " + files)
                 + (member == null ? "" : ", member of the store");
     }
 

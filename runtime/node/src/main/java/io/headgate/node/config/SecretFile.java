@@ -107,7 +107,7 @@ public final class SecretFile implements PersistenceSecretSource {
             known = now.forCookies();
             changed.accept(now);
         } catch (IOException e) {
-            LOG.warn("{}; the secret of persistence cookies stays what it was", e.getMessage());
+            LOG.warn("{}; keeping the current secret for persistence cookies", e.getMessage());
         }
     }
 
@@ -120,8 +120,8 @@ public final class SecretFile implements PersistenceSecretSource {
         Path file = folder.resolve(NAME);
         if (!Files.exists(file)) {
             throw new IOException(
-                    file + " is not there (expected: the folder of headgate run --data, of a node that has"
-                            + " signed cookies)");
+                    file + " does not exist. Use the data directory (headgate run --data) of a node that has"
+                            + " signed cookies.");
         }
         FleetSecrets next = change.apply(read());
         // Should only the first be written, the secret is as it was.
@@ -145,8 +145,8 @@ public final class SecretFile implements PersistenceSecretSource {
         return switch (Attempt.at(() -> Json.read(json, FleetSecrets.class))) {
             case Attempt.Made<FleetSecrets>(var recorded) -> FleetSecrets.of(used, recorded);
             case Attempt.Failed<FleetSecrets>(var why) ->
-                throw new IOException(
-                        all + ": " + why + " (expected: what headgate secret rotate has written, or no such file)");
+                throw new IOException("cannot parse " + all + ": " + why
+                        + ". Restore the file that headgate secret rotate wrote, or delete it.");
         };
     }
 
@@ -155,16 +155,17 @@ public final class SecretFile implements PersistenceSecretSource {
         long length = Files.size(file);
         byte[] secret = length > LENGTH + 2 ? new byte[0] : withoutLineEnd(Files.readAllBytes(file));
         if (secret.length != LENGTH) {
-            throw new IOException(
-                    file + ": " + length + " bytes (expected: " + LENGTH + "; without the file a new one is made)");
+            throw new IOException(file + ": " + length + " bytes (expected: " + LENGTH
+                    + "). Delete the file to generate a new secret.");
         }
         return secret;
     }
 
     private static void checkPrivate(Path file) throws IOException {
         if (!PrivateFiles.isPrivate(file)) {
-            throw new IOException(file + ": " + PosixFilePermissions.toString(PrivateFiles.permissions(file))
-                    + " (expected: rw-------; if nobody else has read it: chmod 600)");
+            throw new IOException(
+                    file + " has permissions " + PosixFilePermissions.toString(PrivateFiles.permissions(file))
+                            + " (expected: rw-------). If the secret has not leaked, run chmod 600 on it.");
         }
     }
 

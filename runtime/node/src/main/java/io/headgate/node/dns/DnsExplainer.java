@@ -38,7 +38,7 @@ import java.util.stream.Collectors;
 public record DnsExplainer(
         Configuration frontDoor, SiteStates states, Map<DnsName, Map<String, SiteHealthTracker.View>> views) {
     /** Who has done that is not said here, as a file may have. */
-    private static final String DRAINED = "the configuration drains it; ";
+    private static final String DRAINED = "drained in the configuration; ";
 
     private static final IpPrefix ANYBODY = IpPrefix.parse("0.0.0.0/0");
 
@@ -156,7 +156,7 @@ public record DnsExplainer(
                             host.name().withoutDot(),
                             site,
                             isWhole ? DnsSiteRow.DRAINED : DnsSiteRow.DRAINING,
-                            (isWhole ? DRAINED : gone / 10 + "% of the clients have left; ") + view.why());
+                            (isWhole ? DRAINED : gone / 10 + "% of clients drained; ") + view.why());
                 })
                 .toList();
     }
@@ -223,14 +223,14 @@ public record DnsExplainer(
         if (down.isEmpty()) {
             return "";
         }
-        String which = down.size() == types.size() ? "" : " that has an address for " + down.getFirst();
+        String which = down.size() == types.size() ? "" : " with an " + down.getFirst() + " address";
         return "no site" + which + " is up: " + allDown(host.whenAllDown());
     }
 
     private static String allDown(AllSitesDownPolicy whenAllDown) {
         return switch (whenAllDown) {
-            case USE_ALL -> "answered as if all were that are not drained";
-            case FAIL -> "answered with an error";
+            case USE_ALL -> "responding as if all undrained sites were up";
+            case FAIL -> "responding with an error";
         };
     }
 

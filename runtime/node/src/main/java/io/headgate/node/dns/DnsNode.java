@@ -162,7 +162,7 @@ public final class DnsNode implements NodeComponent {
             try {
                 control.execute(() -> take(input));
             } catch (RejectedExecutionException _) {
-                LOG.debug("dns: {} came after the end", input);
+                LOG.debug("dns: ignored {} after shutdown", input);
             }
         }
 
@@ -197,7 +197,8 @@ public final class DnsNode implements NodeComponent {
         if (changes.size() > MAX_EVENTS_AT_ONCE) {
             log.publish(
                     NodeEvent.Kind.SITE,
-                    "and " + (changes.size() - MAX_EVENTS_AT_ONCE) + " more of hosts and sites: headgate status");
+                    (changes.size() - MAX_EVENTS_AT_ONCE)
+                            + " more site state changes; run headgate status to see them");
         }
     }
 
@@ -400,7 +401,7 @@ public final class DnsNode implements NodeComponent {
     private DnsExplainer answers() {
         Configuration configuration = active;
         if (configuration == null) {
-            throw new AdminServer.Refused(503, "no configuration is in force yet", List.of());
+            throw new AdminServer.Refused(503, "no configuration is active yet", List.of());
         }
         return currentReport().answers(configuration);
     }

@@ -34,18 +34,18 @@ public final class DnsReports {
                 AdminRoute.get(
                         "/dns/explain",
                         AdminRole.READ,
-                        "What DNS answers a client, and why",
+                        "Explain the DNS response for a client",
                         DnsExplainer.Explanation.class,
                         request -> explain(answers.get(), request),
-                        Parameter.required("host", Form.TEXT, "The name asked for."),
-                        Parameter.required("client", Form.TEXT, "The address of who asks.")),
+                        Parameter.required("host", Form.TEXT, "The queried host name."),
+                        Parameter.required("client", Form.TEXT, "The client's IP address.")),
                 AdminRoute.get(
                         "/dns/map",
                         AdminRole.READ,
-                        "What DNS answers each network",
+                        "List the sites that DNS returns to each network",
                         Networks.class,
                         request -> map(answers.get(), request),
-                        Parameter.optional("host", Form.TEXT, "A name; all hosts unless given.")));
+                        Parameter.optional("host", Form.TEXT, "The host name (default: all hosts).")));
     }
 
     private static Answer explain(DnsExplainer answers, Request request) {
@@ -94,10 +94,11 @@ public final class DnsReports {
 
     private static SteeredHost host(DnsExplainer answers, String name) {
         return answers.host(DnsName.parse(name))
-                .orElseThrow(() -> new IllegalArgumentException(name + ": not answered by site (expected: one of "
-                        + ProblemCollector.listed(answers.hosts().stream()
-                                .map(host -> host.name().withoutDot())
-                                .toList())
-                        + ")"));
+                .orElseThrow(() ->
+                        new IllegalArgumentException(name + " is not a host with a DNS policy (expected: one of "
+                                + ProblemCollector.listed(answers.hosts().stream()
+                                        .map(host -> host.name().withoutDot())
+                                        .toList())
+                                + ")"));
     }
 }

@@ -37,29 +37,23 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
     private record Bound(String bind, DnsListenerStats counted) {}
 
     private static final InScrape QUERIES = counter("headgate_dns_queries_total")
-            .saying("Queries by transport (udp, tcp) and by what became of them: answer, no-data, name-error, referral,"
-                    + " ...")
+            .saying("DNS queries by transport (udp, tcp) and outcome (answer, no-data, name-error, referral,"
+                    + " ...).")
             .by("transport", "outcome");
     private static final InScrape BYTES = counter("headgate_dns_udp_bytes_total")
-            .saying("Bytes of queries (received) and of responses (sent) over UDP: their ratio is how much a flood with"
-                    + " forged addresses is amplified.")
+            .saying("Bytes of UDP queries (received) and responses (sent). Their ratio is the amplification"
+                    + " factor.")
             .by("direction");
 
     private static final Relation<Bound> ADDRESSES = Relation.<Bound>of("dnsAddress")
             .labelled("bind", Bound::bind)
             .with(
-                    text("bind", "The address that answers.", Bound::bind, shown("BIND")),
+                    text("bind", "The listen address.", Bound::bind, shown("BIND")),
                     sparseCounts(
-                            "udp",
-                            "Queries over UDP by what became of them.",
-                            row -> byOutcome(row.counted::udp),
-                            QUERIES.as("udp")),
+                            "udp", "UDP queries by outcome.", row -> byOutcome(row.counted::udp), QUERIES.as("udp")),
                     number("UDP", row -> row.total("udp")),
                     sparseCounts(
-                            "tcp",
-                            "Queries over TCP by what became of them.",
-                            row -> byOutcome(row.counted::tcp),
-                            QUERIES.as("tcp")),
+                            "tcp", "TCP queries by outcome.", row -> byOutcome(row.counted::tcp), QUERIES.as("tcp")),
                     number("TCP", row -> row.total("tcp")),
                     number(
                             "ANSWERED",
@@ -70,24 +64,24 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
                     number("MALFORMED", row -> sum(row, QueryOutcome.FORMAT_ERROR, QueryOutcome.DROPPED)),
                     bytes(
                             "receivedBytes",
-                            "Bytes of queries over UDP.",
+                            "Bytes received in UDP queries.",
                             row -> row.counted.receivedBytes(),
                             BYTES.as("received")),
                     bytes(
                             "sentBytes",
-                            "Bytes of responses over UDP.",
+                            "Bytes sent in UDP responses.",
                             row -> row.counted.sentBytes(),
                             BYTES.as("sent")),
                     count(
                             "unsent",
-                            "Responses over UDP that the kernel did not take.",
+                            "UDP responses that the kernel did not accept for sending.",
                             row -> row.counted.unsent(),
                             counter("headgate_dns_unsent_total"),
                             shown("UNSENT")),
                     number("SENT/RECEIVED", DnsRow::amplification),
                     count(
                             "open",
-                            "TCP connections open now.",
+                            "Open TCP connections.",
                             row -> row.counted.open(),
                             gauge("headgate_dns_connections")),
                     count(
@@ -97,18 +91,17 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
                             counter("headgate_dns_connections_accepted_total")),
                     count(
                             "refused",
-                            "TCP connections closed at once because the node was about to end.",
+                            "TCP connections closed immediately because the node was shutting down.",
                             row -> row.counted.refused(),
                             counter("headgate_dns_connections_refused_total")),
                     count(
                             "evicted",
-                            "TCP connections closed to make room for new ones: more clients than dns.limits has places"
-                                    + " for.",
+                            "TCP connections closed to make room for new ones because dns.limits was reached.",
                             row -> row.counted.evicted(),
                             counter("headgate_dns_connections_evicted_total")),
                     count(
                             "timedOut",
-                            "TCP connections closed because their client took too long.",
+                            "TCP connections closed because the client timed out.",
                             row -> row.counted.timedOut(),
                             counter("headgate_dns_timeouts_total")));
 
@@ -119,14 +112,18 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
                     number("NAMES", row -> row.count("names")),
                     count(
                             "serial",
-                            "The serial number of a zone.",
+                            "The zone's SOA serial number.",
                             row -> row.soa().serial(),
                             gauge("headgate_dns_zone_serial"),
                             shown("SERIAL")),
-                    count("names", "Names in a zone.", row -> row.zone().size(), gauge("headgate_dns_zone_names")),
+                    count(
+                            "names",
+                            "Number of names in the zone.",
+                            row -> row.zone().size(),
+                            gauge("headgate_dns_zone_names")),
                     bytes(
                             "bytes",
-                            "Memory that a zone's names take.",
+                            "Memory used by the zone's names.",
                             row -> row.zone().bytes(),
                             gauge("headgate_dns_zone_bytes")));
 
@@ -136,7 +133,7 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
                     text("name", "The name of the map.", DnsMapConfig::name, shown("MAP")),
                     count(
                             "networks",
-                            "Networks that have an order of sites of their own in a map.",
+                            "Number of networks that have their own site order in the map.",
                             row -> row.map().size(),
                             gauge("headgate_dns_map_networks"),
                             shown("NETWORKS")));
@@ -145,19 +142,23 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
             .labelled("host", DnsSiteRow::host)
             .labelled("site", DnsSiteRow::site)
             .with(
-                    text("host", "The name that is answered by site.", DnsSiteRow::host, shown("HOST")),
-                    text("site", "One of its sites.", DnsSiteRow::site, shown("SITE")),
+                    text("host", "A host with a DNS policy.", DnsSiteRow::host, shown("HOST")),
+                    text("site", "One of the host's sites.", DnsSiteRow::site, shown("SITE")),
                     text("state", "up, down, draining or drained.", DnsSiteRow::state, shown("STATE")),
-                    text("reason", "What its endpoints there say.", DnsSiteRow::reason, shown("REASON")),
+                    text(
+                            "reason",
+                            "The reason for the state, based on the site's endpoints.",
+                            DnsSiteRow::reason,
+                            shown("REASON")),
                     flag(
                             "isUp",
-                            "1 while DNS sends clients of a host to a site, 0 while it is down or drained.",
+                            "1 if DNS sends the host's clients to the site, 0 if the site is down or drained.",
                             row -> row.state().equals(DnsSiteRow.UP),
                             gauge("headgate_dns_site_up"),
                             notInJson()),
                     flag(
                             "isDrained",
-                            "1 while somebody has a site drained or draining, 0 while not: it may be up or down then.",
+                            "1 if the site is drained or draining, otherwise 0. Independent of the site's" + " health.",
                             DnsSiteRow::isDrained,
                             gauge("headgate_dns_site_drained"),
                             notInJson()));
@@ -165,10 +166,10 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
     /** Lists are in the order of the file. */
     public static final Relation<DnsRow> RELATION = Relation.<DnsRow>of("dns")
             .with(
-                    rows("addresses", "Addresses at which DNS answers.", ADDRESSES, DnsRow::addresses),
+                    rows("addresses", "DNS listen addresses.", ADDRESSES, DnsRow::addresses),
                     rows("zones", "Zones that DNS serves.", ZONES, row -> row.config.zones()),
-                    rows("maps", "Which sites suit which networks.", MAPS, row -> row.config.maps()),
-                    rows("hosts", "The names that are answered by site.", HOSTS, DnsRow::hosts));
+                    rows("maps", "GeoDNS maps from client networks to sites.", MAPS, row -> row.config.maps()),
+                    rows("hosts", "Hosts with a DNS policy, and their state at each site.", HOSTS, DnsRow::hosts));
 
     /** Null if no DNS is configured. */
     static @Nullable DnsRow of(Configuration frontDoor, DnsNode.Report report) {

@@ -63,9 +63,9 @@ public final class RoundTripRecorder implements RoundTripObserver, AutoCloseable
                 roundTrips.restore(before, nowSeconds());
             }
         } catch (NoSuchFileException _) {
-            LOG.debug("{} is not there yet", file);
+            LOG.debug("round-trip file {} does not exist yet", file);
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{}: {}; begins anew", file, e.getMessage());
+            LOG.warn("cannot load the round-trip file {}: {}; starting with no measurements", file, e.getMessage());
         }
     }
 
@@ -111,7 +111,7 @@ public final class RoundTripRecorder implements RoundTripObserver, AutoCloseable
             return true;
         } catch (IOException e) {
             if (!quietly) {
-                LOG.warn("{} cannot be written: {}; tries again every minute", file, e.toString());
+                LOG.warn("cannot write the round-trip file {}: {}; retrying every minute", file, e.toString());
             }
             return false;
         }

@@ -110,7 +110,7 @@ public final class SiteHealthTracker {
     /** How a host stands at a site; {@code why} says what was seen last. */
     public record View(boolean up, String why) {
         /** Of what is configured and not yet looked at. */
-        static final View UNKNOWN = new View(true, "not looked at yet");
+        static final View UNKNOWN = new View(true, "not evaluated yet");
     }
 
     /** What the endpoints of a host at a site say. */
@@ -314,9 +314,9 @@ public final class SiteHealthTracker {
 
     private Seen see(Standing standing) {
         if (deserted.contains(standing.site)) {
-            return new Seen(Sight.DEAD, "none of the site's nodes answers");
+            return new Seen(Sight.DEAD, "no node at the site responds");
         }
-        Seen worst = new Seen(Sight.ALIVE, "every pool has an endpoint that is alive");
+        Seen worst = new Seen(Sight.ALIVE, "every pool has a live endpoint");
         for (String pool : standing.host.pools()) {
             Seen seen = see(
                     pool,
@@ -345,8 +345,8 @@ public final class SiteHealthTracker {
         if (there.isEmpty()) {
             return new Seen(Sight.ALIVE, "");
         }
-        String noun = there.size() == 1 ? " endpoint " : " endpoints ";
-        var why = new StringJoiner(", ", "pool " + pool + ": of " + there.size() + noun, "");
+        String noun = there.size() == 1 ? " endpoint, " : " endpoints, ";
+        var why = new StringJoiner(", ", "pool " + pool + ": " + there.size() + noun, "");
         count(why, there.size() - draining - pending, "unhealthy");
         count(why, pending, "never healthy");
         count(why, draining, "draining");

@@ -42,7 +42,7 @@ public record MapPlan(List<Entry> entries, List<SiteLoad> sites, double movedDem
             if (!passedOver.isEmpty()) {
                 return passedOver.stream().map(PassedOver::toString).collect(Collectors.joining("; "));
             }
-            return Double.isNaN(millis) ? "the way to it is not known" : "nearest, " + MapPlan.millis(millis);
+            return Double.isNaN(millis) ? "round trip unknown" : "nearest, " + MapPlan.millis(millis);
         }
     }
 
@@ -76,7 +76,7 @@ public record MapPlan(List<Entry> entries, List<SiteLoad> sites, double movedDem
         record NotWorthAMove() implements Why {
             @Override
             public String toString() {
-                return "not worth a move";
+                return "the gain is too small";
             }
         }
 
@@ -84,7 +84,7 @@ public record MapPlan(List<Entry> entries, List<SiteLoad> sites, double movedDem
         record Later() implements Why {
             @Override
             public String toString() {
-                return "enough has moved for now";
+                return "the move limit is reached";
             }
         }
     }

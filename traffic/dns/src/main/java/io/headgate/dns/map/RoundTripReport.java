@@ -74,7 +74,7 @@ public record RoundTripReport(String node, String site, long atSeconds, Map<IpPr
         String[] head =
                 lines[0].startsWith(HEAD) ? lines[0].substring(HEAD.length()).split(" ", -1) : new String[0];
         if (head.length != 3 || !head[2].matches("[0-9]{1,15}")) {
-            throw new IllegalArgumentException("line 1: (expected: " + HEAD + "NODE SITE SECONDS)");
+            throw new IllegalArgumentException("line 1: invalid header (expected: " + HEAD + "NODE SITE SECONDS)");
         }
         var samples = new HashMap<IpPrefix, NetworkSample>();
         for (int line = 1; line < lines.length; line++) {

@@ -23,13 +23,13 @@ public record DnsServerSettings(
         addresses = List.copyOf(addresses);
         for (InetSocketAddress address : addresses) {
             if (address.isUnresolved() || address.getAddress().isAnyLocalAddress()) {
-                throw new IllegalArgumentException(
-                        "address: " + address
-                                + " (expected: one of this machine's addresses, because responses leave from the address that was asked)");
+                throw new IllegalArgumentException("cannot listen on " + address
+                        + ". Use a specific address of this machine, because responses must come from the"
+                        + " queried address.");
             }
         }
         if (new HashSet<>(addresses).size() != addresses.size()) {
-            throw new IllegalArgumentException("addresses: " + addresses + " (expected: each once)");
+            throw new IllegalArgumentException("duplicate listen address in " + addresses);
         }
     }
 }

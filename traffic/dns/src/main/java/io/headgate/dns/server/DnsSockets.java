@@ -152,8 +152,8 @@ final class DnsSockets {
 
     private static IOException cannotBind(InetSocketAddress address, Throwable cause) {
         return new IOException(
-                NetUtil.toSocketAddressString(address) + ": " + cause.getMessage()
-                        + " (expected: an address of this machine and a port that is free for UDP and TCP)",
+                "cannot bind " + NetUtil.toSocketAddressString(address) + ": " + cause.getMessage()
+                        + ". Use an address of this machine and a port that is free for both UDP and TCP.",
                 cause);
     }
 

@@ -226,7 +226,7 @@ final class DnsTcpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException) && stats.failures++ == 0) {
-            LOG.error("a query could not be answered; further ones like this are only counted", cause);
+            LOG.error("Failed to answer a DNS query; further failures are counted but not logged", cause);
         }
         channel.close();
     }

@@ -123,7 +123,7 @@ final class DnsUdpWorker {
             return length;
         } catch (RuntimeException e) {
             if (stats.failures++ == 0) {
-                LOG.error("a query could not be answered; further ones like this are only counted", e);
+                LOG.error("Failed to answer a DNS query; further failures are counted but not logged", e);
             }
             return 0;
         }
@@ -182,7 +182,7 @@ final class DnsUdpWorker {
             if (cause instanceof IOException) {
                 stats.unsent++;
             } else if (stats.failures++ == 0) {
-                LOG.error("a query could not be answered; further ones like this are only counted", cause);
+                LOG.error("Failed to answer a DNS query; further failures are counted but not logged", cause);
             }
         }
     }

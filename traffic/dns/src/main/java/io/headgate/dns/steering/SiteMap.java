@@ -90,7 +90,7 @@ public final class SiteMap {
     /** {@code 3 orders of sites}. */
     @Override
     public String toString() {
-        return orders.size() + (orders.size() == 1 ? " order of sites" : " orders of sites");
+        return orders.size() + (orders.size() == 1 ? " site order" : " site orders");
     }
 
     public PrefixTable table() {

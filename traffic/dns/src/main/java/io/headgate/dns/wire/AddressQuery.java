@@ -126,7 +126,7 @@ public record AddressQuery(short id, String name, Family family) {
      */
     public Answer read(byte[] message, int length) throws IOException {
         if (!isAnsweredBy(message, length)) {
-            throw new IOException("an answer to another question");
+            throw new IOException("the DNS response does not match the query");
         }
         ByteBuffer in = ByteBuffer.wrap(message, 0, length);
         int flags = in.getShort(2) & 0xffff;
@@ -143,7 +143,7 @@ public record AddressQuery(short id, String name, Family family) {
         try {
             return addresses(in);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException("an answer that breaks off after " + length + " octets", e);
+            throw new IOException("the DNS response is truncated after " + length + " octets", e);
         }
     }
 

@@ -80,7 +80,7 @@ public final class DnsName implements Comparable<DnsName> {
             } else {
                 throw wrong(
                         EntryFields.string(text, from, to),
-                        "visible ASCII characters, others as \\DDD, names in other scripts in their xn-- form");
+                        "printable ASCII, \\DDD for other octets, and the xn-- form for internationalised" + " names");
             }
         }
         boolean isWhole = lengthAt > begin && sink.length() == lengthAt + 1;
@@ -138,7 +138,7 @@ public final class DnsName implements Comparable<DnsName> {
                 return value;
             }
         }
-        throw wrong(EntryFields.string(text, from, to), "\\DDD up to \\255, or \\ before a character that is no digit");
+        throw wrong(EntryFields.string(text, from, to), "\\DDD up to \\255, or \\ before a non-digit");
     }
 
     private static IllegalArgumentException tooLong(String text) {

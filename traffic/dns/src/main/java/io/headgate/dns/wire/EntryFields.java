@@ -64,8 +64,8 @@ public final class EntryFields {
     public void append(int octet) {
         if (length == text.length) {
             if (length >= MAX_OCTETS) {
-                throw new IllegalArgumentException("an entry of more than " + MAX_OCTETS
-                        + " octets (expected: a zone file, each record in a line or in parentheses)");
+                throw new IllegalArgumentException("entry is longer than " + MAX_OCTETS
+                        + " octets. Check that this is a zone file and that all parentheses are closed.");
             }
             text = Arrays.copyOf(text, 2 * length);
         }

@@ -29,7 +29,7 @@ public record IpPrefix(IpAddress address, int length) implements Comparable<IpPr
         };
         if (!clean) {
             throw new IllegalArgumentException(
-                    "prefix: " + address + "/" + length + " (expected: no bit set after the first " + length + ")");
+                    "prefix: " + address + "/" + length + " (expected: no bits set after the first " + length + ")");
         }
     }
 

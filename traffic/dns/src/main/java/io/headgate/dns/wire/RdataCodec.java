@@ -112,11 +112,11 @@ public final class RdataCodec {
             at = behind(field.form(), octets, at, to);
             if (at < 0 || at > to) {
                 throw new IllegalArgumentException(
-                        field.name() + ": not in these octets (expected: data as messages have them, names whole)");
+                        field.name() + ": missing or malformed (expected: wire format with uncompressed names)");
             }
         }
         if (at < to) {
-            throw new IllegalArgumentException((to - at) + " octets (expected: nothing behind the data)");
+            throw new IllegalArgumentException((to - at) + " unexpected octets after the record data");
         }
     }
 

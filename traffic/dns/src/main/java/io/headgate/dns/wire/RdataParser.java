@@ -89,7 +89,7 @@ public final class RdataParser {
                 }
             }
             if (next < fields.count()) {
-                throw new IllegalArgumentException(fields.string(take("")) + " (expected: nothing behind the data)");
+                throw new IllegalArgumentException("unexpected " + fields.string(take("")) + " after the record data");
             }
             within("data", out.length() - begin, 0xFFFF);
         } catch (IllegalArgumentException e) {
@@ -109,7 +109,7 @@ public final class RdataParser {
 
     private int take(String what) {
         if (next == fields.count()) {
-            throw new IllegalArgumentException("data ends (expected: " + what + ")");
+            throw new IllegalArgumentException("record data is incomplete (expected: " + what + ")");
         }
         return next++;
     }
@@ -270,7 +270,7 @@ public final class RdataParser {
         }
         if (out.length() - begin != octets) {
             throw new IllegalArgumentException(
-                    "data: " + (out.length() - begin) + " octets (expected: " + octets + ", as it says before them)");
+                    "data: " + (out.length() - begin) + " octets (expected: " + octets + ", the declared length)");
         }
     }
 
@@ -337,7 +337,7 @@ public final class RdataParser {
                 out.u8(text[++i]);
             } else {
                 throw new IllegalArgumentException(what + ": " + EntryFields.string(text, from, to)
-                        + " (expected: \\DDD up to \\255, or \\ before a character that is no digit)");
+                        + " (expected: \\DDD up to \\255, or \\ before a non-digit)");
             }
         }
     }

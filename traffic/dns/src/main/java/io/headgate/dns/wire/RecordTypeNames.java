@@ -60,11 +60,11 @@ public final class RecordTypeNames {
         UncommonRecordType uncommon = UncommonRecordType.of(word);
         int code = uncommon == null ? numbered(word) : uncommon.code();
         if (signs(word)) {
-            throw wrong(word, "no record of DNSSEC, as zones are not signed here");
+            throw wrong(word, "a non-DNSSEC type; signed zones are not supported");
         } else if (PROVIDER_ALIASES.contains(word.toUpperCase(Locale.ROOT))) {
-            throw wrong(word, "A and AAAA records, or a CNAME record, in place of a provider's alias");
+            throw wrong(word, "A, AAAA or CNAME; provider-specific aliases are not supported");
         } else if (code < 1 || code == OPT || (code >= 128 && code <= 255) || code >= DnsRecordType.MAX_CODE) {
-            throw wrong(word, "a type of record such as A or MX, or its number as in TYPE65280 \\# 4 0A000001");
+            throw wrong(word, "a record type such as A or MX, or the generic form, as in TYPE65280 \\# 4 0A000001");
         }
         return code;
     }

@@ -185,7 +185,7 @@ record SvcbParameter(int key, OctetString value) {
         while (at < to) {
             int octets = at + 4 > to ? to : (data[at + 2] & 0xFF) << 8 | (data[at + 3] & 0xFF);
             if (at + 4 + octets > to) {
-                throw new IllegalArgumentException("parameter: cut off (expected: a key, a length and a value)");
+                throw new IllegalArgumentException("parameter: truncated (expected: a key, a length and a value)");
             }
             int key = (data[at] & 0xFF) << 8 | (data[at + 1] & 0xFF);
             parameters.add(new SvcbParameter(key, OctetString.of(data, at + 4, octets)));
@@ -199,7 +199,7 @@ record SvcbParameter(int key, OctetString value) {
         for (var parameter : parameters) {
             if (parameter.key <= last) {
                 throw new IllegalArgumentException(
-                        "parameter: key" + parameter.key + " (expected: ascending keys, each once)");
+                        "parameter: key" + parameter.key + " (expected: unique keys in ascending order)");
             }
             last = parameter.key;
         }
@@ -209,7 +209,7 @@ record SvcbParameter(int key, OctetString value) {
             }
         }
         if (has(parameters, NO_DEFAULT_ALPN) && !has(parameters, ALPN)) {
-            throw new IllegalArgumentException("parameter: no-default-alpn (expected: alpn beside it)");
+            throw new IllegalArgumentException("parameter: no-default-alpn requires alpn");
         }
     }
 
@@ -227,7 +227,8 @@ record SvcbParameter(int key, OctetString value) {
             last = key;
         }
         if (!right) {
-            throw new IllegalArgumentException("parameter: mandatory (expected: other keys that are there, each once)");
+            throw new IllegalArgumentException(
+                    "parameter: mandatory must list other parameters of this record, each once");
         }
     }
 }

@@ -105,7 +105,7 @@ public final class ZoneFileScanner {
             int c = read();
             if (c == END) {
                 if (depth > 0) {
-                    throw wrong(openLine, openColumn, "( (expected: a closing parenthesis)");
+                    throw wrong(openLine, openColumn, "unclosed parenthesis");
                 }
                 return fields.count() > 0;
             }
@@ -132,7 +132,7 @@ public final class ZoneFileScanner {
                 }
                 case CLOSE -> {
                     if (depth-- == 0) {
-                        throw wrong(line, here(), ") (expected: an opening parenthesis before)");
+                        throw wrong(line, here(), "closing parenthesis without an opening one");
                     }
                 }
                 case QUOTE -> {
@@ -213,8 +213,7 @@ public final class ZoneFileScanner {
                 throw wrong(
                         firstLine,
                         column,
-                        "\"" + begun.substring(0, Math.min(begun.length(), MAX_SHOWN))
-                                + " (expected: a closing quote)");
+                        "missing closing quote in \"" + begun.substring(0, Math.min(begun.length(), MAX_SHOWN)));
             } else if (c == '"') {
                 return;
             } else if (c == '\\') {

@@ -36,7 +36,7 @@ record GenerateDirective(long from, long to, long step) {
             }
         }
         throw new IllegalArgumentException("range: " + fields.string(field)
-                + " (expected: such as 1-100 or 0-254/2, for at most " + MAX_RECORDS + " records)");
+                + " (expected: a range such as 1-100 or 0-254/2, of at most " + MAX_RECORDS + " records)");
     }
 
     /**
@@ -77,7 +77,8 @@ record GenerateDirective(long from, long to, long step) {
         long sum = matcher.matches() ? number + Long.parseLong(matcher.group("offset")) : -1;
         if (sum < 0) {
             throw new IllegalArgumentException("${" + modifiers
-                    + "} (expected: ${OFFSET,WIDTH,BASE}, the base one of d, o, x, X, n and N, and no number below 0)");
+                    + "} (expected: ${OFFSET,WIDTH,BASE} with BASE one of d, o, x, X, n or N, and no negative"
+                    + " result)");
         }
         int width = matcher.group("width") == null ? 0 : Integer.parseInt(matcher.group("width"));
         String base = matcher.group("base") == null ? "d" : matcher.group("base");

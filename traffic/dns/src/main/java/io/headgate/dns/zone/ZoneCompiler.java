@@ -66,7 +66,7 @@ final class ZoneCompiler {
         if (record.owner().isWithin(apex)) {
             draft.add(record);
         } else {
-            problem(record.owner(), 0, record + ": outside (expected: a name at or below " + apex + ")");
+            problem(record.owner(), 0, record + ": outside the zone (expected: a name at or below " + apex + ")");
         }
     }
 
@@ -113,9 +113,9 @@ final class ZoneCompiler {
         for (int i = 0; i < hosts.size(); i++) {
             DnsName name = hosts.get(i).name();
             if (!name.isWithin(apex)) {
-                problem(name, 0, name + " host: outside (expected: a name at or below " + apex + ")");
+                problem(name, 0, name + " host: outside the zone (expected: a name at or below " + apex + ")");
             } else if (hostsByName.putIfAbsent(draft.name(name), i) != null) {
-                problem(name, 0, name + " host: twice (expected: once)");
+                problem(name, 0, name + " host: defined twice");
             } else {
                 draft.setFlag(draft.name(name), Zone.HOST);
             }
@@ -267,10 +267,10 @@ final class ZoneCompiler {
             problem(name, DnsRecordType.DNAME, " DNAME: " + dnames + " records (expected: one)");
         }
         if (has(DnsRecordType.CNAME) && !isBelowCut && (count > 1 || has(name, Zone.HOST))) {
-            problem(name, DnsRecordType.CNAME, " CNAME: with other data (expected: one CNAME and nothing else)");
+            problem(name, DnsRecordType.CNAME, " CNAME: a name with a CNAME record cannot have other records");
         }
         if (isTop && !has(DnsRecordType.NS)) {
-            problem(name, DnsRecordType.NS, " NS: none (expected: one or more)");
+            problem(name, DnsRecordType.NS, " NS: missing. The zone needs at least one NS record.");
         }
         int soas = countOf(DnsRecordType.SOA);
         if (soas != (isTop ? 1 : 0)) {
@@ -280,14 +280,14 @@ final class ZoneCompiler {
                     " SOA: " + soas + " records (expected: one, at " + apex + ")" + missingDot(name));
         }
         if (has(name, Zone.CUT) && draft.isWildcard(name)) {
-            problem(name, DnsRecordType.NS, " NS: a wildcard (expected: no wildcard that delegates)");
+            problem(name, DnsRecordType.NS, " NS: a wildcard name cannot be delegated");
         }
         if (has(name, Zone.CUT) || isBelowCut) {
             checkDelegated(name, isBelowCut);
         }
         DnsRecordType address = has(DnsRecordType.A) ? DnsRecordType.A : DnsRecordType.AAAA;
         if (has(name, Zone.HOST) && has(address)) {
-            problem(name, address, " host: with addresses (expected: no A or AAAA records besides)");
+            problem(name, address, " host: has both a DNS policy and A or AAAA records. Remove the records.");
         }
         if (has(DnsRecordType.CNAME)) {
             draft.setFlag(name, Zone.ALIAS);
@@ -339,7 +339,7 @@ final class ZoneCompiler {
                     draft.toDnsName(name),
                     0,
                     shown(name, record)
-                            + ": in the zone's file and in the configuration (expected: all of them in one of the two)");
+                            + ": defined in both the zone file and the configuration. Keep them in one place.");
             return false;
         }
         int ttlSeconds = draft.ttlSeconds(record(first));
@@ -348,11 +348,11 @@ final class ZoneCompiler {
                     name,
                     place,
                     shown(name, record) + " ttl: " + draft.ttlSeconds(record) + " (expected: " + ttlSeconds
-                            + ", as of the other records; RFC 2181, section 5.2)");
+                            + ", like the other records of this name and type; RFC 2181, section 5.2)");
         }
         if (isAmong(first, end, record)) {
             if (place == 0) {
-                inconsistent(name, place, shown(name, record) + ": twice (expected: each record once)");
+                inconsistent(name, place, shown(name, record) + ": duplicate record");
             }
             return false;
         }
@@ -374,7 +374,8 @@ final class ZoneCompiler {
 
     /** Leaves out all records of a name below a DNAME (RFC 6672, section 2.4). */
     private void checkRedirected(int name, int dname) {
-        String text = ": hidden by the DNAME record of " + draft.toDnsName(dname) + " (expected: no names below it)";
+        String text = ": hidden by the DNAME record of " + draft.toDnsName(dname)
+                + ". A DNAME owner cannot have names below it.";
         for (int i = 0; i < count; i++) {
             inconsistent(name, draft.place(record(i)), shown(name, record(i)) + text);
         }
@@ -398,12 +399,16 @@ final class ZoneCompiler {
                         name,
                         draft.place(record(i)),
                         draft.toDnsName(name) + " " + DnsRecordType.shown(type)
-                                + ": delegated (expected: only A and AAAA at and below a delegation, and DS at it)");
+                                + ": hidden by a delegation (expected: only A and AAAA at or below a delegation, and"
+                                + " DS at it)");
             }
         }
         count = kept;
         if (has(name, Zone.HOST)) {
-            problem(name, DnsRecordType.NS, " host: delegated (expected: no host at or below a delegation)");
+            problem(
+                    name,
+                    DnsRecordType.NS,
+                    " host: hidden by a delegation. A host cannot be at or below a delegated name.");
         }
     }
 
@@ -463,8 +468,8 @@ final class ZoneCompiler {
             problem(
                     name,
                     DnsRecordType.of(type),
-                    " " + DnsRecordType.shown(type) + ": more than " + AnswerTemplateWriter.MAX_OCTETS
-                            + " octets (expected: what fits into a message)");
+                    " " + DnsRecordType.shown(type) + ": the records exceed " + AnswerTemplateWriter.MAX_OCTETS
+                            + " octets and do not fit in a DNS message");
         }
         return fits;
     }

@@ -133,8 +133,7 @@ final class ZoneFileParser {
             owner(fields);
             field++;
         } else if (!hasName) {
-            throw new IllegalArgumentException(
-                    "a blank (expected: the record's name, as there is none before it that could be meant)");
+            throw new IllegalArgumentException("the first record has no owner name. Start the line with a name or @.");
         }
         record(fields);
     }
@@ -150,7 +149,7 @@ final class ZoneFileParser {
             warn(
                     fields,
                     DnsName.ofWire(owner.array(), 0, owner.length())
-                            + ": outside the zone, left out (expected: a name at or below " + apex + ")");
+                            + ": outside the zone, ignored (expected: a name at or below " + apex + ")");
         }
     }
 
@@ -170,7 +169,7 @@ final class ZoneFileParser {
         boolean hasClass = false;
         while (true) {
             if (field == fields.count()) {
-                throw new IllegalArgumentException("the record ends (expected: a type and data)");
+                throw new IllegalArgumentException("incomplete record (expected: a type and data)");
             } else if (ttlSeconds == NONE && isNumber(fields)) {
                 ttlSeconds = readTtl(fields);
                 lastTtlSeconds = ttlSeconds;
@@ -273,7 +272,7 @@ final class ZoneFileParser {
         int seconds = defaultTtlSeconds == NONE ? lastTtlSeconds : defaultTtlSeconds;
         if (seconds == NONE) {
             throw new IllegalArgumentException(
-                    "no time to live (expected: $TTL 1h in a line before the first record, or a time in this one)");
+                    "the record has no TTL. Give it one, or add a line such as $TTL 1h before the first" + " record.");
         }
         return seconds;
     }
@@ -283,7 +282,7 @@ final class ZoneFileParser {
         if (fields.is(0, "$ORIGIN")) {
             origin = absolute(fields, "origin");
         } else if (fields.is(0, "$TTL")) {
-            need(fields, "a time, such as 1h");
+            need(fields, "a TTL such as 1h");
             defaultTtlSeconds = readTtl(fields);
         } else if (fields.is(0, "$INCLUDE")) {
             include(fields);
@@ -295,13 +294,13 @@ final class ZoneFileParser {
                     fields.string(0) + " (expected: $ORIGIN, $TTL, $INCLUDE, $GENERATE, or a name)");
         }
         if (field < fields.count()) {
-            throw new IllegalArgumentException(fields.string(field) + " (expected: nothing behind it)");
+            throw new IllegalArgumentException("unexpected " + fields.string(field) + " at the end of the line");
         }
     }
 
     private void need(EntryFields fields, String what) {
         if (field >= fields.count()) {
-            throw new IllegalArgumentException(fields.string(0) + " ends (expected: " + what + ")");
+            throw new IllegalArgumentException(fields.string(0) + " is incomplete (expected: " + what + ")");
         }
     }
 
@@ -329,16 +328,16 @@ final class ZoneFileParser {
         int behind = field;
         field = fileField;
         if (open.contains(text)) {
-            throw new IllegalArgumentException(text.name() + " includes itself (expected: no circle of files)");
+            throw new IllegalArgumentException(text.name() + " includes itself. Remove the $INCLUDE cycle.");
         } else if (open.size() == MAX_DEPTH) {
-            throw new IllegalArgumentException(text.name() + ": file within file, " + (MAX_DEPTH + 1)
-                    + " of them (expected: at most " + MAX_DEPTH + ")");
+            throw new IllegalArgumentException(text.name() + ": $INCLUDE is nested " + (MAX_DEPTH + 1)
+                    + " files deep (expected: at most " + MAX_DEPTH + ")");
         }
         Part here = parts.getLast();
         try {
             read(text);
         } catch (IOException e) {
-            throw new IllegalArgumentException(text.name() + " cannot be read: " + e + " (expected: a zone file)", e);
+            throw new IllegalArgumentException("cannot read zone file " + text.name() + ": " + e, e);
         } finally {
             parts.add(new Part(nextPlace, here.text(), fields.line(0)));
             field = fileField;
@@ -397,8 +396,8 @@ final class ZoneFileParser {
                     parts.getFirst().text().name(),
                     1,
                     1,
-                    "records of DNSSEC are left out: " + unsigned
-                            + " (expected: no DS record of this zone at its parent, as it is not signed here)"));
+                    "DNSSEC records ignored: " + unsigned
+                            + ". Headgate does not sign zones, so remove this zone's DS record from its parent."));
         }
         var compiler = new ZoneCompiler(apex, draft, hosts);
         more.forEach(compiler::add);

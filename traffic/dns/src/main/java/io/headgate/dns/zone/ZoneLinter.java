@@ -182,23 +182,18 @@ public final class ZoneLinter {
                         type,
                         written,
                         Kind.WITHOUT_GLUE,
-                        target + " has no address here, where resolvers need it to find " + owner
-                                + " (expected: an A or AAAA record of " + target + ")");
+                        target + " has no glue record, which resolvers need to reach " + owner
+                                + ". Add an A or AAAA record for " + target);
             }
         } else if (type == DnsRecordType.CNAME || type == DnsRecordType.PTR) {
             if (node == Zone.NONE || isEmpty(zone, node)) {
-                String what = node == Zone.NONE ? " is not there" : " has no records";
-                found(owner, type, written, Kind.MISSING, target + what + " (expected: a name with records)");
+                String what = node == Zone.NONE ? " does not exist" : " has no records";
+                found(owner, type, written, Kind.MISSING, target + what + ". Add records for it, or correct the name.");
             } else if (type == DnsRecordType.CNAME) {
                 follow(place, owner, target, new Place(zone, node));
             }
         } else if (node == Zone.NONE || !leadsToAddress(zone, node)) {
-            found(
-                    owner,
-                    type,
-                    written,
-                    Kind.MISSING,
-                    target + " has no address in the zone (expected: an A or AAAA record)");
+            found(owner, type, written, Kind.MISSING, target + " has no address in the zone. Add an A or AAAA record.");
         }
     }
 
@@ -234,7 +229,7 @@ public final class ZoneLinter {
                         DnsRecordType.CNAME,
                         target,
                         Kind.ENDLESS,
-                        target + " leads back to " + owner + " (expected: a name with records of its own in the end)");
+                        "CNAME loop: " + target + " leads back to " + owner);
                 return;
             }
             if (!followed.add(next)) {
@@ -246,8 +241,8 @@ public final class ZoneLinter {
                         DnsRecordType.CNAME,
                         target,
                         Kind.ENDLESS,
-                        "more than " + Zone.MAX_ALIASES
-                                + " aliases follow one another (expected: fewer, as resolvers give up)");
+                        "the CNAME chain is longer than " + Zone.MAX_ALIASES
+                                + " aliases. Shorten it, or resolvers will give up.");
                 return;
             }
         }
@@ -275,8 +270,8 @@ public final class ZoneLinter {
                     type,
                     target,
                     Kind.WHOLE,
-                    target + " is taken for a whole name, as it has a dot (expected: " + below
-                            + " if that is meant, or " + target + " with its last dot)");
+                    target + " contains a dot, so it is treated as fully qualified. Write " + below
+                            + " for the name in this zone, or " + target + " with the trailing dot to confirm.");
         }
     }
 

@@ -46,7 +46,7 @@ public final class ZoneSet {
         var apexes = new HashSet<DnsName>();
         for (Zone zone : zones) {
             if (!apexes.add(zone.apex())) {
-                throw new IllegalArgumentException("zone " + zone.apex() + ": twice (expected: each zone once)");
+                throw new IllegalArgumentException("zone " + zone.apex() + ": defined twice");
             }
         }
         return new ZoneSet(zones);
