@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate limit}: shows the rate limits of a running node and the keys that they reject. */
 @Command(
         name = "limit",
-        description = "Show what a node's limits let through and whom they refuse, and change them.",
+        description = "Inspect and change rate limits and concurrency limits.",
         subcommands = {
             LimitCommand.ListLimits.class,
             LimitCommand.Show.class,
@@ -68,8 +68,8 @@ public final class LimitCommand implements Runnable {
 
         private static String unknown(String name, List<RowCells> limits) {
             String all = limits.stream().map(limit -> limit.text("name")).collect(Collectors.joining(", "));
-            return "no limit " + DisplayText.text(name) + " (expected: "
-                    + (all.isEmpty() ? "one of the node, which has none" : all) + ")";
+            return "unknown limit " + DisplayText.text(name)
+                    + (all.isEmpty() ? ": the node has no limits" : " (expected: " + all + ")");
         }
 
         private int print(String text) {
@@ -115,7 +115,7 @@ public final class LimitCommand implements Runnable {
     /** {@code headgate limit list}. */
     @Command(
             name = "list",
-            description = "List the limits of a node, with what they have let through and refused.",
+            description = "List a node's limits, with counts of admitted and rejected requests.",
             mixinStandardHelpOptions = true)
     static final class ListLimits implements Callable<Integer> {
         @Mixin
@@ -138,13 +138,13 @@ public final class LimitCommand implements Runnable {
     /** {@code headgate limit show}. */
     @Command(
             name = "show",
-            description = "Show one limit, and the keys or priorities that it refuses most often.",
+            description = "Show one limit, and the keys or priorities that it rejects most often.",
             mixinStandardHelpOptions = true)
     static final class Show implements Callable<Integer> {
         @Mixin
         private Node node = new Node();
 
-        @Parameters(paramLabel = "LIMIT", description = "As the configuration names it.")
+        @Parameters(paramLabel = "LIMIT", description = "Name of the limit.")
         private String name = "";
 
         @Override
@@ -153,9 +153,9 @@ public final class LimitCommand implements Runnable {
                 String top = top(limit);
                 RowCells share = isOnConcurrency(limit) ? null : limit.part("share");
                 return TextTable.of(List.of(limit)).render()
-                        + (limit.flag("shadow") ? "a shadow: it counts, and refuses nobody\n" : "")
+                        + (limit.flag("shadow") ? "shadow mode: requests are counted but not rejected\n" : "")
                         + (isOnConcurrency(limit) && limit.flag("resting")
-                                ? "endpoints ask for fewer requests, and get them\n"
+                                ? "backing off: endpoints sent Retry-After\n"
                                 : "")
                         + (share == null ? "" : share(share))
                         + (top.isEmpty() ? "" : "\n" + top);
@@ -165,11 +165,11 @@ public final class LimitCommand implements Runnable {
         /** Why a node refuses a client that is within the limit: it has a part of that. */
         private static String share(RowCells share) {
             List<RowCells> keys = share.rows("keys");
-            return "kept by all nodes: this one has " + TextTable.decimal(share.decimal("partPercent"), 1)
+            return "global limit: this node has " + TextTable.decimal(share.decimal("partPercent"), 1)
                     + "% of each key's rate"
                     + (share.count("negotiated") == 0
                             ? "\n"
-                            : ", but of " + share.count("negotiated") + " that are negotiated\n")
+                            : ", except for negotiated keys (" + share.count("negotiated") + ")\n")
                     + (keys.isEmpty() ? "" : "\n" + TextTable.of(keys).render());
         }
     }
@@ -177,20 +177,20 @@ public final class LimitCommand implements Runnable {
     /** {@code headgate limit top}. */
     @Command(
             name = "top",
-            description = "Show the keys or priorities that a limit refuses most often.",
+            description = "Show the keys or priorities that a limit rejects most often.",
             mixinStandardHelpOptions = true)
     static final class Top implements Callable<Integer> {
         @Mixin
         private Node node = new Node();
 
-        @Parameters(paramLabel = "LIMIT", description = "As the configuration names it.")
+        @Parameters(paramLabel = "LIMIT", description = "Name of the limit.")
         private String name = "";
 
         @Override
         public Integer call() {
             return node.show(name, limit -> {
                 String top = top(limit);
-                return top.isEmpty() ? "nobody has been refused\n" : top;
+                return top.isEmpty() ? "no requests have been rejected\n" : top;
             });
         }
     }

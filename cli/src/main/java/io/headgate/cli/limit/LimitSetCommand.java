@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate limit set}: changes a limit's quota on all nodes. */
 @Command(
         name = "set",
-        description = "Change how much a limit of the shared configuration lets through.",
+        description = "Change the rate or burst of a limit in the shared configuration.",
         mixinStandardHelpOptions = true)
 final class LimitSetCommand implements Callable<Integer> {
     private static final String RATE = "rate=";
@@ -28,14 +28,14 @@ final class LimitSetCommand implements Callable<Integer> {
     @Mixin
     private ConfigCommit commit = new ConfigCommit();
 
-    @Parameters(index = "0", paramLabel = "LIMIT", description = "As the configuration names it.")
+    @Parameters(index = "0", paramLabel = "LIMIT", description = "Name of the limit.")
     private String name = "";
 
     @Parameters(
             index = "1..*",
             arity = "1..2",
             paramLabel = "rate=RATE|burst=BURST",
-            description = "Such as rate=100/s and burst=50. What is not given stays as it is.")
+            description = "New values, such as rate=100/s burst=50. An omitted value is unchanged.")
     private List<String> quota = List.of();
 
     @Override
@@ -49,7 +49,7 @@ final class LimitSetCommand implements Callable<Integer> {
                 burst = burst(each.substring(BURST.length()));
             } else {
                 throw new ParameterException(
-                        spec.commandLine(), each + " (expected: rate=RATE and burst=BURST, each once at most)");
+                        spec.commandLine(), each + " (expected: rate=RATE and burst=BURST, each at most once)");
             }
         }
         var change = new ConfigChange.Quota(name, rate, burst);

@@ -33,10 +33,11 @@ import picocli.CommandLine.Spec;
 /** {@code headgate limit simulate}: compares strategies for sharing a global limit on a simulated fleet. */
 @Command(
         name = "simulate",
-        description = "Say what a load would get of a limit that all nodes keep together.",
+        description = "Simulate how nodes share a global rate limit under a given load.",
         footer = {
             "",
-            "A limit of 400 a second and four nodes, the first of which loses its clients to the second:",
+            "Example: four nodes share 400 requests a second, and the load moves from node 0 to node 1 after"
+                    + " 30 seconds:",
             "  headgate limit simulate --rate 400 --nodes 4 --load 0=600 --load 0=0@30 --load 1=600@30"
         },
         mixinStandardHelpOptions = true)
@@ -46,37 +47,39 @@ final class LimitSimulateCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--rate", paramLabel = "N", required = true, description = "Requests a second, of all nodes.")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            required = true,
+            description = "The limit, in requests a second for all nodes together.")
     private double rate;
 
-    @Option(names = "--burst", paramLabel = "N", description = "Requests at once; as many as the rate unless given.")
+    @Option(names = "--burst", paramLabel = "N", description = "Bucket size (default: the rate).")
     private @Nullable Double burst;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many there are; ${DEFAULT-VALUE} unless given.")
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default: ${DEFAULT-VALUE}).")
     private int nodes = 5;
 
     @Option(
             names = "--load",
             paramLabel = "NODE=N[@SECOND]",
             required = true,
-            description =
-                    "Requests a second that come to a node, the first of which is 0, from a second on; repeatable.")
+            description = "Send N requests a second to NODE (numbered from 0), starting at SECOND. Repeatable.")
     private List<String> loads = List.of();
 
     @Option(
             names = "--delay",
             paramLabel = "MS",
-            description =
-                    "Milliseconds that a message takes between a node and the store; ${DEFAULT-VALUE} unless given.")
+            description = "One-way latency between a node and the store, in milliseconds (default: ${DEFAULT-VALUE}).")
     private int delay = 50;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "How long the load is watched; ${DEFAULT-VALUE} unless given.")
+            description = "Simulated time, in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds = 120;
 
-    @Option(names = "--plot", paramLabel = "FILE", description = "Write a picture of it, as SVG.")
+    @Option(names = "--plot", paramLabel = "FILE", description = "Write an SVG chart of the admitted requests.")
     private @Nullable Path plot;
 
     @Override
@@ -113,7 +116,7 @@ final class LimitSimulateCommand implements Callable<Integer> {
         Matcher load = LOAD.matcher(written);
         if (!load.matches()) {
             throw new IllegalArgumentException(
-                    "--load: " + written + " (expected: NODE=N or NODE=N@SECOND, as 0=300@10)");
+                    "--load: " + written + " (expected: NODE=N or NODE=N@SECOND, such as 0=300@10)");
         }
         return new Load(
                 Integer.parseInt(load.group(1)),

@@ -38,9 +38,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backtest",
         description = {
-            "Replay recorded loads, and compare what each way to choose sizes would have cost.",
-            "A trace is a CSV file with a column of times and one or more of numbers: each is a service, or a column of"
-                    + " text says which."
+            "Replay recorded load and compare the cost of autoscaling policies.",
+            "A trace is a CSV file with a time column and either one numeric column per service, or a text column"
+                    + " that names each row's service."
         },
         mixinStandardHelpOptions = true)
 final class ScaleBacktestCommand implements Callable<Integer> {
@@ -49,7 +49,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(arity = "1..*", paramLabel = "TRACE", description = "CSV files with what services have used.")
+    @Parameters(arity = "1..*", paramLabel = "TRACE", description = "CSV files with the services' resource usage.")
     private List<Path> traces = List.of();
 
     @Mixin
@@ -59,37 +59,37 @@ final class ScaleBacktestCommand implements Callable<Integer> {
             names = "--start-up",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "Until new capacity serves; 3m unless given.")
+            description = "Time until new capacity serves requests (default: 3m).")
     private Duration startUp = BacktestOptions.DEFAULT.startUp();
 
     @Option(
             names = "--warm-up",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "At the beginning of each trace, in which nobody is judged; 30h unless given.")
+            description = "Initial part of each trace that is not scored (default: 30h).")
     private Duration warmUp = BacktestOptions.DEFAULT.warmUp();
 
     @Option(
             names = "--step",
             paramLabel = "N",
-            description = "What one replica can bear, in the trace's unit; a twentieth of the greatest load of the"
-                    + " warm-up unless given.")
+            description = "Capacity of one replica, in the trace's unit (default: a twentieth of the peak load during"
+                    + " the warm-up).")
     private @Nullable Double step;
 
     @Option(
             names = "--lost",
             paramLabel = "PERCENT",
-            description = "How much of the load may find no capacity: of each way the cheapest setting that keeps to it"
-                    + " is shown; ${DEFAULT-VALUE} unless given.")
+            description = "Percentage of the load that may go unserved. Each policy is shown with its cheapest setting"
+                    + " within this bound (default: ${DEFAULT-VALUE}).")
     private double lostPercent = 0.1;
 
-    @Option(names = "--report", paramLabel = "FILE", description = "Write a page with pictures, as HTML.")
+    @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report with charts.")
     private @Nullable Path report;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "table, or json with every setting of every way; table unless given.")
+            description = "table, or json with every setting of every policy (default: table).")
     private OutputOption.Format output = OutputOption.Format.TABLE;
 
     @Override
@@ -98,7 +98,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
             var backtest = new Backtest(backtestOptions());
             for (Path trace : traces) {
                 work.isAt(() -> String.format(
-                        Locale.ROOT, "%s: %.1f million minutes of services", trace, backtest.minutes() / 1e6));
+                        Locale.ROOT, "%s: replayed %.1f million service-minutes", trace, backtest.minutes() / 1e6));
                 backtest.read(trace);
             }
             BacktestReport found = backtest.report();
@@ -145,7 +145,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
                     problem == null ? "" : problem);
         }
         int more = services.size() - MOST_ROWS;
-        return table.render() + (more > 0 ? "and " + more + " more: -o json\n" : "");
+        return table.render() + (more > 0 ? "and " + more + " more (use -o json to list all)\n" : "");
     }
 
     private static String best(BacktestReport found) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate scale}: the commands for autoscaling and size recommendations. */
 @Command(
         name = "scale",
-        description = "Say how large services should be, from what they have used.",
+        description = "Recommend service sizes from recorded usage, and override autoscaling.",
         subcommands = {
             ScaleBacktestCommand.class,
             ScaleRecommendCommand.class,
@@ -52,21 +52,21 @@ public final class ScaleCommand implements Runnable {
         @Option(
                 names = "--decimal",
                 paramLabel = "MARK",
-                description = "What is before a fraction, point or comma; needed only where numbers leave it open.")
+                description = "Decimal separator: point or comma. Needed only if the numbers are ambiguous.")
         private @Nullable Decimal decimal;
 
         @Option(
                 names = "--small",
                 paramLabel = "DURATION",
                 converter = DurationConverter.class,
-                description = "The window that says when less is enough; 3h unless given.")
+                description = "Small window, which decides when to scale down (default: 3h).")
         private Duration small = RecommenderSettings.DEFAULT.windows().small();
 
         @Option(
                 names = "--large",
                 paramLabel = "DURATION",
                 converter = DurationConverter.class,
-                description = "The window that says how much may be needed again; 30h unless given.")
+                description = "Large window, which decides how far to scale up (default: 30h).")
         private Duration large = RecommenderSettings.DEFAULT.windows().large();
 
         @Nullable

@@ -31,45 +31,45 @@ import picocli.CommandLine.Spec;
 /** {@code headgate scale recommend}: recommends service sizes from recorded usage. */
 @Command(
         name = "recommend",
-        description = "Say which size a service should have at the end of its trace, and why.",
+        description = "Recommend a size for each service at the end of a trace, with the reasons.",
         mixinStandardHelpOptions = true)
 final class ScaleRecommendCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "TRACE", description = "A CSV file with what services have used; see scale backtest.")
+    @Parameters(paramLabel = "TRACE", description = "CSV file with the services' resource usage; see scale backtest.")
     private Path trace = Path.of("");
 
     @Mixin
     private ScaleCommand.TraceOptions options = new ScaleCommand.TraceOptions();
 
-    @Option(names = "--size", paramLabel = "N", required = true, description = "The size that they have.")
+    @Option(names = "--size", paramLabel = "N", required = true, description = "Current size of the services.")
     private double size;
 
     @Option(
             names = "--unit",
             paramLabel = "N",
-            description = "What a size of 1 can bear, in the trace's unit: 2 for replicas with two cores each;"
-                    + " ${DEFAULT-VALUE} unless given.")
+            description = "Capacity of size 1, in the trace's unit, such as 2 for replicas with two cores (default:"
+                    + " ${DEFAULT-VALUE}).")
     private double unit = 1;
 
     @Option(
             names = "--of",
             paramLabel = "RESOURCE",
-            description = "What the trace has: cpu, requests or memory; ${DEFAULT-VALUE} unless given.")
+            description = "Resource that the trace measures: cpu, requests or memory (default: ${DEFAULT-VALUE}).")
     private ScalingResource resource = ScalingResource.CPU;
 
-    @Option(names = "--min", paramLabel = "N", description = "The smallest size; ${DEFAULT-VALUE} unless given.")
+    @Option(names = "--min", paramLabel = "N", description = "Minimum size (default: ${DEFAULT-VALUE}).")
     private double least = 1;
 
-    @Option(names = "--max", paramLabel = "N", description = "The largest size; ${DEFAULT-VALUE} unless given.")
+    @Option(names = "--max", paramLabel = "N", description = "Maximum size (default: ${DEFAULT-VALUE}).")
     private double most = 1_000;
 
     @Option(
             names = "--sizes",
             paramLabel = "N",
             split = ",",
-            description = "The sizes that there are, such as 2,4,8,16; whole numbers unless given.")
+            description = "Allowed sizes, such as 2,4,8,16 (default: any whole number).")
     private List<Double> sizes = List.of();
 
     @Mixin

@@ -33,9 +33,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "record",
         description = {
-            "Write what services have used, as a Prometheus knows it, into a trace for scale backtest and scale"
-                    + " recommend.",
-            "The trace has a value for each minute that is known, and no row for one that is not."
+            "Export resource usage from Prometheus to a trace for scale backtest and scale recommend.",
+            "The trace has one value per service and minute. Minutes without data have no row."
         },
         mixinStandardHelpOptions = true)
 final class ScaleRecordCommand implements Callable<Integer> {
@@ -44,13 +43,13 @@ final class ScaleRecordCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "URL", description = "Where the Prometheus is: http://HOST:PORT or https://.")
+    @Parameters(index = "0", paramLabel = "URL", description = "Prometheus URL: http://HOST:PORT or https://HOST:PORT.")
     private String address = "";
 
     @Parameters(
             index = "1",
             paramLabel = "EXPRESSION",
-            description = "What was used, in PromQL, such as: sum by (service) (rate(cpu_seconds_total[2m])).")
+            description = "PromQL query for the usage, such as: sum by (service) (rate(cpu_seconds_total[2m])).")
     private String expression = "";
 
     @Parameters(index = "2", paramLabel = "TRACE", description = "The CSV file to write.")
@@ -59,41 +58,39 @@ final class ScaleRecordCommand implements Callable<Integer> {
     @Option(
             names = "--by",
             paramLabel = "LABEL",
-            description = "The label whose values name services; the expression gives one series unless given.")
+            description = "Label that names the services. Without it, the query must return one series.")
     private @Nullable String label;
 
     @Option(
             names = "--last",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How far back; 30d unless given.")
+            description = "Period to export, ending now (default: 30d).")
     private Duration last = Duration.ofDays(30);
 
     @Option(
             names = "--interval",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How far the Prometheus' own samples are apart; 1m unless given. A value that is older counts"
-                    + " as missing.")
+            description = "Prometheus scrape interval (default: 1m). An older sample counts as missing.")
     private Duration interval = PrometheusExpression.INTERVAL;
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description =
-                    "The authority that signed the server's certificate; one that this machine trusts unless given.")
+            description = "CA certificate that verifies the server (default: the system's trusted CAs).")
     private Path authority = TrustedCas.SYSTEM;
 
-    @Option(names = "--user", paramLabel = "NAME", description = "Whom to log in as, with --password-file.")
+    @Option(
+            names = "--user",
+            paramLabel = "NAME",
+            description = "User name for basic authentication; requires --password-file.")
     private @Nullable String user;
 
-    @Option(names = "--password-file", paramLabel = "FILE", description = "Where the password is.")
+    @Option(names = "--password-file", paramLabel = "FILE", description = "File that contains the password.")
     private @Nullable Path passwordFile;
 
-    @Option(
-            names = "--token-file",
-            paramLabel = "FILE",
-            description = "Where the token is that the server wants to see.")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "File that contains a bearer token.")
     private @Nullable Path tokenFile;
 
     @Override
@@ -102,7 +99,7 @@ final class ScaleRecordCommand implements Callable<Integer> {
         try (ProgressReporter work = ProgressReporter.on(spec);
                 JsonApiClient api = JsonApiClient.of(address, login(), RemoteApiTls.ofFiles(authority, null, null))) {
             var source = new PrometheusTraceExporter(api, new PrometheusExpression(expression, label, interval));
-            work.isAt(() -> "written until " + source.reached());
+            work.isAt(() -> "exported up to " + source.reached());
             Instant now = Instant.now();
             CommandError.say(spec, write(source, now.minus(last), now).toArray(String[]::new));
             return CommandLine.ExitCode.OK;
@@ -134,8 +131,7 @@ final class ScaleRecordCommand implements Callable<Integer> {
     private ApiCredentials login() {
         if ((user == null) != (passwordFile == null) || (user != null && tokenFile != null)) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "--user, --password-file, --token-file (expected: the first two, the last, or none)");
+                    spec.commandLine(), "--user and --password-file must be used together, and not with --token-file");
         }
         return user != null && passwordFile != null
                 ? new ApiCredentials.Basic(user, passwordFile)

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate scale release}: ends a manual override of a pool's size. */
 @Command(
         name = "release",
-        description = "Have the load decide again how many replicas a pool has, after scale set.",
+        description = "End a manual override from scale set and resume autoscaling.",
         mixinStandardHelpOptions = true)
 final class ScaleReleaseCommand implements Callable<Integer> {
     @Spec
@@ -30,7 +30,7 @@ final class ScaleReleaseCommand implements Callable<Integer> {
     @Mixin
     private AdminOptions node = new AdminOptions();
 
-    @Parameters(paramLabel = "POOL", description = "As scale set has it.")
+    @Parameters(paramLabel = "POOL", description = "The name that was passed to scale set.")
     private String pool = "";
 
     @Override
@@ -69,7 +69,7 @@ final class ScaleReleaseCommand implements Callable<Integer> {
 
     private static String words(Autoscaler.Wanted wanted) {
         return wanted.size() == null
-                ? wanted.scaling() + ": the load decides"
+                ? wanted.scaling() + ": autoscaling resumed"
                 : wanted.scaling() + ": " + wanted.size() + " until " + wanted.until();
     }
 }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate scale set}: temporarily overrides a pool's size. */
 @Command(
         name = "set",
-        description = "Have a pool have so many replicas for a while, whatever its load is.",
+        description = "Override a pool's size for a limited time, regardless of its load.",
         mixinStandardHelpOptions = true)
 final class ScaleSetCommand implements Callable<Integer> {
     @Spec
@@ -27,10 +27,13 @@ final class ScaleSetCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "POOL",
-            description = "A pool that is scaled, or the name of its scaling where it has several.")
+            description = "An autoscaled pool or, if the pool has several scaling entries, the name of one.")
     private String pool = "";
 
-    @Parameters(index = "1", paramLabel = "N", description = "How many replicas, or how large they are.")
+    @Parameters(
+            index = "1",
+            paramLabel = "N",
+            description = "Number of replicas, or replica size with vertical scaling.")
     private int size;
 
     @Option(
@@ -38,7 +41,7 @@ final class ScaleSetCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             required = true,
             converter = DurationConverter.class,
-            description = "When the load decides again, such as 2h.")
+            description = "Duration of the override, such as 2h.")
     private Duration time = Duration.ZERO;
 
     @Override

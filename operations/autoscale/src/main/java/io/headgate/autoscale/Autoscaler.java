@@ -442,7 +442,7 @@ public final class Autoscaler implements AutoCloseable {
 
     private synchronized Store ownStore() throws IOException {
         if (lone == null) {
-            throw new IOException("the node ends, or has not begun to scale");
+            throw new IOException("the autoscaler is not running: the node is starting or shutting down");
         }
         return lone.store();
     }

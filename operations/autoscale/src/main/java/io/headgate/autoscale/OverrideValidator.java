@@ -17,16 +17,16 @@ final class OverrideValidator {
                 meant.stream().filter(plan -> plan.name().equals(name)).toList();
         if (exact.size() + meant.size() == 0) {
             throw new IllegalArgumentException(
-                    "pool: " + name + " (expected: one that is scaled: " + names(plans) + ")");
+                    "pool " + name + " is not autoscaled (autoscaled: " + names(plans) + ")");
         }
         if (exact.isEmpty() && meant.size() > 1) {
             throw new IllegalArgumentException(
-                    "pool: " + name + " is scaled by several (expected: one of them: " + names(meant) + ")");
+                    "pool " + name + " has several scaling entries. Name one of them: " + names(meant));
         }
         ScalingPlan plan = exact.isEmpty() ? meant.getFirst() : exact.getFirst();
         if (plan.isAdvice()) {
             throw new IllegalArgumentException(
-                    "pool: " + name + " is only advised (expected: one whose scaling has an actuator)");
+                    "pool " + name + " is in advise mode. Configure an actuator to set its size.");
         }
         return plan;
     }
@@ -48,8 +48,6 @@ final class OverrideValidator {
     }
 
     private static String names(List<ScalingPlan> plans) {
-        return plans.isEmpty()
-                ? "there is none"
-                : plans.stream().map(ScalingPlan::name).collect(Collectors.joining(", "));
+        return plans.isEmpty() ? "none" : plans.stream().map(ScalingPlan::name).collect(Collectors.joining(", "));
     }
 }

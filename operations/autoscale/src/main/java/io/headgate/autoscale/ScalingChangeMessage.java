@@ -23,20 +23,20 @@ final class ScalingChangeMessage {
         return Objects.equals(now.held(), before.held())
                 ? null
                 : now.held() == null
-                        ? "follows its load again"
-                        : "stays at " + amount(plan, now.size()) + ", as " + now.held();
+                        ? "autoscaling resumed"
+                        : "held at " + amount(plan, now.size()) + " because " + now.held();
     }
 
     private static @Nullable String change(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
         if (plan.isAdvice()) {
             boolean isAdvice = now.number() != before.number() && !now.past().isEmpty();
-            return isAdvice ? "would have " + amount(plan, now.past().getFirst().to()) + ": " + now.why() : null;
+            return isAdvice ? "recommends " + amount(plan, now.past().getFirst().to()) + ": " + now.why() : null;
         }
         if (now.stage() == Stage.STOPPED && before.stage() != Stage.STOPPED) {
-            return "is no longer scaled: " + now.problem();
+            return "autoscaling stopped: " + now.problem();
         }
         if (now.problem() != null && now.failures() > before.failures() && now.size() == before.size()) {
-            return amount(plan, now.size()) + " cannot be had yet: " + now.problem();
+            return "cannot scale to " + amount(plan, now.size()) + " yet: " + now.problem();
         }
         if (now.number() != before.number()) {
             return decided(plan, before, now);
@@ -52,10 +52,10 @@ final class ScalingChangeMessage {
             case GROWING -> {
                 long seconds = Duration.ofMillis(now.sinceMillis() - before.sinceMillis())
                         .toSeconds();
-                yield amount(plan, now.size()) + (now.size() == 1 ? " serves" : " serve") + ", after " + seconds + " s";
+                yield amount(plan, now.size()) + " ready after " + seconds + " s";
             }
             case SHRINKING, UNDOING ->
-                now.size() == 0 ? "sleeps" : amount(plan, now.size()) + (now.size() == 1 ? " is left" : " are left");
+                now.size() == 0 ? "scaled to zero" : "scaled down to " + amount(plan, now.size());
             case SETTLED, DRAINING, STOPPED -> null;
         };
     }
@@ -63,7 +63,7 @@ final class ScalingChangeMessage {
     private static String decided(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
         String change = before.size() + " to " + amount(plan, now.size()) + ": " + now.why();
         return now.stage() == Stage.DRAINING
-                ? change + "; those that stop keep their clients for "
+                ? change + "; draining surplus replicas for "
                         + ScalingPlan.shown(plan.config().behavior().drain())
                 : change;
     }

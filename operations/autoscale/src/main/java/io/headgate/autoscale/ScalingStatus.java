@@ -43,71 +43,71 @@ public record ScalingStatus(
     public static final Relation<ScalingStatus> RELATION = Relation.<ScalingStatus>of("scaling")
             .labelled("scaling", row -> row.plan.name())
             .with(
-                    text("name", "The name of the target.", row -> row.plan.name(), shown("NAME")),
+                    text("name", "The name of the scaling entry.", row -> row.plan.name(), shown("NAME")),
                     text(
                             "pool",
                             "The pool whose requests the replicas serve.",
                             row -> row.plan.config().pool(),
                             shown("POOL")),
-                    text("site", "Where they are; empty if that has no name.", ScalingStatus::site),
+                    text("site", "The replicas' site; empty for the unnamed site.", ScalingStatus::site),
                     word(
                             "state",
-                            "Whether the size stays (settled), changes, or is somebody else's (stopped).",
+                            "Whether the size is stable (settled), changing, or managed by something else (stopped).",
                             STATES,
                             ScalingStatus::state,
                             shown("STATE")),
                     count(
                             "replicas",
-                            "How many there are to be.",
+                            "The number of replicas that the autoscaler has set.",
                             row -> row.order == null ? 0 : row.order.size(),
                             gauge("headgate_scaling_replicas"),
                             shown("REPLICAS")),
                     count(
                             "serving",
-                            "Endpoints of the target that get new clients from this node.",
+                            "Replicas to which this node sends new clients.",
                             ScalingStatus::serving,
                             gauge("headgate_scaling_serving"),
                             shown("SERVING")),
                     count(
                             "wanted",
-                            "How many the load asks for.",
+                            "The number of replicas that the load requires.",
                             row -> row.order == null ? 0 : row.order.wanted(),
                             gauge("headgate_scaling_wanted"),
                             shown("WANTED")),
                     count(
                             "min",
-                            "The fewest that there are.",
+                            "The minimum number of replicas.",
                             row -> row.plan.config().least(),
                             gauge("headgate_scaling_min"),
                             shown("MIN")),
                     count(
                             "max",
-                            "The most that there are.",
+                            "The maximum number of replicas.",
                             row -> row.plan.config().most(),
                             gauge("headgate_scaling_max"),
                             shown("MAX")),
                     count(
                             "waiting",
-                            "Requests that wait here for the pool to wake.",
+                            "Requests waiting on this node for the pool to scale up from zero.",
                             row -> row.use == null ? 0 : row.use.waiting(),
                             gauge("headgate_scaling_waiting"),
                             shown("WAITING")),
                     time(
                             "since",
-                            "Since when it is in this state; null: nothing has been decided yet.",
+                            "When this state began; null before the first decision.",
                             row -> row.order == null ? null : Instant.ofEpochMilli(row.order.sinceMillis())),
-                    text("why", "Why there are so many.", row -> row.order == null ? "" : row.order.why()),
+                    text("why", "The reason for the current size.", row -> row.order == null ? "" : row.order.why()),
                     optionalText(
                             "problem",
-                            "Why the last change came to nothing; null: nothing is wrong.",
+                            "Why the last change failed; null if it did not.",
                             row -> row.order == null ? null : row.order.problem()),
                     optionalText(
                             "notice",
-                            "What should be looked at although no change has failed; null: nothing.",
+                            "A warning other than a failed change, such as missing metrics; null if none.",
                             row -> row.order == null ? null : row.order.notice()),
                     optionalText(
                             "held",
-                            "Why the size stays, whatever the load is; null: it does not.",
+                            "Why the size is held regardless of load; null if it is not held.",
                             row -> row.order == null ? null : row.order.held()),
                     words(
                             "WHY",
@@ -115,7 +115,7 @@ public record ScalingStatus(
                                     ? "PROBLEM: " + row.text("problem")
                                     : row.has("notice")
                                             ? "PROBLEM: " + row.text("notice")
-                                            : row.has("held") ? "stays, as " + row.text("held") : row.text("why")));
+                                            : row.has("held") ? "held because " + row.text("held") : row.text("why")));
 
     private String site() {
         String site = plan.config().site();

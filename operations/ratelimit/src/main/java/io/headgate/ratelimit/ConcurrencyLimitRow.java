@@ -21,59 +21,59 @@ public final class ConcurrencyLimitRow {
                     text("name", "The name of the limit.", ConcurrencyLimitRow::name, shown("LIMIT")),
                     count(
                             "concurrency",
-                            "How many requests may be under way at a time now.",
+                            "The current maximum number of concurrent requests.",
                             row -> row.running.limit().limit(),
                             gauge("headgate_concurrency_limit"),
                             shown("AT A TIME")),
                     flag(
                             "adaptive",
-                            "Whether the limit follows the latency of the endpoints.",
+                            "Whether the limit adapts to endpoint latency.",
                             row -> row.running.config().isAdaptive()),
                     flag(
                             "shadow",
-                            "Whether requests are counted and nobody is refused.",
+                            "Whether the limit is in shadow mode: it counts requests but rejects none.",
                             row -> row.running.config().isShadow()),
                     count(
                             "live",
-                            "Requests that are under way.",
+                            "Requests in flight.",
                             row -> row.running.limit().live(),
                             gauge("headgate_concurrency_live"),
                             shown("LIVE")),
                     count(
                             "waiting",
-                            "Requests that wait for their turn.",
+                            "Requests waiting in the limit's queue.",
                             row -> row.running.limit().waiting(),
                             gauge("headgate_concurrency_waiting"),
                             shown("WAITING")),
                     count(
                             "admitted",
-                            "Requests that were let through.",
+                            "Requests that were admitted.",
                             row -> row.running.admitted(),
                             counter("headgate_concurrency_admitted_total"),
                             shown("ADMITTED")),
                     count(
                             "refused",
-                            "Requests for which there was no room; of a shadow, those that it would refuse.",
+                            "Requests that the limit rejected, or would have rejected in shadow mode.",
                             row -> row.running.refused(),
                             shown("REFUSED")),
                     count(
                             "delayed",
-                            "Requests that had to wait for their turn.",
+                            "Requests that had to wait in the limit's queue.",
                             row -> row.running.delayed(),
                             counter("headgate_concurrency_delayed_total"),
                             shown("DELAYED")),
                     counts(
                             "refusedByPriority",
-                            "Requests for which there was no room, by their priority.",
+                            "Requests that the limit rejected, by priority.",
                             row -> row.running.refusedByPriority(),
                             counter("headgate_concurrency_refused_total").by("priority")),
                     millis(
                             "bestLatencyMillis",
-                            "What endpoints take when nothing queues there; 0 if nobody knows, as under a fixed limit.",
+                            "Endpoint latency without queueing; 0 if unknown or if the limit is fixed.",
                             row -> row.running.limit().bestNanos() / NANOS_PER_MILLI),
                     flag(
                             "resting",
-                            "Whether endpoints ask for fewer requests by Retry-After, and get them.",
+                            "Whether the limit is backing off because endpoints sent Retry-After.",
                             row -> row.running.limit().rests(row.nowNanos),
                             gauge("headgate_concurrency_resting")));
 

@@ -11,8 +11,8 @@ public sealed interface LimitAlert {
     record Saturated(String limit, int minutes) implements LimitAlert {
         @Override
         public String words() {
-            return "limit " + limit + " has refused requests in each of the last " + minutes
-                    + " minutes: headgate limit show " + limit + " tells whose";
+            return "limit " + limit + " has rejected requests in each of the last " + minutes
+                    + " minutes. Run 'headgate limit show " + limit + "' for details.";
         }
     }
 
@@ -20,7 +20,7 @@ public sealed interface LimitAlert {
     record Relieved(String limit) implements LimitAlert {
         @Override
         public String words() {
-            return "limit " + limit + " refuses nobody again";
+            return "limit " + limit + " no longer rejects requests";
         }
     }
 
@@ -28,8 +28,8 @@ public sealed interface LimitAlert {
     record Crowded(String limit) implements LimitAlert {
         @Override
         public String words() {
-            return "limit " + limit + " has more keys in use than it tells apart, and some share a quota"
-                    + " (expected: a higher limits." + limit + ".keys)";
+            return "limit " + limit + " has more active keys than it can track, so some share a quota."
+                    + " Raise limits." + limit + ".keys.";
         }
     }
 }

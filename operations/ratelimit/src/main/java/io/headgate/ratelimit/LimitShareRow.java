@@ -19,11 +19,11 @@ record LimitShareRow(String limit, double partPercent, long negotiated, List<Key
     record Key(String key, double hasPercent, double wantsPercent) {
         private static final Relation<Key> RELATION = Relation.<Key>of("shareKey")
                 .with(
-                        text("key", "Whose requests they are, or its number if nobody knows.", Key::key, shown("KEY")),
-                        percent("hasPercent", "What this node has of the key's rate.", Key::hasPercent, shown("HAS")),
+                        text("key", "The key, or its hash if the value is unknown.", Key::key, shown("KEY")),
+                        percent("hasPercent", "This node's share of the key's rate.", Key::hasPercent, shown("HAS")),
                         percent(
                                 "wantsPercent",
-                                "What clients of this node want of it.",
+                                "Demand for the key at this node, relative to its rate.",
                                 Key::wantsPercent,
                                 shown("WANTS")));
     }
@@ -33,32 +33,27 @@ record LimitShareRow(String limit, double partPercent, long negotiated, List<Key
             .with(
                     percent(
                             "partPercent",
-                            "What this node has of the rate of each key that is not negotiated.",
+                            "This node's share of the rate of each key that is not negotiated.",
                             LimitShareRow::partPercent,
                             gauge("headgate_limit_share_ratio")
-                                    .saying("The part that this node has of the rate of each key that is not"
-                                            + " negotiated; of limits that all nodes keep together,"
-                                            + " as the next two.")),
+                                    .saying("This node's share of a global limit's rate, for each key that is not"
+                                            + " negotiated.")),
                     percent(
                             "mostWantedPercent",
-                            "What clients of this node want of the key of which they want the most.",
+                            "The highest demand for one key at this node, relative to the key's rate.",
                             row -> row.keys.stream()
                                     .mapToDouble(Key::wantsPercent)
                                     .max()
                                     .orElse(0),
                             gauge("headgate_limit_share_most_wanted_ratio")
-                                    .saying("What clients of this node want of the key of which they want the most, as"
-                                            + " a part of its rate; 0 if the node's parts are enough.")),
+                                    .saying("The highest demand for one key of a global limit at this node, as a"
+                                            + " fraction of the key's rate; 0 if the node's shares are sufficient.")),
                     count(
                             "negotiated",
-                            "Keys of which some node wants more than its part, so that they are divided by themselves.",
+                            "Keys that are divided by demand, because a node needs more than an equal share.",
                             LimitShareRow::negotiated,
                             gauge("headgate_limit_share_negotiated_keys")),
-                    rows(
-                            "keys",
-                            "The keys of which clients of this node want the most.",
-                            Key.RELATION,
-                            LimitShareRow::keys));
+                    rows("keys", "The keys with the highest demand at this node.", Key.RELATION, LimitShareRow::keys));
 
     static LimitShareRow of(String name, GlobalLimit limit, TopRejectedKeys top, long nowNanos) {
         return new LimitShareRow(

@@ -26,12 +26,12 @@ public final class RateLimitRow {
             .with(
                     text(
                             "key",
-                            "Whose requests they are. Of headers and cookies only the beginning is shown.",
+                            "The key. Header and cookie values are truncated.",
                             TopRejectedKeys.Top::key,
                             shown("KEY")),
                     count(
                             "refused",
-                            "How many were refused, at most.",
+                            "Rejected requests of the key (an upper bound).",
                             TopRejectedKeys.Top::refused,
                             shown("REFUSED")));
 
@@ -41,14 +41,14 @@ public final class RateLimitRow {
                     text("name", "The name of the limit.", RateLimitRow::name, shown("LIMIT")),
                     text(
                             "rate",
-                            "How many requests each key may send, such as 100/s.",
+                            "The refill rate of each key's token bucket, such as 100/s.",
                             RateLimitRow::rate,
                             shown("RATE")),
-                    count("burst", "How many it may send at once.", RateLimitRow::burst, shown("BURST")),
-                    text("key", "What is limited by itself.", RateLimitRow::key, shown("BY")),
+                    count("burst", "The size of each key's token bucket.", RateLimitRow::burst, shown("BURST")),
+                    text("key", "The request attribute that selects the bucket.", RateLimitRow::key, shown("BY")),
                     flag(
                             "shadow",
-                            "Whether requests are counted and nobody is refused.",
+                            "Whether the limit is in shadow mode: it counts requests but rejects none.",
                             row -> row.plan.config().isShadow()),
                     count(
                             "admitted",
@@ -58,13 +58,13 @@ public final class RateLimitRow {
                             shown("ADMITTED")),
                     count(
                             "refused",
-                            "Requests over the limit; of a shadow, those that it would refuse.",
+                            "Requests that the limit rejected, or would have rejected in shadow mode.",
                             row -> row.limit.refused(),
                             counter("headgate_limit_refused_total"),
                             shown("REFUSED")),
                     count(
                             "delayed",
-                            "Requests that had to wait for their turn.",
+                            "Requests that had to wait in the limit's queue.",
                             row -> row.limit.delayed(),
                             counter("headgate_limit_delayed_total"),
                             shown("DELAYED")),
@@ -76,13 +76,12 @@ public final class RateLimitRow {
                             shown("KEYS")),
                     count(
                             "crowdedOut",
-                            "Requests that had to share a quota, because more keys were in use than the limit tells"
-                                    + " apart.",
+                            "Requests that shared a quota because more keys were active than the limit can track.",
                             row -> row.limit.crowdedOut(),
                             counter("headgate_limit_crowded_out_total")),
                     count(
                             "banned",
-                            "Keys that are banned now.",
+                            "Keys that are currently banned.",
                             row -> row.ofBans(bans -> bans.active(row.nowNanos)),
                             gauge("headgate_limit_banned_keys")),
                     count(
@@ -92,10 +91,10 @@ public final class RateLimitRow {
                             counter("headgate_limit_bans_total")),
                     part(
                             "share",
-                            "This node's part, if all nodes keep the limit together; null: it keeps it alone.",
+                            "This node's share of a global limit; null for a per-node limit.",
                             LimitShareRow.RELATION,
                             row -> row.share()),
-                    rows("top", "The keys that are refused most often.", TOP_KEY, row -> row.top()));
+                    rows("top", "The most frequently rejected keys.", TOP_KEY, row -> row.top()));
 
     private final RunningRateLimit limit;
     private final CompiledRateLimit plan;

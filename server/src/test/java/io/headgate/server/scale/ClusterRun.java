@@ -112,7 +112,7 @@ final class ClusterRun {
                     clients.failed().isEmpty(),
                     clients.answered() + " requests answered by 1, 4 and 1 pods; failed: " + clients.failed());
             cluster.server().change(DEPLOYMENT, "{\"spec\":{\"replicas\":3}}");
-            awaitProblem(node, "somebody has set Deployment shop/api to 3 replicas");
+            awaitProblem(node, "Deployment shop/api was scaled externally to 3 replicas");
             node.configure(scaling(5));
             await(node, 1);
             findings.say(true, "with another configuration it decides again");
@@ -120,7 +120,7 @@ final class ClusterRun {
                     {"metadata": {"name": "late"},
                      "spec": {"maxReplicas": 9, "scaleTargetRef": {
                        "apiVersion": "apps/v1", "kind": "Deployment", "name": "api"}}}""");
-            awaitProblem(node, "HorizontalPodAutoscaler late scales Deployment shop/api");
+            awaitProblem(node, "HorizontalPodAutoscaler late already manages Deployment shop/api");
             // At the end: the controllers of 1.20 may go on with slices as they were before, for minutes.
             cluster.server().stop();
             long before = clients.answered();

@@ -27,7 +27,7 @@ final class ClusterWatches {
                 var service = new FollowedService(client, "api")) {
             Await.until("why there is nothing", () -> !service.reasons().isEmpty());
             String said = service.reasons().getFirst();
-            findings.say(said.contains("expected: Kubernetes 1.21"), "without a translator: " + said);
+            findings.say(said.contains("require Kubernetes 1.21"), "without a translator: " + said);
         }
         try (KubernetesClient client = cluster.client(cluster.translator().address(), "token")) {
             parts(client);

@@ -116,7 +116,7 @@ final class ScaleRecordCommandTest {
         assertThat(headgate(0, "scale", "backtest", trace, "--report", page.toString()))
                 .contains("api", "web", "two windows", "HPA");
         assertThat(Files.readString(page)).endsWith("</html>\n");
-        assertThat(headgate(1, "scale", "backtest", trace, "--warm-up", "4d")).contains("of the warm-up");
+        assertThat(headgate(1, "scale", "backtest", trace, "--warm-up", "4d")).contains("not longer than the warm-up");
     }
 
     @Test
@@ -130,8 +130,8 @@ final class ScaleRecordCommandTest {
 
     @Test
     void optionsThatDoNotFitAreRefused() {
-        assertThat(record(2, "--user", "me")).contains("expected: the first two, the last, or none");
-        assertThat(record(2, "--by", "a-b")).contains("label: \"a-b\" (expected: a label's name, such as pod)");
+        assertThat(record(2, "--user", "me")).contains("--user and --password-file must be used together");
+        assertThat(record(2, "--by", "a-b")).contains("label: \"a-b\" (expected: a label name, such as pod)");
         assertThat(headgate(2, "scale", "record", "prometheus:9090", "x", "y"))
                 .contains("\"prometheus:9090\" (expected: http:// or https://");
     }

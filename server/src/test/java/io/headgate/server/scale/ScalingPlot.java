@@ -100,7 +100,7 @@ final class ScalingPlot {
 
     private String summary() {
         int most = moments.stream().mapToInt(Moment::replicas).max().orElse(0);
-        return answered + " requests answered, " + failed + " not; "
+        return answered + " requests served, " + failed + " failed; "
                 + moments.getFirst().replicas() + " to " + most + " replicas, "
                 + moments.getLast().replicas() + " at the end";
     }
@@ -111,8 +111,8 @@ final class ScalingPlot {
                 .max()
                 .orElse(1);
         return Chart.svg(
-                panel("requests a second", MOST_PER_SECOND, Moment::requests),
-                panel("cores in use, and those that the replicas have", most, Moment::cores)
+                panel("Requests per second", MOST_PER_SECOND, Moment::requests),
+                panel("CPU cores used and provisioned", most, Moment::cores)
                         .line(
                                 moments.stream()
                                         .map(each -> each.replicas() * CORES)

@@ -41,10 +41,10 @@ final class WakeTimes {
                 wake(node);
             }
         }
-        System.out.println("of " + times + " requests                                least    median      most");
-        print("request came, until its process was started", start);
-        print("until the process was ready", backend);
-        print("until the request was answered", answer);
+        System.out.println("%-45s %9s %9s %9s".formatted(times + " requests", "min", "median", "max"));
+        print("request arrival to process start", start);
+        print("process start to ready", backend);
+        print("ready to response", answer);
     }
 
     private void wake(ScaledNode node) throws Exception {

@@ -76,8 +76,8 @@ final class LimitCommandTest {
                 KEY      REFUSED
                 0123...        2
                 """);
-        assertThat(headgate(0, "limit", "top", "idle")).isEqualTo("nobody has been refused\n");
-        assertThat(headgate(0, "limit", "show", "idle")).contains("a shadow: it counts, and refuses nobody");
+        assertThat(headgate(0, "limit", "top", "idle")).isEqualTo("no requests have been rejected\n");
+        assertThat(headgate(0, "limit", "show", "idle")).contains("shadow mode: requests are counted but not rejected");
     }
 
     /** Its only endpoint cannot be reached, and requests that nobody serves are over at once. */
@@ -97,12 +97,12 @@ final class LimitCommandTest {
                 LIMIT  AT A TIME  LIVE  WAITING  ADMITTED  REFUSED  DELAYED
                 live           7     0        0         1        0        0
                 """);
-        assertThat(headgate(0, "limit", "show", "live")).contains("a shadow: it counts, and refuses nobody");
-        assertThat(headgate(0, "limit", "top", "live")).isEqualTo("nobody has been refused\n");
+        assertThat(headgate(0, "limit", "show", "live")).contains("shadow mode: requests are counted but not rejected");
+        assertThat(headgate(0, "limit", "top", "live")).isEqualTo("no requests have been rejected\n");
     }
 
     @Test
     void anUnknownLimitIsAnsweredWithThoseThatThereAre() {
-        assertThat(headgate(1, "limit", "show", "per-kee")).contains("no limit per-kee (expected: per-key, idle)");
+        assertThat(headgate(1, "limit", "show", "per-kee")).contains("unknown limit per-kee (expected: per-key, idle)");
     }
 }

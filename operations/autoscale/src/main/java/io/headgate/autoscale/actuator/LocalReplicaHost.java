@@ -89,7 +89,7 @@ public final class LocalReplicaHost {
                         .forEach(running::add);
             case Attempt.Failed<Kept>(var why) ->
                 LOG.warn(
-                        "{}: {} (expected: what a node has written there); processes of before are left alone",
+                        "Could not read {}: {}. Replicas from the previous run are not adopted; stop them manually.",
                         list,
                         why);
         }
@@ -181,7 +181,10 @@ public final class LocalReplicaHost {
             PrivateFiles.createFolders(data);
             PrivateFiles.replace(list, Json.line(new Kept(running)).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            LOG.warn("{}: {}; should this process be killed, its replicas run on", list, e.toString());
+            LOG.warn(
+                    "Could not write {}: {}. If this process is killed, its replicas will be orphaned.",
+                    list,
+                    e.toString());
         }
     }
 }

@@ -56,7 +56,7 @@ public final class PodSizeAdjuster implements WorkloadAdjuster {
     /** Without one it would be all pods there. */
     private static String selector(WorkloadScale scale) throws IOException {
         if (scale.selector().isBlank()) {
-            throw new IOException("the workload does not say which its pods are (expected: a selector)");
+            throw new IOException("the workload has no pod selector");
         }
         return scale.selector();
     }
@@ -68,7 +68,7 @@ public final class PodSizeAdjuster implements WorkloadAdjuster {
         WorkloadScale scale = workloads.scale(workload);
         List<CompetingAutoscaler> steerers = workloads.steerers(workload);
         if (!steerers.isEmpty()) {
-            String by = steerers.getFirst() + " scales " + workload;
+            String by = steerers.getFirst() + " already manages " + workload;
             return new Found(order.size(), new ActuationStatus.Contested(by, order.size()), scale.selector());
         }
         if (order.stage() == ScalingDecision.Stage.STOPPED) {
@@ -87,14 +87,16 @@ public final class PodSizeAdjuster implements WorkloadAdjuster {
                 .max((one, other) -> one.state().compareTo(other.state()))
                 .orElse(null);
         if (worst == null) {
-            return new ActuationStatus.Working("no pod runs whose size could be changed");
+            return new ActuationStatus.Working("there is no running pod to resize");
         }
         String why = worst.why().isEmpty() ? "" : ": " + worst.why();
         return switch (worst.state()) {
             case DONE -> ActuationStatus.DONE;
             case IN_PROGRESS -> ActuationStatus.WORKING;
-            case DEFERRED -> new ActuationStatus.Working(worst.pod() + " waits until its node has room" + why);
-            case INFEASIBLE -> new ActuationStatus.Failed(worst.pod() + " cannot have that much on its node" + why);
+            case DEFERRED ->
+                new ActuationStatus.Working(worst.pod() + " is waiting for free resources on its node" + why);
+            case INFEASIBLE ->
+                new ActuationStatus.Failed(worst.pod() + " does not fit on its node at the new size" + why);
             case REFUSED -> new ActuationStatus.Failed(worst.pod() + " was not resized" + why);
         };
     }

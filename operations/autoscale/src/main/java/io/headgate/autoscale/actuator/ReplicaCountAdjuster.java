@@ -40,7 +40,7 @@ public final class ReplicaCountAdjuster implements WorkloadAdjuster {
         List<CompetingAutoscaler> steerers = workloads.steerers(workload);
         if (!steerers.isEmpty()) {
             WorkloadScale scale = workloads.scale(workload);
-            return contested(steerers.getFirst() + " scales " + workload, scale);
+            return contested(steerers.getFirst() + " already manages " + workload, scale);
         }
         int kept = now.inUse();
         WorkloadScale.Outcome outcome = now.isUnderWay()
@@ -49,7 +49,7 @@ public final class ReplicaCountAdjuster implements WorkloadAdjuster {
         return switch (outcome) {
             case WorkloadScale.Outcome.Changed(var scale) ->
                 contested(
-                        "somebody has set " + workload + " to " + scale.wanted() + " replicas (expected: "
+                        workload + " was scaled externally to " + scale.wanted() + " replicas (expected: "
                                 + (now.isUnderWay() ? now.before() + " or " + now.size() : kept) + ")",
                         scale);
             case WorkloadScale.Outcome.Ordered(var scale) -> {

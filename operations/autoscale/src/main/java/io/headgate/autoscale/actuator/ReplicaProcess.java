@@ -234,7 +234,7 @@ final class ReplicaProcess {
             running = next;
             place.add(next);
             process.onExit().thenRun(news::release);
-            problem = "it does not take clients yet; its log is " + log;
+            problem = "the replica is not ready yet; see " + log;
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
         }

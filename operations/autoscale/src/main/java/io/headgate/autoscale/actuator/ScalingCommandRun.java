@@ -68,16 +68,16 @@ final class ScalingCommandRun implements AutoCloseable {
             Thread reading = Thread.ofVirtual().start(() -> read(started.getInputStream()));
             if (started.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 reading.join(LAST_WORDS);
-                problem = started.exitValue() == 0 ? null : "it ended with exit code " + started.exitValue();
+                problem = started.exitValue() == 0 ? null : "the command exited with code " + started.exitValue();
             } else {
                 end(started);
-                problem = "it has not ended within " + ScalingPlan.shown(timeout);
+                problem = "the command timed out after " + ScalingPlan.shown(timeout);
             }
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            problem = "it was ended";
+            problem = "the command was interrupted";
         }
         String said = said();
         result = new Result(problem == null || said.isEmpty() ? problem : problem + ": " + said);

@@ -56,7 +56,7 @@ public final class Backtest {
         TraceReader.read(trace, format, name -> {
             if (services.size() + players.size() == MOST_SERVICES) {
                 throw new IllegalArgumentException(
-                        trace + ": more than " + MOST_SERVICES + " services (expected: less at once)");
+                        trace + ": more than " + MOST_SERVICES + " services. Replay fewer services at a time.");
             }
             ServiceReplay player = player(name, format.everyMinutes(), players.size());
             players.add(player);
@@ -93,7 +93,7 @@ public final class Backtest {
      */
     public BacktestReport report() {
         if (standings.isEmpty()) {
-            throw new IllegalArgumentException("nothing to judge: "
+            throw new IllegalArgumentException("nothing to score: "
                     + (services.isEmpty()
                             ? "no trace"
                             : services.getFirst().name() + " "

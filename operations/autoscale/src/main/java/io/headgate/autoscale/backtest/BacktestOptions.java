@@ -35,7 +35,7 @@ public record BacktestOptions(
             throw new IllegalArgumentException("step: " + step + " (expected: more than 0)");
         }
         if (!(mostLost >= 0 && mostLost < 1)) {
-            throw new IllegalArgumentException("lost load: " + mostLost + " (expected: a part of 0 to 1)");
+            throw new IllegalArgumentException("lost load: " + mostLost + " (expected: a fraction from 0 to 1)");
         }
     }
 }

@@ -126,7 +126,7 @@ public final class BacktestPage {
                 return COLORS.get(i);
             }
         }
-        throw new IllegalArgumentException(way + " (expected: a way to choose sizes)");
+        throw new IllegalArgumentException(way + " is not a known policy");
     }
 
     /** Formats a number without an exponent or trailing zeros. */

@@ -165,7 +165,7 @@ final class CsvReader implements Closeable {
 
     private void checkDecoded(char c, int offset) throws TraceException {
         if (c == REPLACEMENT || c == 0) {
-            throw problem(offset, "no text in UTF-8 (expected: UTF-8, or UTF-16 with a byte-order mark)");
+            throw problem(offset, "invalid text encoding (expected: UTF-8, or UTF-16 with a byte-order mark)");
         }
     }
 
@@ -177,7 +177,7 @@ final class CsvReader implements Closeable {
         int to = next - row;
         while (true) {
             if (!has()) {
-                throw problem(opening, "a quote that does not end (expected: another one)");
+                throw problem(opening, "missing closing quote");
             }
             char c = text[next++];
             if (c == '"') {
@@ -249,7 +249,7 @@ final class CsvReader implements Closeable {
         }
         if (end == text.length) {
             if (end == MOST_CHARACTERS) {
-                throw problem(0, "a row of more than " + MOST_CHARACTERS + " characters (expected: less)");
+                throw problem(0, "row is longer than " + MOST_CHARACTERS + " characters");
             }
             text = Arrays.copyOf(text, 2 * end);
         }

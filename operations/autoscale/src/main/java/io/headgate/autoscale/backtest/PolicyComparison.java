@@ -145,14 +145,15 @@ final class PolicyComparison implements TraceResampler.Reader {
     @Nullable
     String problem() {
         if (early != null || judgedMinutes == 0) {
-            return "has " + Math.ceilDiv(early == null ? minutes : earlyCount, 60) + " hours (expected: more than the "
-                    + Math.ceilDiv(warmUp, 60) + " of the warm-up, in which nobody is judged)";
+            return "covers " + Math.ceilDiv(early == null ? minutes : earlyCount, 60)
+                    + " hours, not longer than the warm-up of " + Math.ceilDiv(warmUp, 60)
+                    + " hours. Use a longer trace or a shorter --warm-up.";
         }
-        return used > 0 ? null : "was not used after the warm-up";
+        return used > 0 ? null : "has no load after the warm-up";
     }
 
     private PolicyRuns player(PolicyKind way) {
-        return Objects.requireNonNull(players.get(way), "nobody plays before the warm-up is over");
+        return Objects.requireNonNull(players.get(way), "no policy runs before the warm-up is over");
     }
 
     List<String> settings(PolicyKind way) {

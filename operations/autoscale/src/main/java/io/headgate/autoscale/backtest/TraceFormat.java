@@ -72,10 +72,7 @@ record TraceFormat(
     }
 
     private static TraceException noTime(CsvReader rows) {
-        return rows.refusal(
-                0,
-                "no time in any cell (expected: a column with times such as " + TraceTimeParser.EXPECTED
-                        + ", and one with numbers)");
+        return rows.refusal(0, "no time column found (expected: times such as " + TraceTimeParser.EXPECTED + ")");
     }
 
     /**
@@ -100,8 +97,8 @@ record TraceFormat(
         if (another >= 0) {
             throw rows.refusal(
                     another,
-                    rows.cell(another) + " may be a time as well as " + rows.cell(found)
-                            + " (expected: time above the column that has them)");
+                    rows.cell(another) + " and " + rows.cell(found)
+                            + " could both be times. Give the time column the heading 'time'.");
         }
         return found;
     }
@@ -147,7 +144,7 @@ record TraceFormat(
 
         TraceFormat find() throws IOException {
             long firstLine = rows.line();
-            TraceException noNumber = rows.refusal(0, "no number (expected: a column with what was used)");
+            TraceException noNumber = rows.refusal(0, "no numeric column found. Add a column with the usage.");
             int seen = 0;
             do {
                 look();
@@ -194,7 +191,7 @@ record TraceFormat(
                     continue;
                 }
                 if (TIME_OF_DAY.matcher(cell).matches()) {
-                    throw rows.refusal(i, cell + " (expected: date and time of day in one cell)");
+                    throw rows.refusal(i, cell + " has no date. Put the date and the time of day in one cell.");
                 }
                 if (TraceNumberParser.isNumber(cell)) {
                     numbers.set(i);
@@ -230,8 +227,7 @@ record TraceFormat(
                         cell,
                         text + " may be " + text.replace(mark, '.') + " or "
                                 + text.replace(String.valueOf(mark), "")
-                                + " (expected: --decimal to say which mark is before a"
-                                + " fraction)");
+                                + ". Set the decimal separator with --decimal.");
             }
         }
 

@@ -73,7 +73,8 @@ final class TraceReader {
         long millis = time.parse(rows.text(), rows.start(timeColumn), rows.end(timeColumn));
         if (millis == TraceTimeParser.NONE) {
             throw rows.refusal(
-                    timeColumn, rows.cell(timeColumn) + " is no time (expected: " + TraceTimeParser.EXPECTED + ")");
+                    timeColumn,
+                    rows.cell(timeColumn) + " is not a valid time (expected: " + TraceTimeParser.EXPECTED + ")");
         }
         TraceResampler[] its = service(rows).timelines;
         for (int i = 0; i < its.length; i++) {
@@ -83,14 +84,14 @@ final class TraceReader {
                 throw rows.refusal(
                         column,
                         rows.cell(column) + " (expected: a number, 0 or more, with '" + format.decimal()
-                                + "' before a fraction; nothing or NaN where nothing is known)");
+                                + "' as the decimal separator; empty or NaN if unknown)");
             }
             if (!its[i].add(millis, value)) {
                 throw rows.refusal(
                         timeColumn,
                         rows.cell(timeColumn)
-                                + " (expected: a time within a year after the row before, oldest first, in UTC or with its"
-                                + " zone)");
+                                + " (expected: a time within a year after the previous row, in UTC or with"
+                                + " a time zone)");
             }
         }
     }

@@ -45,7 +45,7 @@ public record TraceRecommendation(String service, Recommendation recommendation)
         TraceReader.read(trace, format, name -> {
             if (asked.size() == Backtest.MOST_SERVICES) {
                 throw new IllegalArgumentException(
-                        trace + ": more than " + Backtest.MOST_SERVICES + " services (expected: less at once)");
+                        trace + ": more than " + Backtest.MOST_SERVICES + " services. Split the trace.");
             }
             var next =
                     new ServiceReplay(name, new Recommender(target, settings, size), resource, format.everyMinutes());

@@ -92,7 +92,7 @@ public record ScalingDecision(
                 size,
                 Stage.SETTLED,
                 nowMillis,
-                "as it was found",
+                "initial size",
                 0,
                 null,
                 null,
@@ -240,7 +240,7 @@ public record ScalingDecision(
     /** Why there are so many replicas, or why there are not. */
     public String words() {
         String wrong = problem == null ? notice : problem;
-        return wrong != null ? "PROBLEM: " + wrong : held != null ? "stays, as " + held : why;
+        return wrong != null ? "PROBLEM: " + wrong : held != null ? "held because " + held : why;
     }
 
     /** Whether somebody is to change something. */

@@ -119,8 +119,7 @@ public final class ScalingKeys {
         return switch (Attempt.at(() -> Json.read(found.value().toArray(), type))) {
             case Attempt.Made<T>(var value) -> Optional.of(value);
             case Attempt.Failed<T>(var why) -> {
-                problems.accept(
-                        found.key().text() + ": " + why + " (expected: what a node has written there); it is left out");
+                problems.accept("ignoring the invalid record " + found.key().text() + ": " + why);
                 yield Optional.empty();
             }
         };

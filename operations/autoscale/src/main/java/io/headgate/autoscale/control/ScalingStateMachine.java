@@ -70,7 +70,7 @@ public final class ScalingStateMachine {
             return last;
         }
         int size = standing instanceof ActuationStatus.Contested(var _, var found) ? found : last.size();
-        return last.next(size, Stage.SETTLED, new RequiredSize(size, "as it was found"), nowMillis)
+        return last.next(size, Stage.SETTLED, new RequiredSize(size, "initial size"), nowMillis)
                 .by(plan)
                 .failing(null);
     }
@@ -93,7 +93,7 @@ public final class ScalingStateMachine {
             ScalingDecision last, RequiredSize need, ScalingPlan plan, String node, long nowMillis) {
         String elsewhere = plan.isLocal() && !node.equals(last.node()) ? last.node() : null;
         if (elsewhere != null && last.size() > 0) {
-            RequiredSize same = new RequiredSize(last.size(), "its replicas were on " + elsewhere);
+            RequiredSize same = new RequiredSize(last.size(), "replacing the replicas that ran on " + elsewhere);
             return last.on(node).next(last.size(), Stage.GROWING, same, nowMillis);
         }
         return changed(plan.isLocal() ? last.on(node) : last, need, plan, nowMillis);
@@ -145,14 +145,18 @@ public final class ScalingStateMachine {
         if (standing instanceof ActuationStatus.Done) {
             return last.at(Stage.SETTLED, nowMillis).failing(null);
         }
-        String why = failure(last, standing, "not ready", plan, nowMillis);
+        String why = failure(last, standing, "replicas were not ready", plan, nowMillis);
         if (why == null) {
             return last;
         }
         // Fewer than the least are not gone back to: those that are to be there are ordered again.
         return last.before() < plan.leastAwake() || last.before() >= last.size()
                 ? repeated(last, why, nowMillis)
-                : last.next(last.before(), Stage.UNDOING, new RequiredSize(last.before(), "undone: " + why), nowMillis)
+                : last.next(
+                                last.before(),
+                                Stage.UNDOING,
+                                new RequiredSize(last.before(), "rolled back: " + why),
+                                nowMillis)
                         .failing(why);
     }
 
@@ -170,7 +174,7 @@ public final class ScalingStateMachine {
         if (standing instanceof ActuationStatus.Done) {
             return last.at(Stage.SETTLED, nowMillis);
         }
-        String why = failure(last, standing, "not undone", plan, nowMillis);
+        String why = failure(last, standing, "the rollback did not finish", plan, nowMillis);
         if (why == null || !isDue(last, nowMillis)) {
             return last;
         }
@@ -199,7 +203,7 @@ public final class ScalingStateMachine {
             // What has not ended yet goes on.
             return last.next(need.size(), Stage.GROWING, need, nowMillis).failing(null);
         }
-        String why = failure(last, standing, "replicas have not stopped", plan, nowMillis);
+        String why = failure(last, standing, "replicas did not stop", plan, nowMillis);
         return why == null ? last : repeated(last, why, nowMillis);
     }
 }

@@ -284,11 +284,11 @@ final class TargetSizer {
         String unknown = unknown(order, nowMillis);
         int known = unknown == null || wish != null ? wanted : Math.max(wanted, order.size());
         int within = Math.clamp(known, plan.leastAwake(), plan.config().most());
-        String why = last == null ? "there have to be so many" : last.why();
+        String why = last == null ? "required by the configured bounds" : last.why();
         return wish == null
                 ? new RequiredSize(within, why, unknown, plan.held())
                 : new RequiredSize(
-                        within, why + ", " + wish.by() + ", until " + wish.until(), unknown, /* held= */ null);
+                        within, why + "; set by " + wish.by() + " until " + wish.until(), unknown, /* held= */ null);
     }
 
     /** Why nobody can be sure of the load; null if everything is known. */
@@ -296,15 +296,15 @@ final class TargetSizer {
         if (order.size() == 0) {
             return null;
         }
-        String what = "its load is not known, so that it gets no smaller: ";
+        String what = "scale-down is paused because the load is unknown: ";
         if (plan.isMeasured() && nowMillis - measuredMillis >= SILENCE_MILLIS) {
-            return what + "nobody has said for minutes what replicas use";
+            return what + "no replica usage has been reported for minutes";
         }
         if (plan.isMeasured() && doubt != null) {
             return what + doubt;
         }
         return nowMillis - toldMillis >= SILENCE_MILLIS
-                ? what + "a node has not said for minutes what its clients want"
+                ? what + "a node has not reported its requests for minutes"
                 : null;
     }
 
@@ -315,8 +315,8 @@ final class TargetSizer {
         boolean isWaitedFor = pool.values().stream().anyMatch(use -> use.waiting() > 0);
         if (order.size() == 0) {
             return isWaitedFor || lastMillis > order.sinceMillis()
-                    ? new RequiredSize(Math.max(1, awake()), "a request has come")
-                    : new RequiredSize(0, "nobody wants anything");
+                    ? new RequiredSize(Math.max(1, awake()), "a request arrived")
+                    : new RequiredSize(0, "no requests");
         }
         long after = plan.config().sleep().after().toMillis();
         boolean isIdle =
@@ -324,7 +324,7 @@ final class TargetSizer {
         return isIdle
                 ? new RequiredSize(
                         0,
-                        "nobody has wanted anything for "
+                        "no requests for "
                                 + ScalingPlan.shown(plan.config().sleep().after()))
                 : recommended(order, nowMillis);
     }

@@ -90,8 +90,8 @@ public final class EndpointWatch {
                     isListed = false;
                 } else {
                     // Clusters that know slices answer for every service and namespace, be it with nothing.
-                    listener.failed(
-                            e.getMessage() + (e.status() == NOT_FOUND ? " (expected: Kubernetes 1.21 or newer)" : ""));
+                    listener.failed(e.getMessage()
+                            + (e.status() == NOT_FOUND ? ". EndpointSlices require Kubernetes 1.21 or newer." : ""));
                 }
             }
             failures = isWell ? 0 : failures + 1;

@@ -44,7 +44,7 @@ public final class Kubeconfig {
      */
     public static KubernetesAccess read(Path file, @Nullable String context) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
-            throw new IOException(file + " (expected: a kubeconfig of at most " + MAX_BYTES + " bytes)");
+            throw new IOException(file + ": the kubeconfig is not a file, or is larger than " + MAX_BYTES + " bytes");
         }
         try {
             JsonNode root = new YAMLMapper().readTree(Files.readAllBytes(file));
@@ -57,15 +57,15 @@ public final class Kubeconfig {
     private KubernetesAccess access(@Nullable String named) throws IOException {
         String name = named == null ? text(root, "current-context") : named;
         if (name == null) {
-            throw new IOException(file + ": no current-context (expected: one, or a context by name)");
+            throw new IOException(file + ": current-context is not set. Set it with kubectl config use-context.");
         }
         JsonNode context = named("contexts", "context", name);
         String user = text(context, "user");
         JsonNode cluster = named("clusters", "cluster", String.valueOf(text(context, "cluster")));
         JsonNode credentials = user == null ? JsonNodeFactory.instance.missingNode() : named("users", "user", user);
         refuse(cluster, "insecure-skip-tls-verify", "certificate-authority");
-        refuse(cluster, "tls-server-name", "a server by the name that its certificate has");
-        refuse(cluster, "proxy-url", "a server that is reached without a proxy");
+        refuse(cluster, "tls-server-name", "a server URL that matches the certificate");
+        refuse(cluster, "proxy-url", "a server that is reachable without a proxy");
         for (String foreign : List.of("exec", "auth-provider", "username", "as")) {
             refuse(credentials, foreign, "client-certificate, token or tokenFile");
         }
@@ -87,13 +87,13 @@ public final class Kubeconfig {
             }
             names.add(its);
         }
-        throw new IOException(file + ": " + list + ": no " + name + " (expected: one of " + names + ")");
+        throw new IOException(file + ": " + list + ": no entry named " + name + " (expected: one of " + names + ")");
     }
 
     private void refuse(JsonNode object, String key, String expected) throws IOException {
         JsonNode value = object.path(key);
         if (!value.isMissingNode() && !value.isNull() && !value.asString("").equals("false")) {
-            throw new IOException(file + ": " + key + " is not supported (expected: " + expected + ")");
+            throw new IOException(file + ": " + key + " is not supported. Use " + expected + " instead.");
         }
     }
 

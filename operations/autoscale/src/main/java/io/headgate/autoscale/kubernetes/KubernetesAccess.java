@@ -33,7 +33,7 @@ public record KubernetesAccess(String address, ApiCredentials login, RemoteApiTl
         Path token = folder.resolve("token");
         if (host == null || !Files.exists(token)) {
             throw new IOException((host == null ? "KUBERNETES_SERVICE_HOST is not set" : token + " does not exist")
-                    + " (expected: a pod with a service account, or a kubeconfig)");
+                    + ". Run in a pod with a service account, or configure a kubeconfig.");
         }
         String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
         Path namespace = folder.resolve("namespace");

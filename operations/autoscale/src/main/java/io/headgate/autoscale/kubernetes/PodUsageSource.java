@@ -48,7 +48,7 @@ public final class PodUsageSource implements UsageSource, OomKillSource {
     public PodUsageSource(KubernetesClient cluster, String namespace, String selector, InstantSource clock) {
         Workload.checkName("namespace", namespace);
         if (selector.isBlank()) {
-            throw new IllegalArgumentException("selector: nothing (expected: labels, such as app=api)");
+            throw new IllegalArgumentException("selector is empty (expected: labels, such as app=api)");
         }
         this.cluster = cluster;
         this.namespace = namespace;
@@ -72,7 +72,7 @@ public final class PodUsageSource implements UsageSource, OomKillSource {
         } catch (RemoteApiException e) {
             // Every cluster has pods, not every one measures them.
             problems.add(e.getMessage()
-                    + (e.status() == 404 ? " (expected: metrics-server, or another that serves metrics.k8s.io)" : ""));
+                    + (e.status() == 404 ? ". Install metrics-server or another provider of metrics.k8s.io." : ""));
         }
         return new UsageReading(samples, problems);
     }
@@ -100,9 +100,9 @@ public final class PodUsageSource implements UsageSource, OomKillSource {
         }
         if (!missing.isEmpty()) {
             int more = missing.size() - MOST_NAMES;
-            problems.add("no usage is known of "
+            problems.add("no recent metrics for running pods: "
                     + String.join(", ", missing.subList(0, Math.min(missing.size(), MOST_NAMES)))
-                    + (more > 0 ? " and " + more + " more" : "") + " (expected: figures of each pod that runs)");
+                    + (more > 0 ? " and " + more + " more" : ""));
         }
     }
 

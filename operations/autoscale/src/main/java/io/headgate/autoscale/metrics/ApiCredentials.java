@@ -58,14 +58,15 @@ public sealed interface ApiCredentials {
 
     private static String secret(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
-            throw new IOException(file + " does not exist (expected: a file with a secret)");
+            throw new IOException(file + " does not exist. It must contain the password or token.");
         }
         if (Files.size(file) > MAX_SECRET_BYTES) {
-            throw new IOException(file + " (expected: a secret of at most " + MAX_SECRET_BYTES + " bytes)");
+            throw new IOException(
+                    file + " is too large for a password or token (expected: at most " + MAX_SECRET_BYTES + " bytes)");
         }
         String secret = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
         if (secret.isEmpty()) {
-            throw new IOException(file + " is empty (expected: a secret)");
+            throw new IOException(file + " is empty. It must contain the password or token.");
         }
         return secret;
     }
@@ -73,7 +74,7 @@ public sealed interface ApiCredentials {
     /** It must not end the header that it stands in. */
     private static String checked(String token, String place) throws IOException {
         if (!token.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new IOException(place + ": not one word of ASCII (expected: a token and nothing else)");
+            throw new IOException(place + ": invalid token (expected: printable ASCII without spaces)");
         }
         return token;
     }

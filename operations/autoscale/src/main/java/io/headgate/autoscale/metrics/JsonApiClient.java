@@ -119,7 +119,7 @@ public final class JsonApiClient implements AutoCloseable {
             // The same words for both.
         }
         throw new IllegalArgumentException("\"" + address.replaceFirst("//[^/@]*@", "//...@")
-                + "\" (expected: http:// or https://, a host, perhaps a port and a path; no user, password or query)");
+                + "\" (expected: http:// or https://, a host, an optional port and path; no user, password or query)");
     }
 
     /** Where it is, for messages. */
@@ -139,8 +139,7 @@ public final class JsonApiClient implements AutoCloseable {
 
     /** What to say of a body that begins like JSON and is none. */
     RemoteApiException unreadable(JacksonException why) {
-        return failure(
-                Outcome.UNKNOWN, 200, "its answer is no whole JSON: " + why.getOriginalMessage(), "a whole answer");
+        return failure(Outcome.UNKNOWN, 200, "invalid or truncated JSON response: " + why.getOriginalMessage(), "");
     }
 
     /** Asks, and gives the whole body of an answer whose status says that all is well. */
@@ -169,16 +168,16 @@ public final class JsonApiClient implements AutoCloseable {
         try {
             return client.get().send(httpRequest(request), BodyHandlers.ofInputStream());
         } catch (HttpConnectTimeoutException _) {
-            throw failure(Outcome.REFUSED, 0, "nobody answers within " + CONNECT_TIMEOUT.toSeconds() + " s", "");
+            throw failure(Outcome.REFUSED, 0, "cannot connect within " + CONNECT_TIMEOUT.toSeconds() + " s", "");
         } catch (HttpTimeoutException _) {
             throw late(first(request));
         } catch (ConnectException e) {
             String why = hasCause(e, UnresolvedAddressException.class)
-                    ? "the name " + base.getHost() + " is not known"
-                    : "nobody answers there";
-            throw failure(Outcome.REFUSED, 0, why, "a server that runs");
+                    ? "cannot resolve " + base.getHost()
+                    : "cannot connect";
+            throw failure(Outcome.REFUSED, 0, why + ". Check the address and that the server is running.", "");
         } catch (SSLException e) {
-            throw failure(Outcome.REFUSED, 0, "no TLS: " + ConnectionFailure.root(e), "");
+            throw failure(Outcome.REFUSED, 0, "TLS failed: " + ConnectionFailure.root(e), "");
         } catch (IOException e) {
             // Who is interrupted may also see a client that was closed meanwhile.
             if (Thread.interrupted()) {
@@ -224,15 +223,16 @@ public final class JsonApiClient implements AutoCloseable {
 
     private void check(HttpResponse<InputStream> response, RemoteResponse answer) throws InterruptedException {
         int status = response.statusCode();
-        String type = response.headers().firstValue("Content-Type").orElse("nothing");
+        String type = response.headers().firstValue("Content-Type").orElse("none");
         boolean isJson = type.toLowerCase(Locale.ROOT).contains("json");
         if (status / 100 == 3) {
             String location = response.headers().firstValue("Location").orElse("nowhere");
             throw failure(
                     Outcome.REFUSED,
                     status,
-                    status + ", it redirects to " + clipped(location),
-                    "the address of the API itself");
+                    status + " redirect to " + clipped(location)
+                            + ". Redirects are not followed; use the API's own URL.",
+                    "");
         }
         if (status / 100 != 2) {
             String reason = isJson ? reason(answer) : "";
@@ -242,8 +242,9 @@ public final class JsonApiClient implements AutoCloseable {
             throw failure(
                     Outcome.UNKNOWN,
                     status,
-                    "it answers " + clipped(type),
-                    "JSON; perhaps a page to log in is before it");
+                    "the response is not JSON (Content-Type: " + clipped(type)
+                            + "). Check for a login page in front of the API.",
+                    "");
         }
     }
 
@@ -265,12 +266,15 @@ public final class JsonApiClient implements AutoCloseable {
     }
 
     RemoteApiException late(Duration timeout) {
-        return failure(Outcome.UNKNOWN, 0, "no whole answer within " + timeout.toSeconds() + " s", "");
+        return failure(Outcome.UNKNOWN, 0, "no complete response within " + timeout.toSeconds() + " s", "");
     }
 
     RemoteApiException broken(IOException failure) {
         return failure(
-                Outcome.UNKNOWN, 0, "it ended before its answer did: " + clipped(ConnectionFailure.root(failure)), "");
+                Outcome.UNKNOWN,
+                0,
+                "the connection closed before the response was complete: " + clipped(ConnectionFailure.root(failure)),
+                "");
     }
 
     /** @param expected nothing if the reason says enough */

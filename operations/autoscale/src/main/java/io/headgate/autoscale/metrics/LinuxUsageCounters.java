@@ -74,10 +74,7 @@ final class LinuxUsageCounters {
             if (isGone(replica)) {
                 return Optional.empty();
             }
-            throw new IOException(
-                    e.getFile() + " is not there (expected: a control group of version 2 that counts memory and"
-                            + " processors)",
-                    e);
+            throw new IOException(e.getFile() + " does not exist. Use cgroup v2 with memory and CPU accounting.", e);
         }
     }
 

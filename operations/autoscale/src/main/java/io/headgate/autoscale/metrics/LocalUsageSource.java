@@ -67,7 +67,7 @@ public final class LocalUsageSource implements UsageSource, OomKillSource {
         files.byGroups(replicas.get()).forEach((name, replica) -> {
             try {
                 files.look(replica)
-                        .ifPresentOrElse(look -> looks.put(name, look), () -> problems.add(name + " does not run"));
+                        .ifPresentOrElse(look -> looks.put(name, look), () -> problems.add(name + " is not running"));
             } catch (IOException | NumberFormatException e) {
                 problems.add(name + ": " + e.getMessage());
             }

@@ -52,8 +52,8 @@ final class NamedSeries {
     private String expected() {
         String label = expression.label();
         return label == null
-                ? " (expected: one, as sum(...) gives, or a label that tells them apart)"
-                : " (expected: one for each " + label + ", as sum by (" + label + ") (...) gives)";
+                ? ". Aggregate with sum(...), or name a label that distinguishes the series."
+                : ". Return one series per " + label + ", for example with sum by (" + label + ") (...).";
     }
 
     private static String differences(Series one, Series other) {

@@ -19,10 +19,10 @@ public record PrometheusExpression(String text, @Nullable String label, Duration
 
     public PrometheusExpression {
         if (text.isBlank()) {
-            throw new IllegalArgumentException("expression: nothing (expected: PromQL)");
+            throw new IllegalArgumentException("expression is empty (expected: PromQL)");
         }
         if (label != null && !label.matches("[a-zA-Z_][a-zA-Z0-9_]*")) {
-            throw new IllegalArgumentException("label: \"" + label + "\" (expected: a label's name, such as pod)");
+            throw new IllegalArgumentException("label: \"" + label + "\" (expected: a label name, such as pod)");
         }
         if (interval.compareTo(Duration.ofSeconds(1)) < 0 || interval.compareTo(LONGEST_INTERVAL) > 0) {
             throw new IllegalArgumentException("interval: " + interval + " (expected: 1s to 10m)");

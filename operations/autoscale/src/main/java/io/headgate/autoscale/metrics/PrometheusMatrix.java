@@ -212,7 +212,7 @@ record PrometheusMatrix(List<Series> series, List<String> warnings) {
                     try {
                         yield Double.parseDouble(text);
                     } catch (NumberFormatException _) {
-                        throw new OtherFormat("\"" + text + "\" where a number should be");
+                        throw new OtherFormat("\"" + text + "\" instead of a number");
                     }
                 }
             };
@@ -221,7 +221,7 @@ record PrometheusMatrix(List<Series> series, List<String> warnings) {
         private String text() {
             JsonToken token = json.currentToken();
             if (token == null || !token.isScalarValue()) {
-                throw new OtherFormat(token + " where a text should be");
+                throw new OtherFormat(token + " instead of a string");
             }
             return json.getString();
         }

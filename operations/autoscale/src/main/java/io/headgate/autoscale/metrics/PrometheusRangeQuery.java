@@ -111,9 +111,8 @@ final class PrometheusRangeQuery {
         OptionalLong since = known.isPresent() ? known : search(Math.max(end, minute(now)));
         return api.address() + ": " + expression.text()
                 + (since.isPresent()
-                        ? ": has values since " + time(since.getAsLong()) + ", not since " + time(first)
-                        : ": no value since " + time(first)
-                                + " (expected: an expression with values, and a time that the server keeps)");
+                        ? ": data starts at " + time(since.getAsLong()) + ", later than the requested " + time(first)
+                        : ": no data since " + time(first) + ". Check the query and the server's retention time.");
     }
 
     /** The first minute with a value, up to this one; empty if there is none. */
@@ -150,8 +149,8 @@ final class PrometheusRangeQuery {
             throw api.failure(
                     Outcome.UNKNOWN,
                     200,
-                    "its answer has " + JsonApiClient.clipped(String.valueOf(e.getMessage())),
-                    "numbers of a range query, as Prometheus gives them");
+                    "the response has " + JsonApiClient.clipped(String.valueOf(e.getMessage())),
+                    "a Prometheus range query result with numeric samples");
         }
     }
 

@@ -53,7 +53,7 @@ public final class PrometheusSource implements UsageSource {
 
     private void add(PrometheusMatrix part, List<Usage> samples, Set<String> problems) {
         if (!part.warnings().isEmpty()) {
-            problems.add(api.address() + " warns that something is missing: "
+            problems.add(api.address() + " warns that data may be missing: "
                     + JsonApiClient.clipped(String.join("; ", part.warnings())));
             return;
         }
@@ -61,7 +61,7 @@ public final class PrometheusSource implements UsageSource {
             if (samples.size() + series.values().length <= MOST_SAMPLES) {
                 add(name, series, samples, problems);
             } else {
-                problems.add(expression.text() + ": more than " + MOST_SAMPLES + " values (expected: less at once)");
+                problems.add(expression.text() + ": more than " + MOST_SAMPLES + " values. Narrow the query.");
             }
         });
     }

@@ -49,8 +49,9 @@ public final class PrometheusTraceExporter {
         while (range.hasNext()) {
             PrometheusMatrix part = range.read();
             if (!part.warnings().isEmpty()) {
-                problems.add(api.address() + " warns of what is before " + PrometheusRangeQuery.time(range.reached())
-                        + ", which is left out: " + JsonApiClient.clipped(String.join("; ", part.warnings())));
+                problems.add(api.address() + " returned a warning for the part before "
+                        + PrometheusRangeQuery.time(range.reached()) + ", which is omitted: "
+                        + JsonApiClient.clipped(String.join("; ", part.warnings())));
             } else {
                 for (Map.Entry<String, Series> each : names.of(part).entrySet()) {
                     write(each.getKey(), each.getValue(), out);

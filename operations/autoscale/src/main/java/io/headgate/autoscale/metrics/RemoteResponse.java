@@ -98,7 +98,10 @@ public final class RemoteResponse implements AutoCloseable {
     private void take(ByteArrayOutputStream to, int until) {
         if (to.size() + until - position > JsonApiClient.MAX_BYTES) {
             throw api.failure(
-                    Outcome.TOO_LARGE, 200, "its answer has more than " + (JsonApiClient.MAX_BYTES >> 20) + " MiB", "");
+                    Outcome.TOO_LARGE,
+                    200,
+                    "the response is larger than " + (JsonApiClient.MAX_BYTES >> 20) + " MiB",
+                    "");
         }
         to.write(buffer, position, until - position);
         position = until;

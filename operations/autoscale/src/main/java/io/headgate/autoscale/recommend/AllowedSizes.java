@@ -60,13 +60,13 @@ public sealed interface AllowedSizes {
         public Ladder {
             sizes = List.copyOf(sizes);
             if (sizes.isEmpty() || !(sizes.getFirst() > 0)) {
-                throw new IllegalArgumentException("sizes: " + sizes + " (expected: at least one, more than 0)");
+                throw new IllegalArgumentException("sizes: " + sizes + " (expected: one or more sizes above 0)");
             }
             for (int i = 1; i < sizes.size(); i++) {
                 double before = sizes.get(i - 1);
                 if (!(sizes.get(i) > before && sizes.get(i) <= 2 * before)) {
                     throw new IllegalArgumentException("sizes: " + sizes.get(i) + " after " + before
-                            + " (expected: more than that, and at most twice as much)");
+                            + " (expected: larger than the previous size, and at most twice as large)");
                 }
             }
         }

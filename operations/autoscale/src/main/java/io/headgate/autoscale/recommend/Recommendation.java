@@ -29,13 +29,13 @@ public record Recommendation(
         List<Limit> limits) {
     /** What decides about a size. */
     public enum Cause {
-        WINDOWS("the windows"),
+        WINDOWS("based on peak usage"),
         /** Nothing is known of the load. */
-        NOTHING_KNOWN("nothing known of its load"),
-        SHORTAGE("requests without capacity"),
-        KILL("a replica out of memory"),
-        MANUAL("a person"),
-        HOLD("held while its site does not serve as always");
+        NOTHING_KNOWN("no load data"),
+        SHORTAGE("requests exceeded capacity"),
+        KILL("a replica ran out of memory"),
+        MANUAL("manual override"),
+        HOLD("held while the site is drained, lost or in a drill");
 
         private final String words;
 
@@ -46,12 +46,12 @@ public record Recommendation(
 
     /** What may keep a size from being what was asked for. */
     public enum Limit {
-        TOO_LITTLE_KNOWN("not smaller: too little is known of the small window"),
-        COOL_DOWN("not smaller: it has changed just now"),
-        GREATEST_STEP("by the greatest step"),
-        LEAST("not below its least size"),
-        RESERVE("not below what it needs when another site is lost"),
-        MOST("not above its greatest size");
+        TOO_LITTLE_KNOWN("no scale-down: too little data in the small window"),
+        COOL_DOWN("no scale-down during the cool-down"),
+        GREATEST_STEP("limited to the maximum step"),
+        LEAST("limited by the minimum size"),
+        RESERVE("limited by the failover reserve"),
+        MOST("limited by the maximum size");
 
         private final String words;
 
@@ -73,7 +73,7 @@ public record Recommendation(
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "%s for a peak of %s by %s at %s",
+                    "%s for a peak of %s (%s) at %s",
                     shown(size),
                     shown(peak.units()),
                     resource.name().toLowerCase(Locale.ROOT),
@@ -100,7 +100,7 @@ public record Recommendation(
         return size != before;
     }
 
-    /** One line for people: {@code 100 to 151, by the windows: ...}. */
+    /** One line for people: {@code 100 to 151, based on peak usage: ...}. */
     public String why() {
         var parts = new ArrayList<String>();
         if (large != null) {
@@ -110,10 +110,10 @@ public record Recommendation(
             parts.add("small window: " + small + (isRising ? ", rising" : ""));
         }
         if (row != null) {
-            parts.add("row " + row.name().toLowerCase(Locale.ROOT).replace('_', '/'));
+            parts.add("rule " + row.name().toLowerCase(Locale.ROOT).replace('_', '/'));
         }
         limits.forEach(limit -> parts.add(limit.words));
-        return (isChange() ? shown(before) + " to " + shown(size) : "stays " + shown(size)) + ", by " + cause.words
+        return (isChange() ? shown(before) + " to " + shown(size) : "stays at " + shown(size)) + ", " + cause.words
                 + (parts.isEmpty() ? "" : ": " + String.join("; ", parts));
     }
 

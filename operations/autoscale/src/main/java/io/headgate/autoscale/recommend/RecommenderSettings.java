@@ -77,7 +77,7 @@ public record RecommenderSettings(Windows windows, Watermarks load, Headroom mem
             check("evaluation", evaluation, Duration.ofSeconds(1), Duration.ofHours(1));
             check("cool-down", coolDown, Duration.ZERO, Duration.ofDays(1));
             if (!(greatestStep > 1)) {
-                throw new IllegalArgumentException("greatest step: " + greatestStep + " (expected: more than 1)");
+                throw new IllegalArgumentException("maximum step: " + greatestStep + " (expected: more than 1)");
             }
         }
     }

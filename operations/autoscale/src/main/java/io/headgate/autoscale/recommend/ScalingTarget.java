@@ -27,7 +27,7 @@ public record ScalingTarget(
 
     public ScalingTarget {
         if (unit.isEmpty()) {
-            throw new IllegalArgumentException("unit: nothing (expected: what a size of 1 has of a resource)");
+            throw new IllegalArgumentException("unit is empty. Give the capacity of size 1 for a resource.");
         }
         unit.forEach((resource, amount) -> {
             if (!(amount > 0) || Double.isInfinite(amount)) {
@@ -37,11 +37,11 @@ public record ScalingTarget(
         unit = Map.copyOf(new EnumMap<>(unit));
         if (!(least > 0 && least <= most) || Double.isInfinite(most)) {
             throw new IllegalArgumentException(
-                    "sizes from " + least + " to " + most + " (expected: more than 0, the smallest first)");
+                    "sizes from " + least + " to " + most + " (expected: 0 < minimum <= maximum)");
         }
         if (sizes.atLeast(least) > most || sizes.atLeast(most) < least) {
             throw new IllegalArgumentException(
-                    "sizes from " + least + " to " + most + " (expected: bounds with a size between them)");
+                    "sizes from " + least + " to " + most + ": no allowed size is within these bounds");
         }
     }
 

@@ -79,7 +79,7 @@ class KubernetesActuatorTest {
         order = other;
         await(() -> actuator.follow(other) instanceof ActuationStatus.Contested);
         assertThat(actuator.follow(other).toString())
-                .contains("somebody has set Deployment shop/api to 3 replicas (expected: 5 or 7)");
+                .contains("Deployment shop/api was scaled externally to 3 replicas (expected: 5 or 7)");
         follow(7);
         assertThat(order.stage()).isEqualTo(ScalingDecision.Stage.STOPPED);
         assertThat(cluster.replicas).hasValue(3);
@@ -90,7 +90,7 @@ class KubernetesActuatorTest {
         cluster.hasAutoscaler = true;
         await(() -> follow(5) instanceof ActuationStatus.Contested || order.stage() == ScalingDecision.Stage.STOPPED);
         follow(5);
-        assertThat(order.problem()).isEqualTo("HorizontalPodAutoscaler old scales Deployment shop/api");
+        assertThat(order.problem()).isEqualTo("HorizontalPodAutoscaler old already manages Deployment shop/api");
         assertThat(cluster.patches).hasValue(0);
     }
 
@@ -107,7 +107,7 @@ class KubernetesActuatorTest {
             follow(3);
         }
         assertThat(order.failures()).isGreaterThan(2);
-        assertThat(order.words()).startsWith("PROBLEM: replicas have not stopped within 5m");
+        assertThat(order.words()).startsWith("PROBLEM: replicas did not stop within 5m");
         assertThat(cluster.replicas).hasValue(5);
         cluster.isAway = false;
         await(() -> follow(3).equals(ActuationStatus.DONE) && order.stage() == ScalingDecision.Stage.SETTLED);

@@ -55,7 +55,7 @@ class PodSizeAdjusterTest {
                 ScalingDecision.first(2, plan, 0).next(4, Stage.GROWING, new RequiredSize(4, "load"), 0);
         ActuationStatus standing = sizes.carryOut(order).standing();
         assertThat(standing)
-                .isEqualTo(new ActuationStatus.Failed("api-1 cannot have that much on its node: too large"));
+                .isEqualTo(new ActuationStatus.Failed("api-1 does not fit on its node at the new size: too large"));
         ScalingDecision undone = ScalingStateMachine.next(order, new RequiredSize(4, "load"), standing, plan, "n1", 0);
         cluster.tooLarge = "";
         assertThat(sizes.carryOut(undone).standing()).isEqualTo(ActuationStatus.DONE);

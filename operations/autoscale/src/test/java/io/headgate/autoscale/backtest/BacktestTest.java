@@ -90,7 +90,7 @@ final class BacktestTest {
     @Test
     void aTraceThatIsTooShortIsNotJudged() {
         assertThatThrownBy(() -> replay(BacktestOptions.DEFAULT, 1, _ -> 1))
-                .hasMessageContaining("load has 24 hours (expected: more than the 30 of the warm-up");
+                .hasMessageContaining("load covers 24 hours, not longer than the warm-up of 30 hours");
     }
 
     @Test

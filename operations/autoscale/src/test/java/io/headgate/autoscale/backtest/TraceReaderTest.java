@@ -168,19 +168,20 @@ final class TraceReaderTest {
                 "t,v\n2026-03-01 10:00,#N/A\n2026-03-01 10:01,2 -> :2:18: #N/A (expected: a number",
                 "t,v\n2026-03-01 10:05,1\n2026-03-01 10:01,2 -> :3:1: 2026-03-01 10:01 (expected: a time within a year",
                 "t,v\n2026-03-01 10:05,1\n2206-03-01 10:06,2 -> :3:1: 2206-03-01 10:06 (expected: a time within a year",
-                "t,v\n2026-03-01 10:00,1\n2026-02-30 10:01,2 -> :3:1: 2026-02-30 10:01 is no time (expected: 2014-",
+                "t,v\n2026-03-01 10:00,1\n2026-02-30 10:01,2 -> :3:1: 2026-02-30 10:01 is not a valid time"
+                        + " (expected: 2014-",
                 "t,v\n2026-03-01 10:00,1\n2026-03-01 10:01,2,5 -> :3:20: 3 cells (expected: 2",
                 "t,v\n2026-03-01 10:00,1\n2026-03-01 10: -> :3:1: 1 cells (expected: 2",
-                "t;v\n2026-03-01 10:00;1.234\n2026-03-01 10:01;5.678 -> :2:18: 1.234 may be 1.234 or 1234 (expected",
+                "t;v\n2026-03-01 10:00;1.234\n2026-03-01 10:01;5.678 -> :2:18: 1.234 may be 1.234 or 1234. Set the",
                 "t;v\n2026-03-01 10:00;0,5\n2026-03-01 10:01;1.234 -> :3:18: 1.234 (expected: a number, 0 or more",
                 "t;v\n2026-03-01 10:00;0,5\n2026-03-01 10:01;1.234,5 -> :3:18: 1.234,5 (expected: a number",
-                "02/03/2026 10:00,1\n02/03/2026 10:01,2 -> :2:1: no time in any cell (expected: a column with times",
-                "a,b\n1500000000,1772359200 -> :2:12: 1772359200 may be a time as well as 1500000000 (expected: time",
-                "date,time,v\n2026-03-01,10:00,1 -> :2:12: 10:00 (expected: date and time of day in one cell)",
-                "t,v\n2026-03-01 10:00,\"1 -> :2:18: a quote that does not end",
+                "02/03/2026 10:00,1\n02/03/2026 10:01,2 -> :2:1: no time column found (expected: times such as",
+                "a,b\n1500000000,1772359200 -> :2:12: 1772359200 and 1500000000 could both be times. Give the time",
+                "date,time,v\n2026-03-01,10:00,1 -> :2:12: 10:00 has no date. Put the date and the time of day in one",
+                "t,v\n2026-03-01 10:00,\"1 -> :2:18: missing closing quote",
                 "t,v\n2026-03-01 10:00,\"1\"2 -> :2:21: text after a quoted cell (expected: ',')",
-                "hello -> :1:1: no time in any cell",
-                " -> :1:1: no time in any cell"
+                "hello -> :1:1: no time column found",
+                " -> :1:1: no time column found"
             })
     void whatCannotBeReadIsRefusedWithItsPlace(String row) {
         String[] parts = row.split(" ?-> ", 2);
@@ -192,10 +193,10 @@ final class TraceReaderTest {
     @Test
     void otherEncodingsAreRefusedWhereTheyDiffer() {
         assertThatThrownBy(() -> read("t,gr\u00F6\u00DFe\n2026-03-01 10:00,1\n", StandardCharsets.ISO_8859_1))
-                .hasMessageContaining("web.csv:1:5: no text in UTF-8");
+                .hasMessageContaining("web.csv:1:5: invalid text encoding");
         assertThatThrownBy(() -> read("t,\"gr\u00F6\u00DFe\"\n2026-03-01 10:00,1\n", StandardCharsets.ISO_8859_1))
-                .hasMessageContaining("web.csv:1:6: no text in UTF-8");
+                .hasMessageContaining("web.csv:1:6: invalid text encoding");
         assertThatThrownBy(() -> read("t,v\n2026-03-01 10:00,1\n", StandardCharsets.UTF_16LE))
-                .hasMessageContaining("web.csv:1:2: no text in UTF-8 (expected: UTF-8, or UTF-16 with");
+                .hasMessageContaining("web.csv:1:2: invalid text encoding (expected: UTF-8, or UTF-16 with");
     }
 }

@@ -56,7 +56,7 @@ class ConfiguredPrometheusSourceTest {
             throws Exception {
         while (true) {
             UsageReading reading = usage.read(now.minusSeconds(180), now);
-            if (reading.problems().stream().noneMatch(why -> why.contains("nobody answers") || why.contains("503"))) {
+            if (reading.problems().stream().noneMatch(why -> why.contains("cannot connect") || why.contains("503"))) {
                 return reading;
             }
             assertThat(prometheus.isAlive()).isTrue();

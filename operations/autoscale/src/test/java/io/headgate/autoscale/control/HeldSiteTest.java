@@ -124,7 +124,7 @@ class HeldSiteTest {
         assertThat(size).as("three requests for each ten of six machines").isBetween(6, 7);
         away.run();
         assertThat(sizesWithin(Duration.ofMinutes(10))).containsExactly(size);
-        assertThat(order().words()).isEqualTo("stays, as site east " + why);
+        assertThat(order().words()).isEqualTo("held because site east " + why);
         back.run();
         assertThat(sizesWithin(Duration.ofMinutes(5))).containsExactly(size);
         assertThat(order().held()).isNull();

@@ -68,7 +68,7 @@ class TargetSizerTest {
         var told = new Told(requests("actuator: { exec: { command: [resize] } }"), 4);
         assertThat(told.next(20, 15).size()).isEqualTo(4);
         told.demand.want(new ManualOverride(9, told.nowMillis + 10 * MINUTE, "me"), told.nowMillis);
-        assertThat(told.next(20).why()).contains("4 to 9, by a person, me, until 20");
+        assertThat(told.next(20).why()).contains("4 to 9, manual override; set by me until 20");
         told.demand.want(new ManualOverride(9, told.nowMillis + 10 * MINUTE, "me"), told.nowMillis);
         assertThat(told.next(20, 5).size()).isEqualTo(9);
         told.demand.want(new ManualOverride(9, told.nowMillis, "me"), told.nowMillis);
@@ -94,7 +94,7 @@ class TargetSizerTest {
         told.next(53, 15);
         RequiredSize need = told.next(-1, 30);
         assertThat(need.size()).isEqualTo(10);
-        assertThat(need.notice()).contains("a node has not said for minutes what its clients want");
+        assertThat(need.notice()).contains("a node has not reported its requests for minutes");
         need = told.next(10, 15);
         assertThat(need.notice()).isNull();
         assertThat(need.size()).isEqualTo(2);
@@ -115,13 +115,13 @@ class TargetSizerTest {
         assertThat(size).isEqualTo(19);
         for (int minute = 0; minute < 5; minute++) {
             told.demand.measured(
-                    new UsageReading(List.of(), List.of("nobody answers at " + minute)), List.of(), told.nowMillis);
+                    new UsageReading(List.of(), List.of("cannot connect at " + minute)), List.of(), told.nowMillis);
             RequiredSize need = told.next(0);
             assertThat(need.size()).isEqualTo(size);
-            assertThat(need.notice()).endsWith("it gets no smaller: nobody answers at 0");
+            assertThat(need.notice()).endsWith("the load is unknown: cannot connect at 0");
         }
         assertThat(told.next(0, 20).size()).isEqualTo(size);
-        assertThat(told.next(0).notice()).endsWith("nobody has said for minutes what replicas use");
+        assertThat(told.next(0).notice()).endsWith("no replica usage has been reported for minutes");
     }
 
     @Test

@@ -147,7 +147,7 @@ final class EndpointWatchTest {
             try (var followed = new Followed(cluster)) {
                 assertThat(followed.reasons.take())
                         .endsWith(": 404: the server could not find the requested resource"
-                                + " (expected: Kubernetes 1.21 or newer)");
+                                + ". EndpointSlices require Kubernetes 1.21 or newer.");
             }
         }
     }

@@ -115,9 +115,9 @@ final class KubeconfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            current-context: kind | current-context: gone | contexts: no gone (expected: one of [kind, other, strange])
-            current-context: kind | x: y | no current-context (expected: one, or a context by name)
-            current-context: kind | current-context: strange | exec is not supported (expected: client-certificate, token or tokenFile)
+            current-context: kind | current-context: gone | contexts: no entry named gone (expected: one of [kind, other, strange])
+            current-context: kind | x: y | current-context is not set. Set it with kubectl config use-context.
+            current-context: kind | current-context: strange | exec is not supported. Use client-certificate, token or tokenFile instead.
             - name: kind | - name: [ | in YAML
             """)
     void whatIsMissingOrNotSupportedIsNamed(String old, String changed, String problem) throws IOException {
@@ -138,7 +138,7 @@ final class KubeconfigTest {
                         .replace("    server: https", "    insecure-skip-tls-verify: true\n    server: https"));
         assertThatIOException()
                 .isThrownBy(() -> Kubeconfig.read(config, null))
-                .withMessageContaining("insecure-skip-tls-verify is not supported (expected: certificate-authority)");
+                .withMessageContaining("insecure-skip-tls-verify is not supported. Use certificate-authority instead.");
     }
 
     @Test
@@ -148,7 +148,7 @@ final class KubeconfigTest {
         assertThatIOException()
                 .isThrownBy(() -> KubernetesAccess.ofPod(environment, folder))
                 .withMessageContaining(
-                        "token does not exist (expected: a pod with a service account, or a kubeconfig)");
+                        "token does not exist. Run in a pod with a service account, or configure a kubeconfig.");
         Path token = Files.writeString(folder.resolve("token"), "t");
         Files.writeString(folder.resolve("namespace"), "shop");
         KubernetesAccess access = KubernetesAccess.ofPod(environment, folder);

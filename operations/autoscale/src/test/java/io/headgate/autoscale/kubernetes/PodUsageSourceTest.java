@@ -75,8 +75,7 @@ final class PodUsageSourceTest {
         measured("api-1", NOW.minusSeconds(50), container("1", "1"));
         measured("api-2", NOW.minusSeconds(500), container("1", "1"));
         assertThat(read().samples()).extracting(Usage::replica).containsOnly("api-1");
-        assertThat(read().problems())
-                .containsExactly("no usage is known of api-2 (expected: figures of each pod that runs)");
+        assertThat(read().problems()).containsExactly("no recent metrics for running pods: api-2");
     }
 
     @Test

@@ -53,16 +53,16 @@ final class JsonApiClientTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            HTTP/1.1 302 Found~Location: /login~Content-Length: 0~~                             | REFUSED | 302, it redirects to /login (expected: the address of the API itself)
-            HTTP/1.1 200 OK~Content-Type: text/html~Content-Length: 6~~<html>                   | UNKNOWN | it answers text/html (expected: JSON; perhaps a page to log in is before it)
+            HTTP/1.1 302 Found~Location: /login~Content-Length: 0~~                             | REFUSED | 302 redirect to /login. Redirects are not followed; use the API's own URL.
+            HTTP/1.1 200 OK~Content-Type: text/html~Content-Length: 6~~<html>                   | UNKNOWN | the response is not JSON (Content-Type: text/html). Check for a login page in front of the API.
             HTTP/1.1 401 No~Content-Type: application/json~Content-Length: 15~~{"error":"who"}  | REFUSED | 401: who
             HTTP/1.1 403 No~Content-Type: application/json~Content-Length: 17~~{"message":"not"} | REFUSED | 403: not
             HTTP/1.1 502 No~Content-Type: text/html~Content-Length: 6~~<html>                   | UNKNOWN | 502
-            HTTP/1.1 200 OK~Content-Type: application/json~Content-Length: 9~~{"a":                | UNKNOWN | it ended before its answer did
-            HTTP/1.1 200 OK~Content-Type: application/json~Transfer-Encoding: chunked~~5~{"a":~ | UNKNOWN | it ended before its answer did
-            HTTP/1.1 200 OK~Content-Type: application/json~Content-Length: 5~~{"a":                | UNKNOWN | its answer is no whole JSON
-            SSH-2.0-OpenSSH_9.2~                                                                | UNKNOWN | it ended before its answer did
-            ''                                                                                  | UNKNOWN | it ended before its answer did
+            HTTP/1.1 200 OK~Content-Type: application/json~Content-Length: 9~~{"a":                | UNKNOWN | the connection closed before the response was complete
+            HTTP/1.1 200 OK~Content-Type: application/json~Transfer-Encoding: chunked~~5~{"a":~ | UNKNOWN | the connection closed before the response was complete
+            HTTP/1.1 200 OK~Content-Type: application/json~Content-Length: 5~~{"a":                | UNKNOWN | invalid or truncated JSON response
+            SSH-2.0-OpenSSH_9.2~                                                                | UNKNOWN | the connection closed before the response was complete
+            ''                                                                                  | UNKNOWN | the connection closed before the response was complete
             """)
     void whatIsNoWholeAnswerOfAnApiHasAReason(String answer, Outcome outcome, String reason) throws IOException {
         try (MisbehavingServer server = MisbehavingServer.saying(answer.replace("~", "\r\n"))) {
@@ -83,7 +83,7 @@ final class JsonApiClientTest {
                     end.await();
                 })) {
             for (MisbehavingServer server : new MisbehavingServer[] {silent, silentLater}) {
-                assertThat(refusal(server, SHORT)).hasMessageContaining("no whole answer within");
+                assertThat(refusal(server, SHORT)).hasMessageContaining("no complete response within");
             }
             end.countDown();
         }
@@ -108,7 +108,7 @@ final class JsonApiClientTest {
         try (JsonApiClient api = api("http://127.0.0.1:" + port, new ApiCredentials.Anonymous())) {
             RemoteApiException refusal = assertThatExceptionOfType(RemoteApiException.class)
                     .isThrownBy(() -> api.ask(Request.get("/", PATIENCE)))
-                    .withMessageContaining("nobody answers there (expected: a server that runs)")
+                    .withMessageContaining("cannot connect. Check the address and that the server is running.")
                     .actual();
             assertThat(refusal.outcome()).isEqualTo(Outcome.REFUSED);
         }
@@ -226,7 +226,7 @@ final class JsonApiClientTest {
             Files.writeString(secret, "two\r\nlines");
             assertThatExceptionOfType(RemoteApiException.class)
                     .isThrownBy(() -> byToken.ask(Request.get("/x", PATIENCE)))
-                    .withMessageContaining("expected: a token and nothing else");
+                    .withMessageContaining("expected: printable ASCII without spaces");
         } finally {
             server.stop(0);
         }
@@ -243,7 +243,7 @@ final class JsonApiClientTest {
                 RemoteApiTls.ofFiles(other, null, null))) {
             assertThatExceptionOfType(RemoteApiException.class)
                     .isThrownBy(() -> api.ask(Request.get("/", PATIENCE)))
-                    .withMessageContaining("no TLS: ");
+                    .withMessageContaining("TLS failed: ");
             assertThat(seen).isEmpty();
         } finally {
             server.stop(0);

@@ -57,12 +57,11 @@ final class LocalUsageSourceTest {
 
         Files.delete(api.resolve("memory.current"));
         assertThat(read(usage, 120).problems())
-                .containsExactly(
-                        "api-1: " + api.resolve("memory.current") + " is not there (expected: a control group of"
-                                + " version 2 that counts memory and processors)");
+                .containsExactly("api-1: " + api.resolve("memory.current")
+                        + " does not exist. Use cgroup v2 with memory and CPU accounting.");
         Files.move(api, groups.resolve("elsewhere"));
         reading = read(usage, 180);
-        assertThat(reading).isEqualTo(new UsageReading(List.of(), List.of("api-1 does not run")));
+        assertThat(reading).isEqualTo(new UsageReading(List.of(), List.of("api-1 is not running")));
     }
 
     @Test

@@ -116,15 +116,15 @@ final class PrometheusSourceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {"status":"success","warnings":["store-2 is away"],"data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1"]]}]}} | store-2 is away
-            {"status":"success","data":{"resultType":"vector","result":[]}} | its answer has a vector (expected: numbers of a range query
-            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"histograms":[]}]}} | its answer has histograms
-            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1,5"]]}]}} | "1,5" where a number should be
+            {"status":"success","data":{"resultType":"vector","result":[]}} | the response has a vector (expected: a Prometheus range query result
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"histograms":[]}]}} | the response has histograms
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1,5"]]}]}} | "1,5" instead of a number
             {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"-1"]]}]}} | x: -1.0 for a (expected: 0 or more)
             {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"+Inf"]]}]}} | x: Infinity for a (expected: 0 or more)
-            {"status":"success"} | its answer has status success
-            {"kind":"Status"} | its answer has status none
-            [] | its answer has no object
-            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60 | its answer is no whole JSON
+            {"status":"success"} | the response has status success
+            {"kind":"Status"} | the response has status none
+            [] | the response has no object
+            {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60 | invalid or truncated JSON response
             """)
     void whatIsNotSurelyLoadIsNoSample(String said, String problem) {
         mostPoints = 100;

@@ -145,16 +145,16 @@ final class PrometheusTest {
         assertThat(before.problems())
                 .singleElement()
                 .asString()
-                .endsWith("cores: has values since 2026-03-02T00:00:00Z, not since 2025-01-26T00:00:00Z");
+                .endsWith("cores: data starts at 2026-03-02T00:00:00Z, later than the requested 2025-01-26T00:00:00Z");
 
         UsageReading partly = read("cores", "pod", START.minus(Duration.ofDays(1)), at(5));
         assertThat(partly.samples()).hasSize(10);
-        assertThat(partly.problems()).singleElement().asString().contains("has values since 2026-03-02T00:00:00Z");
+        assertThat(partly.problems()).singleElement().asString().contains("data starts at 2026-03-02T00:00:00Z");
 
         assertThat(read("nothing", "pod", at(0), at(5)).problems())
                 .singleElement()
                 .asString()
-                .contains("nothing: no value since 2026-03-02T00:00:00Z");
+                .contains("nothing: no data since 2026-03-02T00:00:00Z");
     }
 
     @Test
@@ -164,7 +164,7 @@ final class PrometheusTest {
         assertThat(reading.problems())
                 .singleElement()
                 .asString()
-                .contains("several series for a, which differ in container (expected: one for each pod,");
+                .contains("several series for a, which differ in container. Return one series per pod,");
         assertThat(read("sum by (pod) (twice)", "pod", at(0), at(1)).samples())
                 .containsExactly(new Usage("a", ScalingResource.CPU, 2, 1000 * second(0)));
         assertThat(read("cores", "node", at(0), at(1)).problems())

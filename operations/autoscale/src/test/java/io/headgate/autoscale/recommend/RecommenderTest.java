@@ -53,7 +53,8 @@ final class RecommenderTest {
             assertThat(change.size()).isEqualTo(91);
             assertThat(change.row()).isEqualTo(WindowMergeRule.UP_UP);
             assertThat(change.why())
-                    .startsWith("10 to 91, by the windows: large window: 90.51 for a peak of 48 by cpu at 2027-01-15T");
+                    .startsWith(
+                            "10 to 91, based on peak usage: large window: 90.51 for a peak of 48 (cpu) at 2027-01-15T");
         });
     }
 

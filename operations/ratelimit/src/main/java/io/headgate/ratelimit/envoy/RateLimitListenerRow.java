@@ -27,48 +27,48 @@ public record RateLimitListenerRow(
         long refused,
         long unmatched) {
     private static final InScrape ANSWERS = counter("headgate_inquiries_total")
-            .saying("Questions of Envoys about requests that were within all limits (ok) or over one (over-limit), and"
-                    + " those that could not be understood (invalid).")
+            .saying("Rate limit requests from Envoy, by result: within all limits (ok), over a limit (over-limit)"
+                    + " or malformed (invalid).")
             .by("answer");
 
     public static final Relation<RateLimitListenerRow> RELATION = Relation.<RateLimitListenerRow>of("inquiries")
             .labelled("listener", RateLimitListenerRow::name)
             .with(
                     text("name", "The name of the listener.", RateLimitListenerRow::name, shown("NAME")),
-                    text("bind", "Where it listens.", RateLimitListenerRow::bind, shown("BIND")),
+                    text("bind", "The address that it listens on.", RateLimitListenerRow::bind, shown("BIND")),
                     count(
                             "open",
-                            "Connections of Envoys open now.",
+                            "Open connections from Envoy.",
                             RateLimitListenerRow::open,
                             gauge("headgate_inquiries_connections"),
                             shown("OPEN")),
                     count(
                             "turnedAway",
-                            "Connections closed because they came from elsewhere than trusted proxies, did not agree on"
-                                    + " TLS, or were too many.",
+                            "Connections closed because of an untrusted peer address, a failed TLS handshake or the"
+                                    + " connection limit.",
                             RateLimitListenerRow::turnedAway,
                             counter("headgate_inquiries_connections_refused_total"),
                             shown("REFUSED")),
                     count(
                             "passed",
-                            "Questions about requests that were within all limits.",
+                            "Rate limit requests that were within all limits.",
                             RateLimitListenerRow::passed,
                             ANSWERS.as("ok"),
                             shown("OK")),
                     count(
                             "overLimit",
-                            "Questions about requests that were over a limit.",
+                            "Rate limit requests that were over a limit.",
                             RateLimitListenerRow::overLimit,
                             ANSWERS.as("over-limit"),
                             shown("OVER LIMIT")),
                     count(
                             "refused",
-                            "Questions that could not be understood.",
+                            "Malformed rate limit requests.",
                             RateLimitListenerRow::refused,
                             ANSWERS.as("invalid")),
                     count(
                             "unmatched",
-                            "Descriptors that no limit is for.",
+                            "Descriptors that matched no limit.",
                             RateLimitListenerRow::unmatched,
                             counter("headgate_inquiries_unmatched_descriptors_total"),
                             shown("UNMATCHED")));

@@ -165,7 +165,7 @@ public final class RateLimitListeners implements AutoCloseable {
                 try {
                     again.put(name, server.again(loops(), limits));
                 } catch (IOException e) {
-                    LOG.warn("{}; nobody answers there until the next configuration", e.getMessage());
+                    LOG.warn("{} The listener stays closed until the next configuration change.", e.getMessage());
                     again.remove(name);
                 }
             });

@@ -97,7 +97,7 @@ final class RateLimitServer {
             Throwable why = e.getCause() == null ? e : e.getCause();
             throw new IOException(
                     "listeners." + config.name() + ".bind: " + BoundAddresses.shown(wanted) + ": " + why.getMessage()
-                            + " (expected: an address of this machine and a free port)",
+                            + ". Use an address of this machine and a free port.",
                     e);
         }
     }

@@ -83,7 +83,7 @@ final class RateLimitService {
 
     RateLimitResponse answer(RateLimitRequest request) {
         if (request.getDomain().isEmpty()) {
-            throw bad("domain: nothing (expected: the one of the rate limit filter)");
+            throw bad("domain is empty. Set it in Envoy's rate limit filter.");
         }
         int count = request.getDescriptorsCount();
         if (count == 0 || count > MOST_DESCRIPTORS) {
@@ -136,7 +136,7 @@ final class RateLimitService {
             case MONTH -> Period.MONTH;
             case YEAR -> Period.YEAR;
             case UNKNOWN_UNIT, UNRECOGNIZED ->
-                throw bad("limit.unit (expected: SECOND, MINUTE, HOUR, DAY, WEEK, MONTH or YEAR)");
+                throw bad("limit.unit is unknown (expected: SECOND, MINUTE, HOUR, DAY, WEEK, MONTH or YEAR)");
         };
     }
 

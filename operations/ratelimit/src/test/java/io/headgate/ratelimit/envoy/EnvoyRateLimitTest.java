@@ -259,7 +259,7 @@ class EnvoyRateLimitTest {
         try (EnvoyClient envoy = envoy()) {
             assertThatThrownBy(() -> envoy.ask("", Said.of("remote_address", "192.0.2.1")))
                     .isInstanceOf(StatusRuntimeException.class)
-                    .hasMessageContaining("INVALID_ARGUMENT: domain: nothing (expected:");
+                    .hasMessageContaining("INVALID_ARGUMENT: domain is empty. Set it in");
             assertThatThrownBy(() -> envoy.ask("shop")).hasMessageContaining("descriptors: 0 (expected: 1..100)");
         }
         assertThat(listeners.rows().getFirst().refused()).isEqualTo(2);
