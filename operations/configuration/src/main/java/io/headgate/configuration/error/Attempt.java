@@ -45,9 +45,9 @@ public sealed interface Attempt<T extends @Nullable Object> {
         String message = thrown.getMessage();
         return switch (thrown) {
             case OutOfMemoryError _ ->
-                "it takes more memory than there is: " + message + " (expected: what "
-                        + (Runtime.getRuntime().maxMemory() >> 20) + " MiB have room for, beside what is served)";
-            case StackOverflowError _ -> "it is nested too deeply";
+                "not enough memory: " + message + " (the heap of "
+                        + (Runtime.getRuntime().maxMemory() >> 20) + " MiB also holds the active configuration)";
+            case StackOverflowError _ -> "the input is nested too deeply";
             case FileSystemException _ -> thrown.toString();
             // Words of the module that was asked, or of a library that says whose fault it is.
             case Exception _ when message != null && isAnswer(thrown) -> oneLine(message);

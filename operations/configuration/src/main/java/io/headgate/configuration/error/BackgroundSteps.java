@@ -37,7 +37,8 @@ public final class BackgroundSteps {
             String reason = what + ": " + why;
             if (TIMES.size() < MOST_REASONS && TIMES.merge(reason, 1L, Long::sum) == 1) {
                 // Looked for only here: a thread that writes the first events of a start must not wait for that.
-                LoggerFactory.getLogger(BackgroundSteps.class).error("{}; it goes on, and this is told once", reason);
+                LoggerFactory.getLogger(BackgroundSteps.class)
+                        .error("{}; the task continues, and this error is logged only once", reason);
             }
             return false;
         }

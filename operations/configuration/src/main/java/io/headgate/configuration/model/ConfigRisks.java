@@ -29,8 +29,8 @@ public final class ConfigRisks {
             if (!open.isEmpty()
                     && host.dns() != null
                     && Collections.disjoint(open, host.dns().policy().sites())) {
-                found.add("host " + host.pattern() + ": every site that it is at is drained, "
-                        + String.join(", ", host.dns().policy().sites()) + ": DNS has nowhere to send new clients");
+                found.add("host " + host.pattern() + ": all its sites are drained ("
+                        + String.join(", ", host.dns().policy().sites()) + "): DNS has nowhere to send new clients");
             }
             Set<String> pools = host.reachablePools();
             // A pool without any is asleep, and wakes for the first client.

@@ -45,7 +45,7 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
                                 ConfigProblem.Kind.DUPLICATE,
                                 member.keyAt(),
                                 id.toString(),
-                                "it is at " + earlier.keyAt() + " too (expected: once)");
+                                "already defined at " + earlier.keyAt());
                     }
                 });
             } else if (!problems.refused()) {
@@ -53,7 +53,7 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
                         ConfigProblem.Kind.TYPE,
                         SourcePosition.wholeFile(file.toString()),
                         "",
-                        "expected: a mapping with hosts and pools");
+                        "not a configuration (expected: a mapping with hosts and pools)");
             }
         }
         if (problems.refused()) {
@@ -75,7 +75,9 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
             return ConfigObjects.split(document);
         }
         throw new ConfigRejectedException(
-                problems.refused() ? problems.texts() : List.of(name + ": expected: a mapping with hosts and pools"));
+                problems.refused()
+                        ? problems.texts()
+                        : List.of(name + ": not a configuration (expected: a mapping with hosts and pools)"));
     }
 
     private static List<Path> files(List<Path> paths) {
@@ -94,13 +96,14 @@ public record ConfigFiles(SortedMap<ConfigObjectId, Member> objects, Path folder
             }
         }
         if (files.isEmpty()) {
-            throw new ConfigRejectedException(List.of(paths + ": no .yaml in it (expected: at least one)"));
+            throw new ConfigRejectedException(List.of(paths + ": no .yaml or .yml files found"));
         }
         return files;
     }
 
     private static ConfigRejectedException unreadable(Path path, IOException e) {
-        return new ConfigRejectedException(List.of(path + ": " + e + " (expected: a YAML file, or a folder of them)"));
+        return new ConfigRejectedException(
+                List.of(path + ": " + e + " (expected: a YAML file, or a directory of them)"));
     }
 
     /** Looks for the files that the configuration names. They may be on the nodes only. */

@@ -28,7 +28,7 @@ public final class AddressReader {
 
     /** An IP literal and a port; a port alone is taken on all addresses. */
     public static @Nullable InetSocketAddress bind(YamlValue value) {
-        String expected = "an IP address and a port, such as 127.0.0.1:8080 or [::1]:8080; :8080 for all addresses";
+        String expected = "an IP address and a port, such as 127.0.0.1:8080 or [::1]:8080, or :8080 for all addresses";
         String text = value.node() instanceof Scalar scalar && scalar.kind() == ScalarKind.INTEGER
                 ? ":" + scalar.text()
                 : value.text(new TextRule(TextRule.ANY.pattern(), 64, expected));
@@ -96,15 +96,15 @@ public final class AddressReader {
         }
         int bits = network.getAddress().length * 8;
         if (slash < 0) {
-            return value.wrong("a network: " + text + "/" + bits);
+            return value.wrong("a network with a prefix length, such as " + text + "/" + bits);
         }
         String length = text.substring(slash + 1);
         int prefix = isNumber(length) ? Integer.parseInt(length) : bits + 1;
         if (prefix > bits) {
-            return value.wrong("a prefix length 0.." + bits);
+            return value.wrong("a prefix length of 0.." + bits);
         }
         if (!CidrBlock.isZeroFrom(prefix, network.getAddress())) {
-            return value.wrong("only zero bits after the first " + prefix);
+            return value.wrong("a network address, with all bits after the first " + prefix + " set to zero");
         }
         return new CidrBlock(network, prefix);
     }

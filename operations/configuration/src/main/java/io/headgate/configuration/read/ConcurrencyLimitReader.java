@@ -44,7 +44,8 @@ final class ConcurrencyLimitReader {
         boolean isShadow = section.flag("shadow", /* otherwise= */ false);
         var maxWait = LimitReader.maxWait(section);
         int maxWaiting = LimitReader.maxWaiting(section);
-        OF_RATES.forEach(key -> section.conflict(key, "beside concurrency (expected: only on a limit by rate)"));
+        OF_RATES.forEach(
+                key -> section.conflict(key, "applies only to rate limits, and cannot be combined with concurrency"));
         return bounds == null
                 ? null
                 : new ConcurrencyLimitConfig(

@@ -34,7 +34,7 @@ record DiskZoneFile(Path path, Consumer<Path> opening, StableFiles seen, boolean
         opening.accept(path);
         seen.add(path, isNewVersion);
         if (Files.exists(path) && !Files.isRegularFile(path)) {
-            throw new FileNotFoundException(path + " is no file");
+            throw new FileNotFoundException(path + " is not a regular file");
         }
         return Files.newInputStream(path);
     }

@@ -53,9 +53,12 @@ final class DnsConfigReader {
         for (YamlValue item : value.items()) {
             InetSocketAddress address = AddressReader.bind(item);
             if (address != null && address.getAddress().isAnyLocalAddress()) {
-                item.wrong("one of this machine's addresses, since answers leave from the address that was asked");
+                item.error(
+                        Kind.VALUE,
+                        item.shown() + " is a wildcard address. List specific addresses:"
+                                + " a DNS response must be sent from the address that was queried.");
             } else if (address != null && addresses.contains(address)) {
-                item.error(Kind.DUPLICATE, item.shown() + " is there already (expected: once)");
+                item.error(Kind.DUPLICATE, item.shown() + " is listed twice");
             } else if (address != null) {
                 addresses.add(address);
             }
@@ -84,7 +87,7 @@ final class DnsConfigReader {
         for (Named entry : value.named()) {
             DnsName apex = apex(entry);
             if (apex != null && apexes.putIfAbsent(apex, entry) != null) {
-                entry.refuseName(Kind.DUPLICATE, "the same zone is there already (expected: once)");
+                entry.refuseName(Kind.DUPLICATE, "this zone is defined twice");
             }
         }
         if (value.isMapping() && apexes.isEmpty()) {
@@ -140,7 +143,7 @@ final class DnsConfigReader {
                                 Kind.UNKNOWN_NAME,
                                 host.source(),
                                 "hosts." + host.pattern() + ".dns",
-                                "no zone holds this name (expected: a name in "
+                                "this host is not in any zone of dns.zones (expected: a name in "
                                         + ProblemCollector.listed(apexes.values().stream()
                                                 .map(Named::name)
                                                 .toList())

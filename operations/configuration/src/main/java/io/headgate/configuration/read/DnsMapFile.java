@@ -42,7 +42,7 @@ public final class DnsMapFile {
                     List<String> order = order(words, sites);
                     IpPrefix network = IpPrefix.parse(words[0]);
                     if (networks.putIfAbsent(network, orders.computeIfAbsent(order, same -> same)) != null) {
-                        throw new IllegalArgumentException(network + " is there already (expected: once)");
+                        throw new IllegalArgumentException(network + " is listed twice");
                     }
                 } catch (IllegalArgumentException e) {
                     throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
@@ -56,13 +56,13 @@ public final class DnsMapFile {
         var order = new ArrayList<String>(words.length - 1);
         for (int word = 1; word < words.length; word++) {
             if (!sites.contains(words[word])) {
-                throw new IllegalArgumentException("no site " + YamlValue.shown(words[word]) + " (expected: "
+                throw new IllegalArgumentException("unknown site " + YamlValue.shown(words[word]) + " (expected: "
                         + ProblemCollector.listed(sites) + ")");
             }
             order.add(words[word]);
         }
         if (order.isEmpty()) {
-            throw new IllegalArgumentException("no site (expected: a network and at least one site)");
+            throw new IllegalArgumentException("the site is missing (expected: a network and at least one site)");
         }
         return List.copyOf(order);
     }

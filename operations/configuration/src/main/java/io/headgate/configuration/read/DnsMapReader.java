@@ -55,8 +55,8 @@ final class DnsMapReader {
         Map<String, List<String>> countries = section.read("countries", Map.of(), this::places);
         Map<String, List<String>> continents = section.read("continents", Map.of(), this::places);
         if (!"database".equals(kind)) {
-            section.conflict("countries", "without database (expected: only with database)");
-            section.conflict("continents", "without database (expected: only with database)");
+            section.conflict("countries", "requires database");
+            section.conflict("continents", "requires database");
         }
         Path file = section.read("file", files::file);
         SiteMap map = switch (kind) {
@@ -74,8 +74,7 @@ final class DnsMapReader {
         for (Named entry : value.named()) {
             if (!GeoIpSiteMap.CODE.matcher(entry.name()).matches()) {
                 entry.refuseName(
-                        Kind.VALUE,
-                        YamlValue.shown(entry.name()) + " (expected: a code of two letters, such as DE or EU)");
+                        Kind.VALUE, YamlValue.shown(entry.name()) + " (expected: a two-letter code, such as DE or EU)");
             }
             List<String> order = entry.value().list(sites::refer);
             if (order != null) {
@@ -124,10 +123,10 @@ final class DnsMapReader {
         if (known.isEmpty()) {
             database.warning(
                     Kind.UNUSED,
-                    "says of no network where it is, so the map is empty (expected: a database of countries or cities, such as"
-                            + " GeoLite2-Country.mmdb)");
+                    "the database has no locations, so the map is empty."
+                            + " Use a country or city database, such as GeoLite2-Country.mmdb.");
         } else if (places.countries().isEmpty() && places.continents().isEmpty()) {
-            database.warning(Kind.UNUSED, "the map is empty (expected: countries, continents or both beside it)");
+            database.warning(Kind.UNUSED, "the map is empty. Add countries, continents or both.");
         } else {
             warnOfUnknown(section.find("countries"), known.countries());
             warnOfUnknown(section.find("continents"), known.continents());
@@ -139,8 +138,8 @@ final class DnsMapReader {
             if (!known.contains(entry.name())) {
                 entry.warnOfName(
                         Kind.UNUSED,
-                        "the database has no network there (expected: a code that it has"
-                                + (known.isEmpty() ? "" : ", such as " + known.first()) + ")");
+                        "the database has no networks with this code. Use one of its codes"
+                                + (known.isEmpty() ? "" : ", such as " + known.first()) + ".");
             }
         }
     }
@@ -151,7 +150,7 @@ final class DnsMapReader {
             IpPrefix network = network(entry);
             List<String> order = entry.value().list(sites::refer);
             if (network != null && order != null && orders.putIfAbsent(network, order) != null) {
-                entry.refuseName(Kind.DUPLICATE, network + " is there already (expected: once)");
+                entry.refuseName(Kind.DUPLICATE, network + " is listed twice");
             }
         }
         return SiteMap.of(orders, List.of());

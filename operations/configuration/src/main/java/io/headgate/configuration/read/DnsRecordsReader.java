@@ -79,7 +79,7 @@ final class DnsRecordsReader {
             return;
         }
         if (!owners.add(owner)) {
-            entry.refuseName(Kind.DUPLICATE, owner + " is there already (expected: once)");
+            entry.refuseName(Kind.DUPLICATE, owner + " is listed twice");
         }
         entry.value().object(section -> {
             int ttlSeconds = section.read("ttl", (Integer) zoneTtlSeconds, TtlReader::read);
@@ -139,7 +139,7 @@ final class DnsRecordsReader {
             return null;
         }
         if (text.length() > 1 && text.startsWith("\"") && text.endsWith("\"")) {
-            return value.wrong("the text itself, without quotes in it");
+            return value.wrong("the text without the extra quotes of a zone file");
         }
         byte[] octets = text.getBytes(StandardCharsets.UTF_8);
         if (octets.length > MAX_TEXT_OCTETS) {

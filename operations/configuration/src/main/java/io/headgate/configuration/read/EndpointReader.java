@@ -52,7 +52,7 @@ final class EndpointReader {
                     endpoints.size() + " endpoints (expected: at most " + BalancerPlan.MAX_ENDPOINTS + " in a pool)");
         }
         if (empty && !mayBeEmpty) {
-            return value.error(Kind.VALUE, "no endpoint (expected: at least one)");
+            return value.error(Kind.VALUE, "the pool has no endpoints. Add at least one.");
         }
         return endpoints.isEmpty() && !empty ? null : endpoints;
     }
@@ -69,9 +69,7 @@ final class EndpointReader {
             }
             SourcePosition earlier = seen.putIfAbsent(endpoint.address(), item.at());
             if (earlier != null) {
-                item.error(
-                        Kind.DUPLICATE,
-                        endpoint.address() + " is already at line " + earlier.line() + " (expected: once in a pool)");
+                item.error(Kind.DUPLICATE, endpoint.address() + " is already in this pool, at line " + earlier.line());
             }
             endpoints.add(endpoint);
         }

@@ -133,7 +133,7 @@ record GeoIpSiteMap(Map<String, List<String>> countries, Map<String, List<String
             throw new IOException(e.getMessage(), e);
         }
         if (hasAreas && known.isEmpty()) {
-            throw new IOException("its countries and continents have no codes");
+            throw new IOException("it has no country or continent codes");
         }
         return networks;
     }

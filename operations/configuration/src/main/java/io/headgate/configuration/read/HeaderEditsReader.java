@@ -61,7 +61,7 @@ final class HeaderEditsReader {
             if (trouble != null) {
                 entry.refuseName(Kind.VALUE, trouble);
             } else if (!seen.add(name)) {
-                entry.refuseName(Kind.DUPLICATE, name + " is there already (expected: once)");
+                entry.refuseName(Kind.DUPLICATE, name + " is listed twice");
             }
             String text = entry.value().text(TextRule.FIELD_VALUE);
             if (text != null) {
@@ -85,8 +85,8 @@ final class HeaderEditsReader {
             return YamlValue.shown(name) + " (expected: " + TextRule.TOKEN.expected() + ")";
         }
         if (name.equals("host")) {
-            return "host (expected: rewrite.host instead)";
+            return "the host header cannot be changed here. Use rewrite.host.";
         }
-        return FRAMING.contains(name) ? name + " (expected: no field of the connection or the framing)" : null;
+        return FRAMING.contains(name) ? name + " is a connection or framing header, and cannot be changed" : null;
     }
 }

@@ -24,7 +24,7 @@ final class HealthCheckReader {
             Pattern.compile("[1-5][0-9]{2}(-[1-5][0-9]{2})?(,[1-5][0-9]{2}(-[1-5][0-9]{2})?)*");
 
     private static final TextRule STATUS =
-            new TextRule(STATUSES, 128, "a status or range 100..599, or several, such as \"200-299,304\"");
+            new TextRule(STATUSES, 128, "statuses or ranges within 100..599, such as \"200-299,304\"");
 
     private static final TextRule SERVICE =
             new TextRule(Pattern.compile("[A-Za-z0-9_.]*"), 256, "a service such as package.Name, or \"\"");
@@ -71,7 +71,7 @@ final class HealthCheckReader {
         }
         if (!kind.equals("http")) {
             for (String key : List.of("status", "body", "host")) {
-                section.conflict(key, "with " + kind + " (expected: only with http)");
+                section.conflict(key, "applies only to http checks, and this is a " + kind + " check");
             }
         }
         return switch (kind) {
@@ -89,7 +89,7 @@ final class HealthCheckReader {
             default -> {
                 String service = section.read("grpc", value -> value.text(SERVICE));
                 if (protocol != PoolConfig.Protocol.HTTP2) {
-                    section.conflict("grpc", "on a pool with protocol http1 (expected: protocol http2)");
+                    section.conflict("grpc", "gRPC checks need HTTP/2. Set protocol: http2 on the pool.");
                 }
                 yield service == null ? null : new HealthCheckConfig.Grpc(service, target, schedule);
             }
@@ -100,12 +100,15 @@ final class HealthCheckReader {
     private static Target target(YamlSection section, @Nullable String kind, boolean hasProxyProtocol) {
         Integer port = section.read("port", value -> value.integer(Target.PORT));
         if ("udp".equals(kind) || "dns".equals(kind)) {
-            section.conflict("proxy-protocol", "with " + kind + " (expected: only with http, tcp or grpc)");
+            section.conflict(
+                    "proxy-protocol", "applies only to http, tcp and grpc checks, and this is a " + kind + " check");
             return new Target(port, /* proxyProtocol= */ false);
         }
         boolean proxyProtocol = section.flag("proxy-protocol", hasProxyProtocol && port == null);
         if (proxyProtocol && !hasProxyProtocol) {
-            section.conflict("proxy-protocol", "the pool has no proxy-protocol (expected: v1 or v2 on the pool)");
+            section.conflict(
+                    "proxy-protocol",
+                    "the pool does not use the PROXY protocol. Set proxy-protocol: v1 or v2 on the pool.");
         }
         return new Target(port, proxyProtocol);
     }
@@ -126,7 +129,7 @@ final class HealthCheckReader {
         String expect = section.read("expect", "", value -> payloadHex(value, isHex));
         boolean needsReply = section.flag("reply", true);
         if (!needsReply) {
-            section.conflict("expect", "with reply: false (expected: only with reply: true)");
+            section.conflict("expect", "cannot be combined with reply: false");
         }
         return send == null ? null : new HealthCheckConfig.Udp(send, expect, needsReply, target, schedule);
     }
@@ -173,7 +176,7 @@ final class HealthCheckReader {
             int first = Integer.parseInt(range, 0, 3, 10);
             int last = Integer.parseInt(range, range.length() - 3, range.length(), 10);
             if (last < first) {
-                return value.wrong("ranges that go up");
+                return value.wrong("ranges with the lower status first");
             }
             ranges.add(new StatusRange(first, last));
         }

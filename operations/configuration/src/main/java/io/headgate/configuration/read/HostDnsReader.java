@@ -88,7 +88,7 @@ final class HostDnsReader {
     @Nullable
     SteeredHost read(YamlValue value, @Nullable HostPattern pattern) {
         if (pattern instanceof HostPattern.Any) {
-            return value.error(Kind.CONFLICT, "for the host * (expected: a host with a name)");
+            return value.error(Kind.CONFLICT, "the catch-all host * cannot have dns. Move it to a host with a name.");
         }
         return value.object(section -> host(section, value, pattern));
     }
@@ -107,7 +107,7 @@ final class HostDnsReader {
             if (site == null || site.addresses().isEmpty()) {
                 return value.error(
                         Kind.VALUE,
-                        "site " + name + " has no addresses to answer with (expected: sites." + name + ".addresses)");
+                        "site " + name + " has no addresses for DNS to return. Set sites." + name + ".addresses.");
             }
             addresses.put(name, site.addresses());
             count += site.addresses().size();
@@ -115,7 +115,8 @@ final class HostDnsReader {
         if (count > SteeredHost.MAX_ADDRESSES) {
             return value.error(
                     Kind.VALUE,
-                    count + " addresses at all its sites (expected: at most " + SteeredHost.MAX_ADDRESSES + ")");
+                    "the host's sites have " + count + " addresses in total (expected: at most "
+                            + SteeredHost.MAX_ADDRESSES + ")");
         }
         return new SteeredHost(DnsName.parse(pattern.toString()), ttlSeconds, policy, whenAllDown.meaning, addresses);
     }
@@ -123,12 +124,12 @@ final class HostDnsReader {
     private @Nullable SteeringPolicy policy(YamlSection section, YamlValue value) {
         var policy = section.word("policy", Policy.FAILOVER, Policy.values());
         if (policy == Policy.WEIGHTED) {
-            section.conflict("sites", "with policy weighted (expected: the sites in weights)");
+            section.conflict("sites", "cannot be combined with policy weighted. List the sites under weights.");
         } else {
-            section.conflict("weights", "with policy " + policy.word() + " (expected: only with policy weighted)");
+            section.conflict("weights", "requires policy weighted, but the policy is " + policy.word());
         }
         if (policy != Policy.NEAREST) {
-            section.conflict("map", "with policy " + policy.word() + " (expected: only with policy nearest)");
+            section.conflict("map", "requires policy nearest, but the policy is " + policy.word());
         }
         if (policy == Policy.WEIGHTED) {
             return weighted(section);
@@ -154,7 +155,7 @@ final class HostDnsReader {
                 .map(SiteConfig::name)
                 .toList();
         return answering.isEmpty()
-                ? value.error(Kind.VALUE, "no site has addresses (expected: sites.NAME.addresses)")
+                ? value.error(Kind.VALUE, "no site has addresses for DNS to return. Set sites.NAME.addresses.")
                 : answering;
     }
 
@@ -164,7 +165,7 @@ final class HostDnsReader {
             return null;
         }
         return named.isEmpty() || new HashSet<>(named).size() != named.size()
-                ? value.wrong("at least one site, each once")
+                ? value.wrong("at least one site, without duplicates")
                 : named;
     }
 
@@ -194,12 +195,13 @@ final class HostDnsReader {
         if (maps.size() > 1) {
             value.error(
                     Kind.VALUE,
-                    "policy nearest does not say by which map (expected: map: one of "
+                    "policy nearest needs the key map when there are several maps (expected: one of "
                             + ProblemCollector.listed(List.copyOf(maps.keySet())) + ")");
         } else if (maps.isEmpty()) {
             value.warning(
                     Kind.CONFLICT,
-                    "policy nearest without a map sends everybody to the first site (expected: dns.maps.NAME)");
+                    "policy nearest without a map sends all clients to the first site."
+                            + " Define a map under dns.maps.");
         }
         return maps.isEmpty() ? NoMap.MAP : maps.firstEntry().getValue().map();
     }
@@ -212,7 +214,7 @@ final class HostDnsReader {
                 : value.wrong(
                         List.copyOf(maps.keySet()),
                         maps.isEmpty()
-                                ? "a map of dns.maps, there is none"
+                                ? "the name of a map in dns.maps, which is empty"
                                 : "one of " + ProblemCollector.listed(List.copyOf(maps.keySet())));
     }
 }

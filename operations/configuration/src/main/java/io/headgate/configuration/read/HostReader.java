@@ -68,12 +68,13 @@ final class HostReader {
         if (section.has("dns") && !section.has("routes")) {
             return nameOnly(section, entry, pattern, answered);
         }
-        section.conflict("pools", "beside routes (expected: one of the two; routes name their pools)");
+        section.conflict("pools", "cannot be combined with routes. Name the pool in each route instead.");
         List<String> everywhere = listeners.all().stream()
                 .filter(name -> !withoutHosts.containsKey(name))
                 .toList();
         if (everywhere.isEmpty() && !listeners.all().isEmpty()) {
-            entry.refuseName(Kind.CONFLICT, "served nowhere (expected: a listener with protocol http or https)");
+            entry.refuseName(
+                    Kind.CONFLICT, "no listener can serve this host. Add a listener with protocol http or https.");
         }
         var on = section.read("listeners", everywhere, value -> {
             List<String> list = value.list(this::listener);
@@ -108,7 +109,7 @@ final class HostReader {
     /** A host that no request names: DNS leads its clients to listeners of layer 4. */
     private @Nullable HostConfig nameOnly(
             YamlSection section, Named entry, @Nullable HostPattern pattern, @Nullable SteeredHost answered) {
-        section.conflict("listeners", "without routes (expected: only with routes)");
+        section.conflict("listeners", "applies only to a host with routes");
         List<String> behind = section.list("pools", pools::refer);
         return pattern == null || answered == null
                 ? null
@@ -122,7 +123,8 @@ final class HostReader {
                 ? name
                 : value.error(
                         Kind.CONFLICT,
-                        name + " has protocol " + protocol + " (expected: a listener with protocol http or https)");
+                        "listener " + name + " has protocol " + protocol
+                                + ", but only http and https listeners serve hosts");
     }
 
     private @Nullable HostPattern pattern(Named entry) {
@@ -136,9 +138,7 @@ final class HostReader {
         }
         SourcePosition earlier = seen.putIfAbsent(pattern, entry.keyAt());
         if (earlier != null) {
-            entry.refuseName(
-                    Kind.DUPLICATE,
-                    "the same host as at line " + earlier.line() + ", " + pattern + " (expected: once)");
+            entry.refuseName(Kind.DUPLICATE, "host " + pattern + " is already defined at line " + earlier.line());
         }
         return pattern;
     }
@@ -149,7 +149,7 @@ final class HostReader {
             return "";
         }
         try {
-            return ", here " + IDN.toASCII(name);
+            return " or, in Punycode, " + IDN.toASCII(name);
         } catch (IllegalArgumentException _) {
             return "";
         }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one rate limit or concurrency limit from the configuration. */
 final class LimitReader {
-    private static final String RATE_EXPECTED = "a rate such as 100/s, 30/m, 1000/h or 1/d; here 1..10000000";
+    private static final String RATE_EXPECTED =
+            "a rate such as 100/s, 30/m, 1000/h or 1/d, with a number in 1..10000000";
     private static final TextRule RATE = new TextRule(Pattern.compile("([0-9]{1,8})/([smhd])"), 10, RATE_EXPECTED);
 
     private static final List<String> WORDS =
@@ -39,11 +40,11 @@ final class LimitReader {
     private static final Pattern SEGMENT = Pattern.compile("[A-Za-z0-9._~!$&'()*+,;=:@%-]+");
     private static final Pattern NAMED_SEGMENT = Pattern.compile("\\{[A-Za-z0-9_-]{1,63}}");
     private static final String TEMPLATE_EXPECTED =
-            "path: and a template such as /users/{user}, with at least one name in braces";
+            "a template with at least one name in braces, such as path:/users/{user}";
 
     /** As long as anything a client sends; longer ones could not be meant. */
     static final TextRule OVERRIDDEN =
-            new TextRule(Pattern.compile("[!-~]([ -~]*[!-~])?"), 1_024, "printable ASCII without space at either end");
+            new TextRule(Pattern.compile("[!-~]([ -~]*[!-~])?"), 1_024, "printable ASCII without surrounding spaces");
 
     /** In percent: enough that nobody takes the service for down. */
     static final int DEFAULT_MIN_SHARE = 5;
@@ -64,7 +65,7 @@ final class LimitReader {
         var scope = section.word("scope", Scope.NODE, Scope.values());
         var away = section.word("away", Away.LAST, Away.values());
         if (scope == Scope.NODE && section.has("away")) {
-            section.warn("away", "on a limit that each node keeps alone (expected: beside scope: global)");
+            section.warn("away", "has no effect on a per-node limit. Remove it, or set scope: global.");
         }
         var overrides = section.read("overrides", Map.<String, Quota>of(), value -> overrides(value, key));
         var exempt = section.list("exempt", AddressReader::cidr);
@@ -75,10 +76,10 @@ final class LimitReader {
         Duration maxWait = maxWait(section);
         int maxWaiting = maxWaiting(section);
         int minShare = section.percent("min-share", DEFAULT_MIN_SHARE);
-        section.conflict("retry-after", "beside rate (expected: only on a limit by concurrency)");
+        section.conflict("retry-after", "applies only to concurrency limits, and cannot be combined with rate");
         int keys = section.integer("keys", RateLimitConfig.DEFAULT_KEYS, RateLimitConfig.KEYS);
         if (!maxWait.isZero() && ban != null) {
-            section.conflict("max-wait", "beside ban (expected: one of the two)");
+            section.conflict("max-wait", "cannot be combined with ban. Remove one of the two.");
         }
         return quota == null
                 ? null
@@ -159,7 +160,7 @@ final class LimitReader {
             return part == null ? null : List.of(part);
         }
         List<KeyPart> parts = value.list(LimitReader::part);
-        return value.isEmptyList() ? value.wrong("at least one part of a key") : parts;
+        return value.isEmptyList() ? value.wrong("at least one key part") : parts;
     }
 
     private static @Nullable KeyPart part(YamlValue value) {
@@ -184,7 +185,7 @@ final class LimitReader {
     private static @Nullable KeyPart named(String name, YamlValue value, Function<String, KeyPart> part) {
         return TextRule.TOKEN.accepts(name)
                 ? part.apply(name)
-                : value.wrong("a name behind the colon: " + TextRule.TOKEN.expected());
+                : value.wrong("a name after the colon: " + TextRule.TOKEN.expected());
     }
 
     private static @Nullable KeyPart template(String text, YamlValue value) {
@@ -203,7 +204,7 @@ final class LimitReader {
 
     private static @Nullable Map<String, Quota> overrides(YamlValue value, List<KeyPart> key) {
         if (key.size() > 1) {
-            return value.error(Kind.CONFLICT, "for a key of several parts (expected: only with a single one)");
+            return value.error(Kind.CONFLICT, "requires a key with a single part, but this limit's key has several");
         }
         Map<String, Quota> overrides = new LinkedHashMap<>();
         for (Named entry : value.named()) {
@@ -213,7 +214,7 @@ final class LimitReader {
             } else if (key.getFirst() instanceof KeyPart.Client && AddressReader.unbracketed(entry.name()) == null) {
                 entry.refuseName(
                         Kind.VALUE,
-                        YamlValue.shown(entry.name()) + " (expected: a client's address, such as 192.0.2.10)");
+                        YamlValue.shown(entry.name()) + " (expected: a client IP address, such as 192.0.2.10)");
             } else if (key.getFirst() instanceof KeyPart.Route && !entry.name().contains("/")) {
                 entry.warnOfName(
                         Kind.VALUE,

@@ -80,7 +80,7 @@ final class ListenerReader {
     static void onlyWith(YamlSection section, Protocol protocol, String others, String... keys) {
         for (String key : keys) {
             section.conflict(
-                    key, "on a listener with protocol " + protocol.word() + " (expected: protocol " + others + ")");
+                    key, "requires protocol " + others + ", but this listener has protocol " + protocol.word());
         }
     }
 
@@ -115,7 +115,8 @@ final class ListenerReader {
     private static boolean proxyProtocol(YamlSection section) {
         boolean proxyProtocol = section.flag("proxy-protocol", false);
         if (proxyProtocol && !section.has("trusted-proxies")) {
-            section.conflict("proxy-protocol", "without trusted-proxies (expected: the networks it comes from)");
+            section.conflict(
+                    "proxy-protocol", "requires trusted-proxies. List the networks that send the PROXY header there.");
         }
         return proxyProtocol;
     }
@@ -209,10 +210,15 @@ final class ListenerReader {
         refuseHttp(section, protocol);
         for (String key : List.of("sni", "trusted-proxies", "proxy-protocol", "timeouts", "limits")) {
             section.conflict(
-                    key, "with data-plane " + dataPlane.word() + ", which reads no byte (expected: data-plane proxy)");
+                    key,
+                    "requires data-plane proxy. With data-plane " + dataPlane.word()
+                            + ", the kernel forwards packets and Headgate does not see them.");
         }
         if (dataPlane == DataPlane.DIRECT && bind != null && bind.getAddress().isAnyLocalAddress()) {
-            section.conflict("bind", "with data-plane direct (expected: the one address that endpoints have too)");
+            section.conflict(
+                    "bind",
+                    "data-plane direct cannot use a wildcard address."
+                            + " Bind the virtual IP address that the endpoints also have.");
         }
         var pool = section.require("pool", pools::refer);
         if (bind == null || pool == null) {
@@ -227,7 +233,7 @@ final class ListenerReader {
         var target = target(section);
         var proxies = section.list("trusted-proxies", AddressReader::cidr);
         if (!proxyProtocol(section)) {
-            section.conflict("trusted-proxies", "without proxy-protocol (expected: proxy-protocol: true)");
+            section.conflict("trusted-proxies", "requires proxy-protocol: true on a tcp listener");
         }
         var timeouts = section.object("timeouts", ListenerReader::tcpTimeouts);
         var connections = section.object("limits", limits -> layer4Limits(limits, Protocol.TCP));
@@ -285,13 +291,10 @@ final class ListenerReader {
             if (pattern == null || pattern instanceof HostPattern.Any) {
                 entry.refuseName(
                         Kind.VALUE,
-                        YamlValue.shown(entry.name())
-                                + " (expected: a name such as shop.example.com or *.example.com; pool is for all"
-                                + " others)");
+                        YamlValue.shown(entry.name()) + " (expected: a name such as shop.example.com or *.example.com)."
+                                + " The listener's pool serves all other names.");
             } else if (earlier != null) {
-                entry.refuseName(
-                        Kind.DUPLICATE,
-                        "the same name as at line " + earlier.line() + ", " + pattern + " (expected: once)");
+                entry.refuseName(Kind.DUPLICATE, pattern + " is already listed at line " + earlier.line());
             } else if (pool != null) {
                 names.add(new ServerName(pattern, pool));
             }

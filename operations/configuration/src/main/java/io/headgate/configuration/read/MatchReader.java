@@ -64,7 +64,7 @@ final class MatchReader {
         byte[] octets = path.getBytes(StandardCharsets.US_ASCII);
         return PathNormalizer.isNormal(octets, 0, octets.length)
                 ? path
-                : value.wrong("a normalised path: %XX in upper case, and only where it is needed");
+                : value.wrong("a normalised path, with %XX escapes in upper case and only where needed");
     }
 
     private static @Nullable List<FieldMatch> fields(YamlValue value, TextRule rule, boolean ignoreCase) {
@@ -76,7 +76,7 @@ final class MatchReader {
             if (!rule.accepts(name) || name.isEmpty()) {
                 entry.refuseName(Kind.VALUE, YamlValue.shown(name) + " (expected: " + rule.expected() + ")");
             } else if (!seen.add(name)) {
-                entry.refuseName(Kind.DUPLICATE, name + " is there already (expected: once)");
+                entry.refuseName(Kind.DUPLICATE, name + " is listed twice");
             }
             ValueMatch match = valueMatch(entry.value());
             if (match != null) {

@@ -20,7 +20,7 @@ final class PersistenceReader {
             return null;
         }
         if (!kind.equals("cookie")) {
-            section.conflict("ttl", "with " + kind + " (expected: only with cookie)");
+            section.conflict("ttl", "applies only to persistence by cookie, not by " + kind);
         }
         return switch (kind) {
             case "cookie" -> {

@@ -118,7 +118,9 @@ final class PoolReader {
         if (policy instanceof BalancingPolicyConfig.Maglev(var hash)
                 && persistence != null
                 && sameKey(hash, persistence)) {
-            section.warn("persistence", "maglev already keeps this key on its endpoint (expected: one of the two)");
+            section.warn(
+                    "persistence",
+                    "policy maglev already hashes the same key to one endpoint. Use only one of the two.");
         }
         refuseMisfits(section, entry.name(), policy, persistence);
         if (servers != null) {
@@ -153,35 +155,37 @@ final class PoolReader {
         String layer4 = users.ofLayer4(name);
         if (layer4 != null) {
             section.conflict(
-                    "rate-limits", "on a pool of " + layer4 + ", which reads no requests (expected: no rate-limits)");
-            section.conflict(
-                    "tls", "on a pool of " + layer4 + " (expected: no tls, what clients send passes as it is)");
+                    "rate-limits", layer4 + " uses this pool and does not parse requests. Remove rate-limits.");
+            section.conflict("tls", layer4 + " uses this pool and forwards bytes unchanged. Remove tls.");
             if (policy instanceof BalancingPolicyConfig.Maglev(var hash) && !(hash instanceof HashKey.SourceAddress)) {
-                section.conflict("hash", "on a pool of " + layer4 + ", which reads no requests (expected: source)");
+                section.conflict("hash", layer4 + " uses this pool and does not parse requests. Use hash: source.");
             }
             if (persistence != null && !(persistence instanceof PersistenceConfig.SourceAddress)) {
                 section.conflict(
-                        "persistence", "on a pool of " + layer4 + ", which reads no requests (expected: source)");
+                        "persistence",
+                        layer4 + " uses this pool and does not parse requests. Use persistence by source.");
             }
         }
         String kernel = users.ofKernel(name);
         if (kernel != null) {
             section.conflict(
-                    "proxy-protocol", "on a pool of " + kernel + ", whose bytes the kernel forwards (expected: none)");
+                    "proxy-protocol",
+                    kernel + " uses this pool and forwards in the kernel, which cannot add a PROXY header."
+                            + " Remove proxy-protocol.");
             if (policy instanceof BalancingPolicyConfig.LeastRequest
                     || policy instanceof BalancingPolicyConfig.PeakEwma) {
                 section.conflict(
                         "policy",
-                        "on a pool of " + kernel + ", whose load only the kernel knows (expected: maglev, random or"
-                                + " round-robin)");
+                        kernel + " uses this pool and forwards in the kernel, so Headgate cannot measure load."
+                                + " Use maglev, random or round-robin.");
             }
         }
         String sharing = users.withoutConnections(name);
         if (sharing != null) {
             section.conflict(
                     "proxy-protocol",
-                    "on a pool of " + sharing + " (expected: only on pools of tcp listeners, where each client has a"
-                            + " connection of its own)");
+                    sharing + " uses this pool, but the PROXY protocol works only for tcp listeners, where"
+                            + " each client has its own connection");
         }
     }
 
@@ -204,8 +208,9 @@ final class PoolReader {
                                     ConfigProblem.Kind.CONFLICT,
                                     endpoint.source(),
                                     entry.value().path() + ".endpoints",
-                                    endpoint.address() + " behind listener " + listener.name() + " at "
-                                            + BoundAddresses.shown(listener.bind()) + " (expected: " + expected + ")");
+                                    endpoint.address() + " cannot be an endpoint of listener " + listener.name()
+                                            + " at " + BoundAddresses.shown(listener.bind()) + " (expected: " + expected
+                                            + ")");
                 }
             }
         }
@@ -223,7 +228,7 @@ final class PoolReader {
         var policy = section.word("policy", Policy.ROUND_ROBIN, Policy.values());
         HashKey hash = section.read("hash", new HashKey.SourceAddress(), PoolReader::hashKey);
         if (policy != Policy.MAGLEV) {
-            section.conflict("hash", "with policy " + policy.word() + " (expected: only with policy maglev)");
+            section.conflict("hash", "requires policy maglev, but the policy is " + policy.word());
         }
         return switch (policy) {
             case ROUND_ROBIN -> new BalancingPolicyConfig.RoundRobin();

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the configuration of a listener that serves Envoy's rate limit service. Used for one read of a configuration.
  */
 final class RateLimitListenerReader {
-    private static final String PLACE_EXPECTED =
-            "a loopback address, such as 127.0.0.1:8081, or trusted-proxies or client-ca beside it";
+    private static final String UNPROTECTED = " is not a loopback address, so access must be restricted."
+            + " Add trusted-proxies or client-ca, or bind an address such as 127.0.0.1:8081.";
 
     private static final TextRule ENTRY = new TextRule(
             LimitReader.OVERRIDDEN.pattern(), 1_024, "NAME or NAME=VALUE, such as remote_address or generic_key=login");
@@ -62,7 +62,7 @@ final class RateLimitListenerReader {
         var descriptors = section.require("domains", this::domains);
         boolean isOpen = trustedProxies.isEmpty() && !section.has("client-ca");
         if (bind != null && isOpen && !bind.getAddress().isLoopbackAddress()) {
-            return section.read("bind", value -> value.wrong(PLACE_EXPECTED));
+            return section.read("bind", value -> value.error(Kind.VALUE, value.shown() + UNPROTECTED));
         }
         if (bind == null || (hasTls && tls == null) || connections == null || descriptors == null) {
             return null;
@@ -74,7 +74,7 @@ final class RateLimitListenerReader {
     private @Nullable RateLimitTls tls(YamlSection section) {
         if (!section.has("certificates")) {
             for (String key : List.of("tls", "client-ca")) {
-                section.conflict(key, "without certificates (expected: the one that clients are shown)");
+                section.conflict(key, "requires certificates. Add the listener's server certificate.");
             }
             return null;
         }
@@ -83,7 +83,7 @@ final class RateLimitListenerReader {
             if (all == null || all.isEmpty()) {
                 return value.isEmptyList() ? value.wrong("one certificate") : null;
             }
-            return all.size() == 1 ? all.getFirst() : value.wrong("one certificate with protocol rate-limit");
+            return all.size() == 1 ? all.getFirst() : value.wrong("exactly one certificate on a rate-limit listener");
         });
         Path authority = section.read("client-ca", files::authorities);
         var minVersion = section.object("tls", tls -> tls.word("min-version", TlsVersion.TLS_1_2, TlsVersion.values()));
@@ -111,7 +111,7 @@ final class RateLimitListenerReader {
                         .error(
                                 Kind.VALUE,
                                 its.size() + " descriptors (expected: at most " + MOST_DESCRIPTORS
-                                        + "; a limit has overrides for single keys)");
+                                        + "). Use a limit's overrides for individual keys.");
             } else if (its != null) {
                 all.addAll(its);
             }
@@ -130,7 +130,7 @@ final class RateLimitListenerReader {
             SourcePosition earlier = seen.putIfAbsent(list, value.at());
             return earlier == null
                     ? list
-                    : value.error(Kind.DUPLICATE, "the same as at line " + earlier.line() + " (expected: each once)");
+                    : value.error(Kind.DUPLICATE, "this descriptor is already listed at line " + earlier.line());
         });
         String limit = section.require("limit", limits::refer);
         NamedLimit named = limit == null ? null : configs.get(limit);
@@ -139,7 +139,9 @@ final class RateLimitListenerReader {
         }
         if (!(named instanceof RateLimitConfig config)) {
             section.conflict(
-                    "limit", limit + " bounds requests at a time (expected: a rate, as nobody tells when one is over)");
+                    "limit",
+                    limit + " is a concurrency limit, but Envoy does not report when a request ends."
+                            + " Use a rate limit.");
             return null;
         }
         long values = entries.stream().filter(entry -> entry.value() == null).count();
@@ -148,12 +150,14 @@ final class RateLimitListenerReader {
                     config.key().stream().map(RateLimitConfig.KeyPart::written).collect(Collectors.joining(" "));
             section.conflict(
                     "descriptor",
-                    values + " entries without a value (expected: " + config.keyValues() + ", as limit " + limit
-                            + " has key " + key + ")");
+                    "has " + values + (values == 1 ? " entry" : " entries") + " without a value, but limit " + limit
+                            + " needs " + config.keyValues() + " for its key: " + key);
         }
         if (!config.count().isEmpty()) {
             section.conflict(
-                    "limit", limit + " counts some responses (expected: one without count, as nobody tells these)");
+                    "limit",
+                    limit + " counts by response status, but Envoy does not report statuses."
+                            + " Use a limit without count.");
         }
         return new Descriptor(domain.name(), entries, limit);
     }

@@ -28,7 +28,8 @@ final class RedirectReader {
                     number -> number.oneOfNumbers(RedirectConfig.STATUSES));
             PARTS.forEach(section::has);
             if (section.has("location")) {
-                PARTS.forEach(part -> section.conflict(part, "beside location (expected: location alone)"));
+                PARTS.forEach(
+                        part -> section.conflict(part, "cannot be combined with location, which sets the whole URL"));
                 String location = section.read("location", RedirectReader::location);
                 return location == null ? null : new RedirectConfig.ToLocation(status, location);
             }
@@ -51,7 +52,7 @@ final class RedirectReader {
     }
 
     private static @Nullable String location(YamlValue value) {
-        String expected = "an absolute http or https URL, or a path with leading slash";
+        String expected = "an absolute http or https URL, or a path with a leading slash";
         String location = value.text(new TextRule(TextRule.FIELD_VALUE.pattern(), 2_048, expected));
         if (location == null) {
             return null;
@@ -75,10 +76,11 @@ final class RedirectReader {
         String whole = section.read("path", RedirectReader::plainPath);
         String prefix = section.read("prefix", RedirectReader::plainPath);
         if (section.has("path")) {
-            section.conflict("prefix", "beside path (expected: only one of path, prefix)");
+            section.conflict("prefix", "cannot be combined with path (expected: only one of path, prefix)");
         }
         if (!byPrefix) {
-            section.conflict("prefix", "on a route whose match.path is no prefix (expected: path)");
+            section.conflict(
+                    "prefix", "requires a route that matches a path prefix. Use path to replace the whole path.");
         }
         if (whole != null) {
             return new PathRewriteConfig.Whole(whole);

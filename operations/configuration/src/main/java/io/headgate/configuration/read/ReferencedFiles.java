@@ -90,22 +90,22 @@ public record ReferencedFiles(
         }
         Path parent = path.getParent();
         if (parent == null || !Files.isDirectory(parent)) {
-            String problem = path + ": its folder does not exist (expected: a file in an existing folder";
+            String problem = "the directory of " + path + " does not exist.";
             if (missing == Missing.REFUSED) {
-                return value.error(Kind.FILE, problem + ")");
+                return value.error(Kind.FILE, problem + " Create it first.");
             }
-            value.warning(Kind.FILE, problem + " of every node)");
+            value.warning(Kind.FILE, problem + " It must exist on every node.");
             return path;
         }
         if (Files.isDirectory(path)) {
-            return value.error(Kind.FILE, path + " is a folder (expected: a file, or - for the standard output)");
+            return value.error(Kind.FILE, path + " is a directory (expected: a file, or - for standard output)");
         }
         if (!Files.isWritable(Files.exists(path) ? path : parent)) {
             // Whoever serves this may be another user than who checks it.
             value.warning(
                     Kind.FILE,
-                    path + " cannot be written by " + System.getProperty("user.name")
-                            + " (expected: a file that who serves this can append to)");
+                    path + " is not writable by " + System.getProperty("user.name")
+                            + ". The user that runs Headgate needs permission to append to it.");
         }
         return path;
     }
@@ -136,7 +136,8 @@ public record ReferencedFiles(
         if (isElsewhere) {
             value.warning(
                     Kind.FILE,
-                    path.getFileName() + " is not here (expected: a file of every node, beside its own configuration)");
+                    path.getFileName() + " was not found on this machine."
+                            + " It must exist on every node; relative paths start at the node file's directory.");
         }
         return isElsewhere;
     }
@@ -193,7 +194,7 @@ public record ReferencedFiles(
             return key.error(Kind.FILE, keyPath + " " + e.getMessage());
         } catch (CertificateParsingException e) {
             return cert.error(
-                    Kind.FILE, certPath + ": " + e.getMessage() + " (expected: a certificate whose names can be read)");
+                    Kind.FILE, "cannot read the subject alternative names in " + certPath + ": " + e.getMessage());
         }
     }
 
@@ -218,8 +219,8 @@ public record ReferencedFiles(
             boolean isValid = !now.isBefore(validity.from()) && !now.isAfter(validity.until());
             cert.warning(
                     Kind.FILE,
-                    "the certificate " + concern + " (expected: "
-                            + (isValid ? "another one by then)" : "one that is valid now)"));
+                    "the certificate " + concern
+                            + (isValid ? ". Renew it before then." : ". Replace it with a valid one."));
         }
     }
 
@@ -253,13 +254,13 @@ public record ReferencedFiles(
         if (isFromOthers && bounds == null) {
             value.error(
                     Kind.FILE,
-                    name + ": a program of the shared configuration (expected: node.files in this node's own file, with"
-                            + " the folder that the program is in)");
+                    "this node does not allow the shared configuration to run " + name
+                            + ". Add the program's directory to node.files in the node file.");
             return;
         }
         Path path = path(value);
         if (path != null && !isElsewhere(path, value) && !(Files.isRegularFile(path) && Files.isExecutable(path))) {
-            value.error(Kind.FILE, path + " (expected: a program that can be run)");
+            value.error(Kind.FILE, path + " is not an executable file");
         }
     }
 
@@ -274,9 +275,10 @@ public record ReferencedFiles(
                     ? path
                     : value.error(
                             Kind.FILE,
-                            path + " (expected: a file in " + bounds + ", as this node's node.files has it)");
+                            path + " is outside the directories that node.files allows on this node (expected: a"
+                                    + " file in " + bounds + ")");
         } catch (InvalidPathException e) {
-            return value.wrong("a file name: " + e.getReason());
+            return value.error(Kind.VALUE, value.shown() + " is not a valid file name: " + e.getReason());
         }
     }
 
@@ -290,8 +292,7 @@ public record ReferencedFiles(
             }
             return Files.readAllBytes(path);
         } catch (IOException e) {
-            return value.error(
-                    Kind.FILE, path + " cannot be read: " + e + " (expected: " + expected + " that can be read)");
+            return value.error(Kind.FILE, path + " cannot be read: " + e);
         }
     }
 }

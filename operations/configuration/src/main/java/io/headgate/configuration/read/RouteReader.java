@@ -96,7 +96,7 @@ final class RouteReader {
                 ? name
                 : value.error(
                         Kind.DUPLICATE,
-                        name + " is the route at line " + earlier.line() + " (expected: a name of its own)");
+                        "the route at line " + earlier.line() + " is already named " + name + ". Choose another name.");
     }
 
     private void warnOfShadow(MatchConfig match, YamlValue value) {
@@ -114,7 +114,7 @@ final class RouteReader {
         }
         if (kind.equals("redirect") || kind.equals("respond")) {
             for (String key : FORWARDING_KEYS) {
-                section.conflict(key, "on a route that forwards nothing (expected: only with pool or split)");
+                section.conflict(key, "applies only to routes with pool or split, and this route has " + kind);
             }
         }
         return switch (kind) {
@@ -153,7 +153,7 @@ final class RouteReader {
             return null;
         }
         return weighted.stream().allMatch(pool -> pool.weight() == 0)
-                ? value.error(Kind.VALUE, "no weight above 0 (expected: at least one)")
+                ? value.error(Kind.VALUE, "all weights are 0. Give at least one pool a higher weight.")
                 : weighted;
     }
 
@@ -230,7 +230,7 @@ final class RouteReader {
                 "text of at most " + ActionConfig.Respond.MAX_BODY_CHARACTERS + " characters");
         String body = section.read("body", "", value -> value.text(bodyRule));
         if (!body.isEmpty() && (status == 204 || status == 205 || status == 304)) {
-            section.conflict("body", "with status " + status + ", which has none (expected: no body)");
+            section.conflict("body", "a response with status " + status + " cannot have a body");
         }
         String contentType = section.read(
                 "content-type", ActionConfig.Respond.DEFAULT_CONTENT_TYPE, value -> value.text(TextRule.CONTENT_TYPE));

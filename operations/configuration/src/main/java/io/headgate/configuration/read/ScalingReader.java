@@ -31,12 +31,12 @@ final class ScalingReader {
     private static final TextRule WORD = new TextRule(
             Pattern.compile("[^\\x00]*"),
             65_536,
-            "a word of a command, at most 65536 characters, such as --port={port}");
+            "a command argument of at most 65536 characters, such as --port={port}");
 
     private static final TextRule KUBERNETES_NAME = new TextRule(
             Pattern.compile("[a-z0-9]([-a-z0-9.]*[a-z0-9])?"),
             253,
-            "a name in Kubernetes: lower-case letters, digits, - and .");
+            "a Kubernetes name: lower-case letters, digits, - and .");
 
     private static final Pattern CORES = Pattern.compile("([0-9]{1,6}(\\.[0-9]{1,3})?)(m?)");
 
@@ -46,18 +46,18 @@ final class ScalingReader {
     private static final TextRule ADDRESS = new TextRule(
             Pattern.compile("https?://[^\\s/?#@]+(/[^\\s?#]*)?"),
             1_024,
-            "http:// or https://, a host, perhaps a port and a path; no user, password or query");
+            "an http:// or https:// URL without a user, password or query");
 
     private static final TextRule EXPRESSION = new TextRule(
             Pattern.compile("[^\\x00]*[^\\x00\\s][^\\x00]*"),
             10_000,
-            "an expression in PromQL, at most 10000 characters");
+            "a PromQL expression of at most 10000 characters");
 
     private static final TextRule LABEL =
-            new TextRule(Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*"), 256, "a label's name, such as pod");
+            new TextRule(Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*"), 256, "a label name, such as pod");
 
     private static final TextRule USER =
-            new TextRule(Pattern.compile("[^:\\p{Cntrl}]+"), 256, "a name without a colon");
+            new TextRule(Pattern.compile("[^:\\p{Cntrl}]+"), 256, "a user name without a colon");
 
     private ScalingReader() {}
 
@@ -88,7 +88,11 @@ final class ScalingReader {
         }
         checkResized(section, isResized, actuator);
         if (least > 0 || isResized) {
-            section.conflict("sleep", "with min-replicas " + least + " (expected: only with min-replicas 0)");
+            section.conflict(
+                    "sleep",
+                    isResized
+                            ? "cannot be combined with sizes"
+                            : "requires min-replicas: 0, but min-replicas is " + least);
         }
         Integer last = !isResized ? most : sizes == null ? null : sizes.getLast();
         return pool == null || last == null || replica == null || behavior == null || sleep == null
@@ -129,22 +133,22 @@ final class ScalingReader {
     private static void checkResized(YamlSection section, boolean isResized, Actuator actuator) {
         if (!isResized) {
             if (actuator instanceof Actuator.Kubernetes cluster && cluster.container() != null) {
-                section.conflict("actuator", "container without sizes (expected: both, or neither)");
+                section.conflict("actuator", "kubernetes.container requires sizes. Add sizes, or remove container.");
             }
             return;
         }
-        section.conflict("min-replicas", "with sizes (expected: only with max-replicas)");
+        section.conflict("min-replicas", "cannot be combined with sizes. Use it with max-replicas.");
         if (actuator instanceof Actuator.Local) {
-            section.conflict("sizes", "with actuator local (expected: advise, exec or kubernetes)");
+            section.conflict("sizes", "the local actuator cannot resize replicas. Use advise, exec or kubernetes.");
         }
         if (actuator instanceof Actuator.Kubernetes cluster && cluster.container() == null) {
-            section.conflict("sizes", "without actuator.kubernetes.container (expected: whose size it is)");
+            section.conflict("sizes", "requires actuator.kubernetes.container, the container to resize");
         }
         section.read("replica", value -> {
             YamlValue requests = value.peek("requests");
             return requests == null
                     ? null
-                    : requests.error(Kind.CONFLICT, "with sizes (expected: cpu and memory, which each replica has)");
+                    : requests.error(Kind.CONFLICT, "cannot be combined with sizes. Use cpu, memory or both.");
         });
     }
 
@@ -163,10 +167,10 @@ final class ScalingReader {
         }
         if (section.has("user") != section.has("password-file")) {
             String alone = section.has("user") ? "user" : "password-file";
-            section.conflict(alone, "alone (expected: user and password-file, or neither)");
+            section.conflict(alone, "user and password-file must be set together");
         }
         if (section.has("user")) {
-            section.conflict("token-file", "beside user (expected: only one of them)");
+            section.conflict("token-file", "cannot be combined with user. Use either a token or a password.");
         }
         return address == null
                 ? null
@@ -275,11 +279,11 @@ final class ScalingReader {
         if (limit != null && (metrics == null ? !isByActuator : expression == null)) {
             limit.error(
                     Kind.CONFLICT,
-                    "nobody measures it (expected: metrics." + key
-                            + (metrics == null ? ", or actuator kubernetes or local)" : ", too)"));
+                    "no source measures " + key + " usage. Set metrics." + key
+                            + (metrics == null ? ", or use the kubernetes or local actuator." : "."));
         }
         if (expression != null && limit == null) {
-            expression.error(Kind.CONFLICT, "without replica." + key + " (expected: both, or neither)");
+            expression.error(Kind.CONFLICT, "requires replica." + key + ", the capacity of one replica");
         }
     }
 
@@ -292,7 +296,7 @@ final class ScalingReader {
         String container = section.read("container", value -> value.text(KUBERNETES_NAME));
         String kubeconfig = section.read("kubeconfig", value -> value.text(TextRule.FILE));
         if (service == null) {
-            section.conflict("port", "without service (expected: both, or neither)");
+            section.conflict("port", "requires service");
         }
         boolean isNamed = section.exactlyOne("deployment", "stateful-set") != null;
         String workload = deployment == null ? statefulSet : deployment;

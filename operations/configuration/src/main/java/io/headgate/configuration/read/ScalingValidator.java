@@ -42,8 +42,8 @@ final class ScalingValidator {
                 if (before != null) {
                     entry.refuseName(
                             Kind.DUPLICATE,
-                            "pool " + config.pool() + " is scaled by " + before
-                                    + " there (expected: once at each site)");
+                            "pool " + config.pool() + " is already scaled by " + before
+                                    + " at this site. Use one scaling entry per pool and site.");
                 }
             }
         }
@@ -71,9 +71,8 @@ final class ScalingValidator {
         if (layer4 != null && (config.maySleep() || config.actuator().bringsEndpoints())) {
             entry.refuseName(
                     Kind.CONFLICT,
-                    "pool " + config.pool() + " is that of " + layer4
-                            + ", whose clients cannot wait for a replica (expected: min-replicas 1 or more, and an"
-                            + " actuator that brings no endpoints)");
+                    "pool " + config.pool() + " is used by " + layer4 + ", whose clients cannot wait for a replica."
+                            + " Set min-replicas to 1 or more, and use an actuator that does not supply endpoints.");
         }
         YamlValue actuator = entry.value().peek("actuator");
         YamlValue cluster = actuator == null ? null : actuator.peek("kubernetes");

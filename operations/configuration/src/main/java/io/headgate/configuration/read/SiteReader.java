@@ -35,7 +35,7 @@ final class SiteReader {
                 section.missingOneOf("over", "share", "for");
             }
             if (!SiteDrain.PERCENT.contains(percent)) {
-                section.conflict("share", percent + "% (expected: 1%..100%; drain: false for none)");
+                section.conflict("share", percent + "% (expected: 1%..100%). To drain no clients, write drain: false.");
                 return null;
             }
             return since == null ? null : new SiteDrain(since, over, percent, lasting);

@@ -3,6 +3,7 @@ package io.headgate.configuration.read;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import java.net.InetSocketAddress;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the SQL listener for PostgreSQL clients from the configuration. */
 public final class SqlConfigReader {
-    private static final String PLACE_EXPECTED = "a loopback address, such as 127.0.0.1:5432, or cert and key beside"
-            + " it, and client-ca or admin.tokens for who may ask";
+    private static final String UNPROTECTED = " is not a loopback address, so it needs TLS and authentication."
+            + " Add cert and key, and client-ca or admin.tokens; or bind an address such as 127.0.0.1:5432.";
 
     private SqlConfigReader() {}
 
@@ -28,7 +29,7 @@ public final class SqlConfigReader {
         YamlValue key = section.find("key");
         if (cert == null) {
             for (String alone : new String[] {"key", "client-ca"}) {
-                section.conflict(alone, "alone (expected: cert beside it)");
+                section.conflict(alone, "requires cert");
             }
         }
         ListenerConfig.Certificate certificate = cert == null ? null : files.certificate(section.at(), cert, key);
@@ -42,7 +43,7 @@ public final class SqlConfigReader {
         boolean knowsClients =
                 authority != null || (admin != null && !admin.tokens().isEmpty());
         if (!bind.getAddress().isLoopbackAddress() && (certificate == null || !knowsClients)) {
-            return section.read("bind", value -> value.wrong(PLACE_EXPECTED));
+            return section.read("bind", value -> value.error(Kind.VALUE, value.shown() + UNPROTECTED));
         }
         return new SqlConfig(section.at(), bind, certificate, authority, connections);
     }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class TopLevelReader {
 
     private static final TextRule HASH =
-            new TextRule(Pattern.compile("[0-9a-f]{64}"), 64, "what headgate token prints: 64 hexadecimal digits");
+            new TextRule(Pattern.compile("[0-9a-f]{64}"), 64, "64 hexadecimal digits, as printed by headgate token");
 
     private final ReferencedFiles files;
 
@@ -42,7 +42,7 @@ public final class TopLevelReader {
     }
 
     public @Nullable Configuration read(YamlSection top) {
-        top.notHere("of the file of a node that shares its configuration", "store", "node");
+        top.notHere("this key belongs in a node file, not in the configuration", "store", "node");
         var objects = new NamedObjectsReader(top);
         // A node may do nothing but answer DNS.
         List<Named> listenerNames = NamedObjectsReader.named(
@@ -131,7 +131,7 @@ public final class TopLevelReader {
         YamlValue cert = section.find("cert");
         YamlValue key = section.find("key");
         if (cert == null && key != null) {
-            section.conflict("key", "alone (expected: cert beside it)");
+            section.conflict("key", "requires cert");
         }
         ListenerConfig.Certificate certificate = cert == null ? null : files.certificate(section.at(), cert, key);
         List<AdminConfig.Token> tokens = section.read("tokens", List.of(), TopLevelReader::tokens);
@@ -141,8 +141,10 @@ public final class TopLevelReader {
         if (!bind.getAddress().isLoopbackAddress() && (certificate == null || tokens.isEmpty())) {
             return section.read(
                     "bind",
-                    value -> value.wrong(
-                            "a loopback address, such as 127.0.0.1:9901, or cert, key and tokens beside it"));
+                    value -> value.error(
+                            Kind.VALUE,
+                            value.shown() + " is not a loopback address, so it needs TLS and authentication."
+                                    + " Add cert, key and tokens, or bind an address such as 127.0.0.1:9901."));
         }
         return new AdminConfig(section.at(), bind, certificate, tokens);
     }
@@ -202,7 +204,7 @@ public final class TopLevelReader {
         if (sql != null && sqlSection != null && taken.take("sql", sql.bind()) != null) {
             sqlSection.error(
                     Kind.DUPLICATE,
-                    BoundAddresses.shown(sql.bind()) + " is taken by admin (expected: an address and port of its own)");
+                    BoundAddresses.shown(sql.bind()) + " is already used by admin. Choose another address or port.");
         }
         if (dns != null) {
             for (InetSocketAddress bind : dns.bind()) {
@@ -222,7 +224,7 @@ public final class TopLevelReader {
                                 Kind.DUPLICATE,
                                 listener.source(),
                                 entry.value().path() + ".bind",
-                                bind + " is taken by " + earlier + " (expected: an address and port of its own)");
+                                bind + " is already used by " + earlier + ". Choose another address or port.");
             }
         }
     }
@@ -231,7 +233,10 @@ public final class TopLevelReader {
         for (Named host : hosts) {
             YamlValue dns = host.value().peek("dns");
             if (dns != null) {
-                dns.warning(Kind.UNUSED, "no DNS is served here (expected: a top-level dns with a zone for the name)");
+                dns.warning(
+                        Kind.UNUSED,
+                        "has no effect because DNS is not enabled."
+                                + " Add a top-level dns key with a zone for this name.");
             }
         }
     }

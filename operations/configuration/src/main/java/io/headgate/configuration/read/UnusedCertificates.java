@@ -37,8 +37,8 @@ final class UnusedCertificates {
                     entries.get(i)
                             .warning(
                                     Kind.UNUSED,
-                                    "never shown: certificates before it have the same names and kind of key"
-                                            + " (expected: a name or a kind of key of its own)");
+                                    "this certificate is never served: earlier ones cover the same names with the"
+                                            + " same key type. Remove it, or move it up.");
                 }
             }
         } catch (CertificateParsingException e) {

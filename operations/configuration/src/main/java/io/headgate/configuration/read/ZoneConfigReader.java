@@ -65,8 +65,8 @@ final class ZoneConfigReader {
         YamlValue file = section.find(FILE);
         Path path = section.read(FILE, files::file);
         if (file != null) {
-            section.conflict(NAME_SERVERS, "beside file (expected: the NS records of the file)");
-            section.conflict("soa", "beside file (expected: the SOA record of the file)");
+            section.conflict(NAME_SERVERS, "cannot be combined with file. Put the NS records in the zone file.");
+            section.conflict("soa", "cannot be combined with file. Put the SOA record in the zone file.");
         }
         // What does not stand in a file that only the nodes have can be checked all the same.
         boolean isElsewhere = file != null && path != null && files.isElsewhere(path, file);

@@ -49,21 +49,20 @@ final class ZoneFileLoader {
             var seen = new StableFiles();
             var text = new DiskZoneFile(path, opening, seen, isNewVersion);
             if (!HeapBudget.hasBytes(text.octets() * BYTES_PER_OCTET)) {
-                return file.error(
-                        Kind.FILE,
-                        path + " takes more memory than there is (expected: a zone that the heap has room for)");
+                return file.error(Kind.FILE, "not enough memory to load " + path + ". Raise the heap size.");
             }
             Outcome outcome;
             try {
                 outcome = ZoneFile.read(sources.apex(), text, sources.records(), hosts);
             } catch (IOException e) {
-                return file.error(Kind.FILE, path + " cannot be read: " + e + " (expected: a zone file)");
+                return file.error(Kind.FILE, path + " cannot be read: " + e);
             }
             if (seen.areSame(opening)) {
                 return compiled(outcome, seen);
             }
         }
-        return file.error(Kind.FILE, path + " has changed while it was read (expected: a file that stands still)");
+        return file.error(
+                Kind.FILE, path + " kept changing while it was read. Write a new file and rename it into place.");
     }
 
     private @Nullable Compiled compiled(Outcome outcome, StableFiles seen) {

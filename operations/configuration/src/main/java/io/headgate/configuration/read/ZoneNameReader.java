@@ -52,7 +52,7 @@ record ZoneNameReader(DnsName apex) {
         }
         int at = text.indexOf('@');
         if (at < 1) {
-            return value.wrong("an address such as hostmaster@example.com");
+            return value.wrong("an email address such as hostmaster@example.com");
         }
         try {
             return DnsName.parse(text.substring(0, at).replace(".", "\\.") + "." + text.substring(at + 1));

@@ -52,7 +52,7 @@ public final class DeclaredNames {
         List<String> names = value.list(this::refer);
         return names == null || names.size() == names.stream().distinct().count()
                 ? names
-                : value.error(Kind.DUPLICATE, "a " + noun + " twice (expected: each once)");
+                : value.error(Kind.DUPLICATE, "the list has the same " + noun + " twice. Remove the duplicate.");
     }
 
     /** Whether the key is declared. */
@@ -76,13 +76,14 @@ public final class DeclaredNames {
             return true;
         }
         List<String> suggestions = problems.nearest(name, declared.keySet());
-        String expected = declared.isEmpty() ? "a declared " + noun + ", there is none" : ProblemCollector.listed(all);
+        String advice = declared.isEmpty()
+                ? ". The configuration defines no " + noun + "s."
+                : " (expected: " + ProblemCollector.listed(all) + ")";
         problems.error(
                 Kind.UNKNOWN_NAME,
                 at,
                 path,
-                "no " + noun + " " + YamlValue.shown(name) + ProblemCollector.didYouMean(suggestions) + " (expected: "
-                        + expected + ")",
+                "unknown " + noun + " " + YamlValue.shown(name) + ProblemCollector.didYouMean(suggestions) + advice,
                 suggestions);
         return false;
     }

@@ -99,7 +99,7 @@ public final class JsonLineParser {
             SourcePosition keyAt = place();
             String key = parser.currentName();
             if (members.put(key, new Member(keyAt, node(parser.nextToken()))) != null) {
-                throw new StreamReadException(parser, key + " is there twice");
+                throw new StreamReadException(parser, "duplicate key " + key);
             }
         }
         return new Mapping(at, members);

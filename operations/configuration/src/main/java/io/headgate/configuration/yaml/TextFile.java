@@ -89,6 +89,6 @@ public final class TextFile {
         String before = decoded.flip().toString();
         throw new Undecodable(
                 SourcePosition.of("", before, before.length()),
-                String.format("byte 0x%02X is no %s (expected: text in UTF-8: save as UTF-8)", bytes.get(), charset));
+                String.format("byte 0x%02X is not valid %s. Save the file as UTF-8.", bytes.get(), charset));
     }
 }

@@ -15,11 +15,13 @@ public record TextRule(Pattern pattern, int maxLength, String expected) {
     public static final TextRule ANY = rule("(?s).*", 1 << 20, "text");
 
     public static final TextRule NAME = rule(
-            "[A-Za-z0-9][A-Za-z0-9_.-]*", 63, "letters, digits, '-', '_' and '.', at most 63, a letter or digit first");
+            "[A-Za-z0-9][A-Za-z0-9_.-]*",
+            63,
+            "up to 63 letters, digits, '-', '_' and '.', starting with a letter or digit");
 
     /** RFC 9110, 5.6.2. */
     public static final TextRule TOKEN =
-            rule("[!#$%&'*+.^_`|~0-9A-Za-z-]+", 128, "letters, digits and !#$%&'*+-.^_`|~, at most 128");
+            rule("[!#$%&'*+.^_`|~0-9A-Za-z-]+", 128, "up to 128 letters, digits and !#$%&'*+-.^_`|~");
 
     /** RFC 9110, 9.1; as it is sent, since methods are case-sensitive. */
     public static final TextRule METHOD = rule("[A-Z][A-Z-]*", 32, "a method in upper case such as GET or POST");
@@ -28,12 +30,12 @@ public record TextRule(Pattern pattern, int maxLength, String expected) {
     public static final TextRule FIELD_VALUE = rule(
             "([!-~]([\\t -~]*[!-~])?)?",
             4_096,
-            "printable ASCII, no line break, no space at either end, at most 4096 characters");
+            "up to 4096 printable ASCII characters, without line breaks or surrounding spaces");
 
     /** RFC 3986, 3.3, as the data plane normalises it: see {@link #normal}. */
     public static final TextRule PATH = rule(
             "/[A-Za-z0-9._~!$&'()*+,;=:@%/-]*",
-            1_024, "a path that begins with '/', without query, spaces or unescaped non-ASCII");
+            1_024, "a path that begins with '/', without a query, spaces or unescaped non-ASCII characters");
 
     public static final TextRule FILE = rule("[^\\x00]+", 4_096, "a file name");
 

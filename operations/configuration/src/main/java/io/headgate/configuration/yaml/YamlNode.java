@@ -11,10 +11,10 @@ public sealed interface YamlNode {
 
     /** What a plain scalar is by YAML 1.2's core schema; a quoted one is always {@code TEXT}. */
     enum ScalarKind {
-        NULL("nothing"),
-        BOOLEAN("true or false"),
+        NULL("null"),
+        BOOLEAN("a boolean"),
         INTEGER("a number"),
-        DECIMAL("a number with a fraction"),
+        DECIMAL("a decimal number"),
         TEXT("text");
 
         private final String words;

@@ -117,13 +117,16 @@ public final class YamlReader {
             if (bytes <= MAX_CHARACTERS) {
                 return read(name, TextFile.read(file), problems);
             }
-            unreadable(name, bytes + " bytes (expected: at most " + MAX_CHARACTERS + ")", problems);
+            unreadable(
+                    name,
+                    "the file is too large: " + bytes + " bytes (expected: at most " + MAX_CHARACTERS + ")",
+                    problems);
         } catch (TextFile.Undecodable e) {
             problems.error(Kind.FILE, e.at(name), "", e.problem());
         } catch (NoSuchFileException _) {
-            unreadable(name, "no such file (expected: a readable YAML file)", problems);
+            unreadable(name, "no such file", problems);
         } catch (IOException e) {
-            unreadable(name, "cannot be read: " + e + " (expected: a readable YAML file)", problems);
+            unreadable(name, "cannot read the file: " + e, problems);
         }
         return null;
     }
@@ -156,7 +159,8 @@ public final class YamlReader {
                     Kind.SYNTAX,
                     SourcePosition.wholeFile(file),
                     "",
-                    text.length() + " characters (expected: at most " + MAX_CHARACTERS + ")");
+                    "the file is too large: " + text.length() + " characters (expected: at most " + MAX_CHARACTERS
+                            + ")");
             return null;
         }
         try {
@@ -165,11 +169,14 @@ public final class YamlReader {
             problems.error(Kind.SYNTAX, stop.at, "", String.valueOf(stop.getMessage()));
         } catch (MarkedYamlEngineException e) {
             problems.error(
-                    Kind.SYNTAX, place(file, e.getProblemMark()), "", "not YAML: " + e.getProblem() + hint(text, e));
+                    Kind.SYNTAX,
+                    place(file, e.getProblemMark()),
+                    "",
+                    "invalid YAML: " + e.getProblem() + hint(text, e));
         } catch (ReaderException _) {
             refuseUnprintable(file, text, problems);
         } catch (YamlEngineException e) {
-            problems.error(Kind.SYNTAX, SourcePosition.wholeFile(file), "", "not YAML: " + e.getMessage());
+            problems.error(Kind.SYNTAX, SourcePosition.wholeFile(file), "", "invalid YAML: " + e.getMessage());
         }
         return null;
     }
@@ -183,16 +190,16 @@ public final class YamlReader {
         int[] near = at.getBuffer();
         int index = at.getPointer();
         if (index + 1 < near.length && near[index] == ':' && near[index + 1] > ' ') {
-            return "; in brackets, text that begins with a colon needs quotes, such as \":8080\"";
+            return ". Inside brackets, quote text that begins with a colon, such as \":8080\".";
         }
         if (index < near.length && near[index] == '`') {
-            return "; a fence of Markdown is no part of the file (expected: what stands between two of them)";
+            return ". This looks like a Markdown code fence. Remove the line.";
         }
         // Copied from a page. In the line of the mistake, or the one before.
         boolean hasNoBreakSpace =
                 text.lines().skip(Math.max(0, at.getLine() - 1)).limit(2).anyMatch(line -> line.indexOf('\u00A0') >= 0);
         return hasNoBreakSpace
-                ? "; a space is a no-break space, U+00A0 (expected: spaces as a keyboard types them)"
+                ? ". This line or the previous one has a no-break space (U+00A0)." + " Replace it with a normal space."
                 : "";
     }
 
@@ -206,7 +213,7 @@ public final class YamlReader {
                 SourcePosition.of(file, text, index),
                 "",
                 String.format(
-                        "character U+%04X (expected: printable text; others as \"\\u0007\")",
+                        "unprintable character U+%04X. Remove it, or write an escape such as \"\\u0007\".",
                         index < text.length() ? text.codePointAt(index) : 0));
     }
 
@@ -215,7 +222,7 @@ public final class YamlReader {
         while (events.hasNext()) {
             Event event = events.next();
             if (event instanceof DocumentStartEvent && root != null) {
-                throw new Stop(place(event), "a second document begins (expected: one document in a file)");
+                throw new Stop(place(event), "a second YAML document begins here. A file may contain only one.");
             }
             if (event instanceof NodeEvent start) {
                 root = node(start, 1);
@@ -223,7 +230,8 @@ public final class YamlReader {
         }
         if (root == null) {
             throw new Stop(
-                    new SourcePosition(file, 1, 1), "empty (expected: a mapping with listeners, hosts and pools)");
+                    new SourcePosition(file, 1, 1),
+                    "the file is empty (expected: a mapping with listeners, hosts and pools)");
         }
         return root;
     }
@@ -242,7 +250,8 @@ public final class YamlReader {
         if (!room.has(made)) {
             throw new Stop(
                     at,
-                    "more values than there is memory for (expected: at most " + room.mostValues() + ", as it is now)");
+                    "not enough memory: the free heap holds at most " + room.mostValues()
+                            + " values. Raise the heap size or shorten the file.");
         }
         YamlNode node = switch (event) {
             case ScalarEvent scalar -> scalar(scalar, at);
@@ -258,7 +267,9 @@ public final class YamlReader {
         Anchored anchored = anchors.get(alias.getAlias());
         if (anchored == null) {
             throw new Stop(
-                    at, "*" + alias.getAlias().getValue() + " (expected: an anchor that ends before this place)");
+                    at,
+                    "alias *" + alias.getAlias().getValue() + " has no anchor that ends before it."
+                            + " Define the anchor first, outside the alias's parents.");
         }
         if (depth + anchored.height - 1 > MAX_DEPTH) {
             throw new Stop(at, "nested deeper than " + MAX_DEPTH + " levels");
@@ -284,7 +295,7 @@ public final class YamlReader {
     private void count(SourcePosition at, int more) {
         nodes += more;
         if (nodes > MAX_NODES) {
-            throw new Stop(at, "more than " + MAX_NODES + " values, aliases counted where they are used");
+            throw new Stop(at, "the file has more than " + MAX_NODES + " values once aliases are expanded");
         }
     }
 
@@ -293,7 +304,7 @@ public final class YamlReader {
         String text = event.getValue();
         if (event.getScalarStyle() == ScalarStyle.DOUBLE_QUOTED
                 && HALF_CHARACTER.matcher(text).find()) {
-            throw new Stop(at, "half of a character (expected: both escapes of a pair, such as \"\\ud83d\\ude00\")");
+            throw new Stop(at, "unpaired surrogate escape. Write both halves, such as \"\\ud83d\\ude00\".");
         }
         ScalarKind kind = event.isPlain() ? plainKind(text) : ScalarKind.TEXT;
         return new Scalar(at, kind, text, contentColumns(event));
@@ -351,7 +362,7 @@ public final class YamlReader {
                         Kind.DUPLICATE,
                         keyAt,
                         pathText(),
-                        "this key is already at line " + earlier.keyAt().line() + " (expected: once)");
+                        "duplicate key, first set at line " + earlier.keyAt().line());
             }
             path.removeLast();
         }
@@ -375,14 +386,15 @@ public final class YamlReader {
             if (kind == ScalarKind.TEXT) {
                 return text;
             }
-            throw new Stop(at, "key " + text + " is " + kind.words() + " (expected: text: \"" + text + "\")");
+            throw new Stop(
+                    at, "key " + text + " is " + kind.words() + ", but keys must be text. Quote it: \"" + text + "\"");
         }
-        throw new Stop(at, "a key that is a list or a mapping (expected: text)");
+        throw new Stop(at, "this key is a list or a mapping, but keys must be text");
     }
 
     private static void refuseTag(Optional<String> tag, SourcePosition at) {
         tag.ifPresent(name -> {
-            throw new Stop(at, "tag " + name + " (expected: no tags)");
+            throw new Stop(at, "YAML tags are not supported. Remove the tag " + name + ".");
         });
     }
 

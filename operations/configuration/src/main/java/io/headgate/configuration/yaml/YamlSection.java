@@ -177,7 +177,8 @@ public final class YamlSection {
         }
         conflict(
                 present.get(1),
-                "beside " + present.getFirst() + " (expected: only one of " + String.join(", ", keys) + ")");
+                "cannot be combined with " + present.getFirst() + " (expected: only one of " + String.join(", ", keys)
+                        + ")");
         return null;
     }
 
@@ -188,7 +189,10 @@ public final class YamlSection {
                 .anyMatch(key -> problems.nearest(key, known).stream().anyMatch(wanted::contains));
         if (!misspelt) {
             problems.error(
-                    Kind.MISSING_KEY, at(), path, "incomplete (expected: one of " + String.join(", ", keys) + ")");
+                    Kind.MISSING_KEY,
+                    at(),
+                    path,
+                    "a required key is missing (expected: one of " + String.join(", ", keys) + ")");
         }
     }
 
@@ -225,7 +229,7 @@ public final class YamlSection {
 
     private String keys() {
         return known.isEmpty()
-                ? "no key"
+                ? "no keys"
                 : ProblemCollector.listed(known.stream().distinct().toList());
     }
 
@@ -249,7 +253,7 @@ public final class YamlSection {
         }
         for (String key : missing) {
             if (!meant.contains(key)) {
-                problems.error(Kind.MISSING_KEY, at(), below(key), "missing (expected: a value, it is required)");
+                problems.error(Kind.MISSING_KEY, at(), below(key), "required key is missing");
             }
         }
     }

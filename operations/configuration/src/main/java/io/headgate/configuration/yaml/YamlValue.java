@@ -80,7 +80,7 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
     public String text(TextRule rule) {
         if (!(node instanceof Scalar scalar) || scalar.kind() != ScalarKind.TEXT) {
             boolean wantsQuotes = node instanceof Scalar scalar && scalar.kind() != ScalarKind.NULL;
-            return wrongType(wantsQuotes ? "text: \"" + shown() + "\"" : rule.expected());
+            return wrongType(wantsQuotes ? "text in quotes: \"" + shown() + "\"" : rule.expected());
         }
         return rule.accepts(scalar.text()) ? scalar.text() : wrong(rule.expected());
     }
@@ -120,7 +120,7 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
 
     @Nullable
     public Duration duration(DurationBounds range) {
-        String expected = DurationBounds.EXAMPLES + "; here " + range;
+        String expected = DurationBounds.EXAMPLES + ", in the range " + range;
         // Nothing takes no time in any unit.
         if (!(node instanceof Scalar scalar)
                 || (scalar.kind() != ScalarKind.TEXT && !scalar.text().equals("0"))) {
@@ -138,11 +138,11 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
     Integer size(SizeRange range) {
         if (!(node instanceof Scalar scalar)
                 || (scalar.kind() != ScalarKind.TEXT && scalar.kind() != ScalarKind.INTEGER)) {
-            return wrongType("a size such as 512, 16KiB or 1MiB; here " + range);
+            return wrongType("a size such as 512, 16KiB or 1MiB, in the range " + range);
         }
         long bytes = SizeRange.parse(scalar.text());
         if (bytes == SizeRange.NOT_A_SIZE) {
-            return wrong("a size such as 512, 16KiB or 1MiB; here " + range);
+            return wrong("a size such as 512, 16KiB or 1MiB, in the range " + range);
         }
         return range.contains(bytes) ? Integer.valueOf((int) bytes) : wrong(range.toString());
     }
@@ -293,10 +293,10 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
 
     public <T> @Nullable T wrongType(String expected) {
         String what = switch (node) {
-            case Scalar(var _, var kind, var _, var _) when kind == ScalarKind.NULL -> "nothing";
+            case Scalar(var _, var kind, var _, var _) when kind == ScalarKind.NULL -> "no value";
             case Scalar(var _, var kind, var _, var _) -> shown() + " is " + kind.words();
-            case Sequence _ -> "a list";
-            case Mapping _ -> "a mapping";
+            case Sequence _ -> "found a list";
+            case Mapping _ -> "found a mapping";
         };
         return error(Kind.TYPE, what + " (expected: " + expected + ")");
     }

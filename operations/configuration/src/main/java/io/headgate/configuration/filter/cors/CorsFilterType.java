@@ -68,12 +68,14 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
         if (credentials && origins != null && origins.contains(ANY)) {
             section.conflict(
                     "allow-origins",
-                    "* with allow-credentials (expected: a list of origins). Any site could read your users' data.");
+                    "* cannot be combined with allow-credentials: any site could read your users' data."
+                            + " List the origins.");
         }
         if (credentials && exposed.contains(ANY)) {
             section.conflict(
                     "expose-headers",
-                    "* with allow-credentials (expected: a list of header names). Browsers would expose none.");
+                    "* cannot be combined with allow-credentials: browsers would expose no headers."
+                            + " List the header names.");
         }
         return origins == null ? null : new CorsPolicy(origins, methods, headers, exposed, credentials, maxAge);
     }
@@ -82,7 +84,8 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
     private static @Nullable List<String> list(YamlValue value, YamlValue.Reader<YamlValue, String> reader) {
         List<String> items = value.list(item -> item.isWord(ANY) ? ANY : reader.read(item));
         if (items != null && items.size() > 1 && items.contains(ANY)) {
-            return value.error(Kind.CONFLICT, "* beside other entries (expected: * alone, or a list without it)");
+            return value.error(
+                    Kind.CONFLICT, "* cannot be combined with other entries. Remove either * or the others.");
         }
         return items;
     }

@@ -26,8 +26,8 @@ public record FilterRow(String host, String route, RouteStats counters) {
                 .labelled("host", FilterRow::host)
                 .labelled("route", FilterRow::route)
                 .with(
-                        text("host", "The pattern of the host.", FilterRow::host, shown("HOST")),
-                        text("route", "The name of the route.", FilterRow::route, shown("ROUTE")))
+                        text("host", "Host pattern.", FilterRow::host, shown("HOST")),
+                        text("route", "Route name.", FilterRow::route, shown("ROUTE")))
                 .withAll(type.columns());
         return rows(
                 type.key(), "Routes that have the key " + type.key() + ", in the order of the file.", relation, rows);
