@@ -237,7 +237,7 @@ final class DemoDrillCommand implements Callable<Integer> {
     /** Explains why the rehearsals are skipped, naming each missing program with its package. */
     static String noRehearsal(List<ReadinessFinding> missing) {
         var text = new StringBuilder("\nThere is no rehearsal, because this machine cannot run the sandbox:\n");
-        missing.forEach(finding -> text.append("  " + finding.message() + "; it needs " + finding.expected() + "\n"));
+        missing.forEach(finding -> text.append("  " + finding.message() + ". Fix: " + finding.expected() + "\n"));
         return text.append("The demo fixes the fault that a rehearsal would find, and continues.")
                 .toString();
     }

@@ -19,12 +19,12 @@ class DemoDrillFilesTest {
                 "program-missing",
                 ReadinessFinding.Severity.WARNING,
                 "bubble",
-                "there is no program nft",
-                "the package nftables",
+                "the program nft was not found",
+                "install the package nftables",
                 new LinkedHashMap<>());
 
         assertThat(DemoDrillCommand.noRehearsal(List.of(missing)))
-                .contains("no program nft; it needs the package nftables");
+                .contains("the program nft was not found. Fix: install the package nftables");
     }
 
     @Test
