@@ -1,0 +1,120 @@
+package io.headgate.server.traffic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.http.HeadError;
+import io.headgate.proxy.upstream.AttemptFailure;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Compares the tables of docs/reference/http-statuses.md with the code. Reason codes are partly enum constants and
+ * partly literals, so the test reads the sources of the modules that generate responses.
+ */
+class HttpStatusesPageTest {
+    private static final Path PAGE = Path.of("../docs/reference/http-statuses.md");
+    private static final List<String> MODULES =
+            List.of("traffic/proxy", "operations/configuration", "operations/ratelimit", "operations/autoscale");
+
+    /** Errors in an endpoint's response, which clients see as {@code bad-response}. */
+    private static final Set<HeadError> RESPONSE_ERRORS =
+            Set.of(HeadError.MALFORMED_STATUS_LINE, HeadError.BODY_ON_INTERIM_RESPONSE);
+
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+|configured) \\| `([a-z0-9-]+)` \\|");
+
+    /** The arguments of a call that creates a response, up to the first closing parenthesis. */
+    private static final Pattern RESPONSE = Pattern.compile("LocalResponse\\.(?:error|empty)\\(([^)]*)\\)");
+
+    /** A statement that aborts a request, or that computes the reason for doing so. */
+    private static final Pattern ABORT = Pattern.compile("(?:\\b(?:cancel|cut)\\(|String cause =)([^;{]*);");
+
+    private static final Pattern PREFLIGHT_REJECTION = Pattern.compile("reject\\(request, \"(cors-[a-z-]+)\"\\)");
+    private static final Pattern STATUS = Pattern.compile("\\b[2-5]\\d\\d\\b");
+    private static final Pattern REASON = Pattern.compile("\"[a-z-]+\"|\\b(?:ASLEEP|RESPOND)\\b");
+
+    @Test
+    void pageListsExactlyTheStatusesAndReasonsOfTheCode() throws IOException {
+        Set<String> documented = new TreeSet<>();
+        for (MatchResult row : matches(ROW, Files.readString(PAGE))) {
+            documented.add(row.group(1) + " " + row.group(2));
+        }
+
+        assertThat(documented).containsExactlyInAnyOrderElementsOf(generated());
+    }
+
+    /** Returns each response as its status and reason, with status 0 for a request that is aborted without one. */
+    private static Set<String> generated() throws IOException {
+        Set<String> responses = new TreeSet<>(List.of("configured respond", "configured redirect", "200 respond"));
+        for (HeadError error : HeadError.values()) {
+            if (!RESPONSE_ERRORS.contains(error)) {
+                responses.add(error.status() + " " + error.code());
+            }
+        }
+        for (AttemptFailure failure : AttemptFailure.values()) {
+            responses.add(failure.status() + " " + failure.reason());
+        }
+        String code = sources();
+        for (MatchResult call : matches(RESPONSE, code)) {
+            responses.addAll(responsesOf(call.group(1)));
+        }
+        for (MatchResult call : matches(PREFLIGHT_REJECTION, code)) {
+            responses.add("403 " + call.group(1));
+        }
+        for (MatchResult abort : matches(ABORT, code)) {
+            for (String reason : reasons(abort.group(1))) {
+                if (responses.stream().noneMatch(response -> response.endsWith(" " + reason))) {
+                    responses.add("0 " + reason);
+                }
+            }
+        }
+        return responses;
+    }
+
+    /** Pairs one status with every reason; several statuses are the branches of a condition, as are the reasons. */
+    private static List<String> responsesOf(String arguments) {
+        List<MatchResult> statuses = matches(STATUS, arguments);
+        List<String> reasons = reasons(arguments);
+        List<String> responses = new ArrayList<>();
+        for (int i = 0; i < reasons.size(); i++) {
+            assertThat(statuses).as("statuses in %s", arguments).isNotEmpty();
+            responses.add(statuses.get(Math.min(i, statuses.size() - 1)).group() + " " + reasons.get(i));
+        }
+        return responses;
+    }
+
+    private static List<String> reasons(String arguments) {
+        return matches(REASON, arguments).stream()
+                .map(match -> match.group().replace("\"", "").toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
+    private static List<MatchResult> matches(Pattern pattern, String text) {
+        return pattern.matcher(text).results().toList();
+    }
+
+    /** Returns the text of all source files that use {@code LocalResponse}. */
+    private static String sources() throws IOException {
+        var code = new StringBuilder();
+        for (String module : MODULES) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    String text = Files.readString(file);
+                    if (text.contains("LocalResponse") && !file.endsWith("package-info.java")) {
+                        code.append(text);
+                    }
+                }
+            }
+        }
+        return code.toString();
+    }
+}
