@@ -212,7 +212,7 @@ class CoordinationTableTest {
 
     @Test
     void theDocumentHasTheTable() throws Exception {
-        assertThat(Files.readString(Path.of("../docs/guides/shared-configuration.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/partitions.md")))
                 .contains(CoordinationCommand.table());
     }
 }
