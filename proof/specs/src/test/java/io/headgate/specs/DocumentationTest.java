@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the description of the models in {@code docs/internals/specifications.md}. */
+/** Checks the description of the models in {@code docs/reference/specifications.md}. */
 class DocumentationTest {
     private static final Catalogue CATALOGUE = Catalogue.here();
 
@@ -25,6 +25,6 @@ class DocumentationTest {
     }
 
     private static String page() throws IOException {
-        return Files.readString(CATALOGUE.root().resolve("../../docs/internals/specifications.md"));
+        return Files.readString(CATALOGUE.root().resolve("../../docs/reference/specifications.md"));
     }
 }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Kills, stops and partitions the real processes of a cluster under client load, and checks every response.
- * docs/internals/store-torture.md describes the checks; {@code state/torture} runs this from the command line.
+ * docs/internals/testing.md describes the checks; {@code state/torture} runs this from the command line.
  *
  * <p>Four kinds of threads: this one starts rounds of clients; one lets things go wrong; one watches; one checks the
  * rounds that have ended, removes their keys and compacts, so that members also go on from checkpoints.
