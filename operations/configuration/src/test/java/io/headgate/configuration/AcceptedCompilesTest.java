@@ -12,10 +12,6 @@ import io.headgate.configuration.read.KeyPositions;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -144,9 +140,9 @@ class AcceptedCompilesTest {
         Pattern percentage = Pattern.compile("\\| `([^`]+)` \\| percentage \\|.*");
         List<End> ends = new ArrayList<>();
         String section = "";
-        for (String line : documentation()) {
-            if (line.startsWith("### ")) {
-                section = line.substring(4);
+        for (String line : TestConfigurations.referenceLines()) {
+            if (line.startsWith("## ")) {
+                section = line.substring(3);
             }
             var range = row.matcher(line);
             var percent = percentage.matcher(line);
@@ -159,14 +155,6 @@ class AcceptedCompilesTest {
             }
         }
         return ends;
-    }
-
-    private static List<String> documentation() {
-        try {
-            return Files.readAllLines(Path.of("../../docs/reference/configuration/README.md"));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static String json(String value) {

@@ -233,7 +233,7 @@ final class ConfigReaderTest {
         assertThat(result.warnings())
                 .singleElement()
                 .asString()
-                .contains("listeners.web.certificates[1]: warning: never shown");
+                .contains("listeners.web.certificates[1]: warning: this certificate is never served");
     }
 
     @Test
@@ -278,7 +278,7 @@ final class ConfigReaderTest {
                 .singleElement()
                 .extracting(ConfigProblem::message)
                 .asString()
-                .startsWith("more than 8000000 values");
+                .startsWith("the file has more than 8000000 values");
     }
 
     @Test
@@ -305,7 +305,7 @@ final class ConfigReaderTest {
         assertThat(warningsAt(end.minus(Duration.ofDays(12))))
                 .hasSize(4)
                 .allSatisfy(warning -> assertThat(warning.toString())
-                        .contains("the certificate ends in 12 days, at " + end + " (expected: another one by then)"));
+                        .contains("the certificate expires in 12 days, at " + end + ". Renew it before then."));
     }
 
     private static List<ConfigProblem> warningsAt(Instant now) {
@@ -332,7 +332,7 @@ final class ConfigReaderTest {
 
         assertThat(BrokenFilesTest.problems(ConfigReader.read(file)))
                 .extracting(ConfigProblem::toString)
-                .containsExactly(file + ": no such file (expected: a readable YAML file)");
+                .containsExactly(file + ": no such file");
     }
 
     @Test
@@ -406,7 +406,7 @@ final class ConfigReaderTest {
         assertThat(TestConfigurations.problems(SMALL.replace("\"127.0.0.1:8080\"", ":8080")))
                 .singleElement()
                 .asString()
-                .endsWith("text that begins with a colon needs quotes, such as \":8080\"");
+                .endsWith("quote text that begins with a colon, such as \":8080\".");
     }
 
     @Test

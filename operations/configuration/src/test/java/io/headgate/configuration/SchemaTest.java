@@ -135,7 +135,7 @@ final class SchemaTest {
     }
 
     @Test
-    void theDocumentationHasTheKeysAndDefaultsOfTheSchemaAndNoOthers() throws IOException {
+    void theDocumentationHasTheKeysAndDefaultsOfTheSchemaAndNoOthers() {
         Map<String, Map<String, String>> inSchema = new TreeMap<>();
         objects().forEach((title, object) -> {
             Map<String, String> keys = new TreeMap<>();
@@ -151,7 +151,7 @@ final class SchemaTest {
 
     @Test
     void theFullExampleOfTheDocumentationIsTheOneThatIsTested() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/reference/configuration/README.md")))
+        assertThat(Files.readString(TestConfigurations.REFERENCE.resolve("example.md")))
                 .contains("```yaml\n" + TestConfigurations.full() + "```");
     }
 
@@ -310,18 +310,17 @@ final class SchemaTest {
         return "`" + text.replace(",", ", ") + "`";
     }
 
-    private static Map<String, Map<String, String>> documented() throws IOException {
+    private static Map<String, Map<String, String>> documented() {
         Pattern row = Pattern.compile("\\| `([^`]+)` \\| .* \\| (|`[^|]*`) \\| [^|]* \\|");
         Map<String, Map<String, String>> documented = new TreeMap<>();
-        Map<String, String> current = new TreeMap<>();
-        for (String line : Files.readAllLines(Path.of("../../docs/reference/configuration/README.md"))) {
-            if (line.startsWith("### ")) {
-                current = new TreeMap<>();
-                documented.put(line.substring(4), current);
+        String heading = "";
+        for (String line : TestConfigurations.referenceLines()) {
+            if (line.startsWith("## ")) {
+                heading = line.substring(3);
             }
             var matcher = row.matcher(line);
             if (matcher.matches()) {
-                current.put(matcher.group(1), matcher.group(2));
+                documented.computeIfAbsent(heading, _ -> new TreeMap<>()).put(matcher.group(1), matcher.group(2));
             }
         }
         return documented;

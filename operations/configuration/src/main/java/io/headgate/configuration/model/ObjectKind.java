@@ -9,7 +9,7 @@ import java.util.List;
  *   <li>a record for one object, and a reader that reports each problem with its position, value and accepted values;
  *   <li>a constant below, listed in {@link #ALL}, and a line in {@code NamedObjectsReader.READERS};
  *   <li>a definition {@code $defs/NOUN} in {@code front.schema.json}, to which the top-level key refers. {@code
- *       SchemaTest} reports what is missing there and in docs/reference/configuration/README.md.
+ *       SchemaTest} reports what is missing there and in docs/reference/configuration/.
  * </ol>
  *
  * <p>Objects of the kind are then validated, compared and shared one by one, {@link Configuration#all} returns them,

@@ -9,7 +9,7 @@
  * next.
  *
  * <p>The keys that a reader requests are the keys that exist. {@code SchemaTest} keeps them in step with
- * {@code front.schema.json} and docs/reference/configuration/README.md.
+ * {@code front.schema.json} and docs/reference/configuration/.
  */
 @NullMarked
 package io.headgate.configuration.read;

@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * can change.
  */
 class AllowedDirectoriesTest {
+    private static final String OUTSIDE =
+            " is outside the directories that node.files allows on this node (expected: a file in ";
     private static final String FRONT = """
             listeners: { web: { bind: "127.0.0.1:80" } }
             hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
@@ -91,8 +93,7 @@ class AllowedDirectoriesTest {
                                 .singleElement()
                                 .asString()
                                 .startsWith("revision 1:3:21 access-log.path: ")
-                                .endsWith(" (expected: a file in " + folder.resolve("shared")
-                                        + ", as this node's node.files has it)"));
+                                .endsWith(OUTSIDE + folder.resolve("shared") + ")"));
     }
 
     /** Each way in which a configuration names a file. */
@@ -113,8 +114,7 @@ class AllowedDirectoriesTest {
                         ConfigResult.Invalid.class,
                         invalid -> assertThat(invalid.problems())
                                 .anySatisfy(problem -> assertThat(problem.toString())
-                                        .contains(key + ": " + folder.resolve("private/ca.pem")
-                                                + " (expected: a file in ")));
+                                        .contains(key + ": " + folder.resolve("private/ca.pem") + OUTSIDE)));
     }
 
     private ConfigResult scaledBy(String program, @Nullable AllowedDirectories bounds) {
@@ -136,11 +136,13 @@ class AllowedDirectoriesTest {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
         var bounds = new AllowedDirectories(List.of(folder.resolve("shared")), "node.yaml");
         assertThat(scaledBy(program.toString(), bounds)).isInstanceOf(ConfigResult.Valid.class);
-        assertThat(scaledBy("sh", bounds)).asString().contains(folder.resolve("sh") + " (expected: a file in ");
+        assertThat(scaledBy("sh", bounds)).asString().contains(folder.resolve("sh") + OUTSIDE);
         assertThat(scaledBy(program.toString(), null))
                 .asString()
-                .contains("(expected: node.files in this node's own file");
-        assertThat(scaledBy("sh", null)).asString().contains("(expected: node.files in this node's own file");
+                .contains("Add the program's directory to node.files in the node file");
+        assertThat(scaledBy("sh", null))
+                .asString()
+                .contains("Add the program's directory to node.files in the node file");
     }
 
     /** They stand among the shared ones when they are read. */

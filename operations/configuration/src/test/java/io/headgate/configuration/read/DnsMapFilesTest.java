@@ -28,10 +28,10 @@ class DnsMapFilesTest {
     @Test
     void whatIsNoMapIsRefusedWithItsLine() {
         Map.of(
-                        "192.0.2.0/24 eats", "no site eats (expected: east, north, west)",
-                        "192.0.2.0/24", "no site (expected: a network and at least one site)",
-                        "192.0.2.1/24 east", "prefix: 192.0.2.1/24 (expected: no bit set after the first 24)",
-                        "10.0.0.0/8 east", "10.0.0.0/8 is there already (expected: once)")
+                        "192.0.2.0/24 eats", "unknown site eats (expected: east, north, west)",
+                        "192.0.2.0/24", "the site is missing (expected: a network and at least one site)",
+                        "192.0.2.1/24 east", "prefix: 192.0.2.1/24 (expected: no bits set after the first 24)",
+                        "10.0.0.0/8 east", "10.0.0.0/8 is listed twice")
                 .forEach((line, problem) -> assertThatIllegalArgumentException()
                         .isThrownBy(() -> DnsMapFile.parse("# a map\n10.0.0.0/8 west\n" + line, SITES))
                         .withMessage("line 3: " + problem));
@@ -116,14 +116,13 @@ class DnsMapFilesTest {
             assertThat(BrokenFilesTest.problems(ConfigReader.read(front, _ -> {}, accepted)))
                     .extracting(problem -> problem.toString().replace(front + ":", ""))
                     .containsExactly(
-                            "5:63 dns.maps.codes.countries.UK: warning: the database has no network there"
-                                    + " (expected: a code that it has, such as CA)",
-                            "5:91 dns.maps.codes.continents.SA: warning: the database has no network there"
-                                    + " (expected: a code that it has, such as AS)",
-                            "6:23 dns.maps.none.database: warning: the map is empty"
-                                    + " (expected: countries, continents or both beside it)",
-                            "7:24 dns.maps.other.database: warning: says of no network where it is, so the map is empty"
-                                    + " (expected: a database of countries or cities, such as GeoLite2-Country.mmdb)");
+                            "5:63 dns.maps.codes.countries.UK: warning: the database has no networks with this code."
+                                    + " Use one of its codes, such as CA.",
+                            "5:91 dns.maps.codes.continents.SA: warning: the database has no networks with this code."
+                                    + " Use one of its codes, such as AS.",
+                            "6:23 dns.maps.none.database: warning: the map is empty. Add countries, continents or both.",
+                            "7:24 dns.maps.other.database: warning: the database has no locations, so the map is empty."
+                                    + " Use a country or city database, such as GeoLite2-Country.mmdb.");
         }
     }
 

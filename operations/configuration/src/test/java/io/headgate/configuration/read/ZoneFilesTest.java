@@ -112,10 +112,10 @@ class ZoneFilesTest {
         replace("net", ZONE + "www A 192.0.2.3\n");
         assertThat(problems())
                 .containsExactly(
-                        "FOLDER/front.yaml:6:48 dns.zones.example.net.records.www: www.example.net. A: in the zone's file"
-                                + " and in the configuration (expected: all of them in one of the two)",
-                        "FOLDER/zones/more:1:1 dns.zones.example.com.file: shop.example.com. host: with addresses"
-                                + " (expected: no A or AAAA records besides)");
+                        "FOLDER/front.yaml:6:48 dns.zones.example.net.records.www: www.example.net. A:"
+                                + " defined in both the zone file and the configuration. Keep them in one place.",
+                        "FOLDER/zones/more:1:1 dns.zones.example.com.file: shop.example.com. host:"
+                                + " has both a DNS policy and A or AAAA records. Remove the records.");
 
         Files.delete(folder.resolve("zones/more"));
         replace("net", "@ A 192.0.2.1\n");
@@ -135,11 +135,11 @@ class ZoneFilesTest {
         assertThat(problems())
                 .containsExactly(
                         "FOLDER/front.yaml:5:26 dns.zones.example.com.file: FOLDER/zones/gone cannot be read:"
-                                + " java.nio.file.NoSuchFileException: FOLDER/zones/gone (expected: a zone file)",
-                        "FOLDER/front.yaml:5:38 dns.zones.example.com.name-servers: beside file (expected: the NS records"
-                                + " of the file)",
-                        "FOLDER/front.yaml:5:58 dns.zones.example.com.soa: beside file (expected: the SOA record of the"
-                                + " file)");
+                                + " java.nio.file.NoSuchFileException: FOLDER/zones/gone",
+                        "FOLDER/front.yaml:5:38 dns.zones.example.com.name-servers: cannot be combined with file."
+                                + " Put the NS records in the zone file.",
+                        "FOLDER/front.yaml:5:58 dns.zones.example.com.soa: cannot be combined with file."
+                                + " Put the SOA record in the zone file.");
     }
 
     /** As nodes with a shared configuration have their own. */
@@ -161,8 +161,8 @@ class ZoneFilesTest {
         assertThat(BrokenFilesTest.problems(result))
                 .extracting(ConfigProblem::toString)
                 .containsExactly(
-                        "front.yaml:5:26 dns.zones.example.com.file: warning: com is not here (expected: a file of"
-                                + " every node, beside its own configuration)");
+                        "front.yaml:5:26 dns.zones.example.com.file: warning: com was not found on this machine."
+                                + " It must exist on every node; relative paths start at the node file's directory.");
         assertThat(result).isInstanceOf(ConfigResult.Valid.class);
     }
 }

@@ -91,7 +91,7 @@ final class TextFileTest {
             Files.writeString(
                     file, FRONT.replace("# für Zürich", "#").replace("\n", lineEnd), StandardCharsets.ISO_8859_1);
             assertThat(problems(file))
-                    .containsExactly(file + ":3:48: byte 0xFC is no UTF-8 (expected: text in UTF-8: save as UTF-8)");
+                    .containsExactly(file + ":3:48: byte 0xFC is not valid UTF-8. Save the file as UTF-8.");
         }
         assertThatExceptionOfType(TextFile.Undecodable.class)
                 .isThrownBy(() -> TextFile.read(file))
