@@ -1,14 +1,14 @@
-# An API with price plans, a login that bans, and a service that gets no more than it can take. Try it with
+# Rate limits for an API: price plans, a ban after failed logins, and a cap that protects the pool. To try it:
 #   python3 -m http.server 9000 --bind 127.0.0.1 &
 #   headgate run docs/examples/limits.yaml
-#   curl -i -H 'x-api-key: somebody' http://127.0.0.1:8080/
+#   curl -i -H 'x-api-key: my-key' http://127.0.0.1:8080/
 admin: { bind: "127.0.0.1:9901" }
 
 listeners:
   web: { bind: "127.0.0.1:8080" }
 
 limits:
-  # Whoever has no plan has 1000 requests a day, 100 of them at once. A plan is written once, and named by its other keys.
+  # Keys without a plan get 1000 requests a day, in bursts of up to 100. YAML anchors define each plan once.
   plans:
     rate: 1000/d
     burst: 100
@@ -20,10 +20,10 @@ limits:
       initech-2d41c8: &silver { rate: 50000/d, burst: 500 }
       hooli-77e310: *silver
 
-  # Five wrong passwords an hour; the sixth bans the client for as long.
+  # Allows five failed logins an hour. The sixth attempt bans the client for an hour.
   logins: { rate: 5/h, burst: 5, key: client, count: [401, 403], ban: 1h }
 
-  # Measured: beyond this the service becomes slow for everybody. A short rush waits, what is more gets 503.
+  # The most that the service can handle. Excess requests wait for up to 500 ms, or get 503.
   capacity: { rate: 500/s, burst: 50, key: all, scope: global, max-wait: 500ms }
 
 hosts:
