@@ -1,6 +1,9 @@
 sites:
   east: { addresses: ["192.0.2.10", "2001:db8::10"], drain: false }
-  west: { addresses: ["198.51.100.10"], capacity: 2000, drain: { since: "2030-01-31T08:00:00Z", over: 10m, share: 50%, for: 2h } }
+  west:
+    addresses: ["198.51.100.10"]
+    capacity: 2000
+    drain: { since: "2030-01-31T08:00:00Z", over: 10m, share: 50%, for: 2h }
 admin:
   bind: "127.0.0.1:9901"
   cert: shop.pem
@@ -27,7 +30,14 @@ dns:
     example.com:
       name-servers: [ns1, ns1.example.net]
       ttl: 1h
-      soa: { primary: ns1, mailbox: admin@example.com, serial: 2026121801, refresh: 2h, retry: 15m, expire: 336h, negative-ttl: 5m }
+      soa:
+        primary: ns1
+        mailbox: admin@example.com
+        serial: 2026121801
+        refresh: 2h
+        retry: 15m
+        expire: 336h
+        negative-ttl: 5m
       records:
         "@": { MX: ["10 mail", "20 mail.example.net"], TXT: "v=spf1 mx -all", CAA: '0 issue "ca.example.net"' }
         ns1: { A: "192.0.2.53", AAAA: "2001:db8::53" }
@@ -39,7 +49,9 @@ dns:
         _443._tcp.static: { TLSA: "3 1 1 c1e4b1a5ba7f0a6d1f2b5c7f2c3e8a6e2d5c6b7a8f9e0d1c2b3a4f5e6d7c8b9a" }
         shell: { A: "192.0.2.27", SSHFP: "4 2 0a1b2c3d4e5f60718293a4b5c6d7e8f90a1b2c3d4e5f60718293a4b5c6d7e8f9" }
         sip: { NAPTR: '10 10 "s" "SIP+D2T" "" _sip._tcp.example.com' }
-        dev: { NS: [ns.dev.example.com], DS: "4711 13 2 49fd46e6c4b45c55d4ac69cbd3cd34ac1afe51de2f2f0b4d8c1d3e5f60718293" }
+        dev:
+          NS: [ns.dev.example.com]
+          DS: "4711 13 2 49fd46e6c4b45c55d4ac69cbd3cd34ac1afe51de2f2f0b4d8c1d3e5f60718293"
         ns.dev: { A: "192.0.2.54" }
         legacy: { DNAME: example.net }
     example.org:
@@ -153,7 +165,15 @@ pools:
   api:
     policy: least-request
     persistence: { cookie: hg, ttl: 1h }
-    health: { http: /healthz, status: "200-299", body: ok, host: api.internal, interval: 2s, timeout: 1s, unhealthy: 3, healthy: 2 }
+    health:
+      http: /healthz
+      status: "200-299"
+      body: ok
+      host: api.internal
+      interval: 2s
+      timeout: 1s
+      unhealthy: 3
+      healthy: 2
     ejection: { consecutive-failures: 5, base: 30s, max: 50% }
     slow-start: 30s
     limits: { connections: 1000, pending: 1000, requests: 1000 }
@@ -214,7 +234,8 @@ scaling:
     pool: api-next
     max-replicas: 10
     replica: { requests: 100 }
-    actuator: { kubernetes: { namespace: shop, deployment: stock, service: stock, port: http, kubeconfig: cluster.yaml } }
+    actuator:
+      kubernetes: { namespace: shop, deployment: stock, service: stock, port: http, kubeconfig: cluster.yaml }
   carts:
     pool: api
     site: west
@@ -240,4 +261,7 @@ scaling:
     pool: resolvers
     max-replicas: 4
     replica: { cpu: 2 }
-    metrics: { prometheus: "http://127.0.0.1:9090", cpu: "sum(rate(dns_cpu_seconds[2m]))", token-file: prometheus.token }
+    metrics:
+      prometheus: "http://127.0.0.1:9090"
+      cpu: "sum(rate(dns_cpu_seconds[2m]))"
+      token-file: prometheus.token
