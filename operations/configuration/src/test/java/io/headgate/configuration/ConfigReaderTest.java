@@ -292,9 +292,8 @@ final class ConfigReaderTest {
         assertThat(((ConfigResult.Valid) result).warnings())
                 .hasSize(4)
                 .allSatisfy(warning -> assertThat(warning.toString())
-                        .matches(
-                                "front.yaml:[0-9:]+ (admin|sql|listeners.(edge|envoys).certificates\\[0])[.]cert: warning:"
-                                        + " the certificate expired at .*"));
+                        .matches("front.yaml:[0-9:]+ (admin|sql|listeners.(edge|envoys).certificates\\[0])[.]cert:"
+                                + " warning: the certificate expired at .*"));
     }
 
     @Test

@@ -104,9 +104,11 @@ class AllowedDirectoriesTest {
                 "admin: { bind: '127.0.0.1:1', cert: private/ca.pem } | admin.cert",
                 "admin: { bind: '127.0.0.1:1', cert: shared/a.pem, key: private/ca.pem } | admin.key",
                 "pools: { a: { tls: { ca: private/ca.pem }, endpoints: ['127.0.0.1:1'] } } | pools.a.tls.ca",
-                "dns: { bind: ['127.0.0.1:53'], zones: { a.example: { file: private/ca.pem } } } | zones.a.example.file",
+                "dns: { bind: ['127.0.0.1:53'], zones: { a.example: { file: private/ca.pem } } }"
+                        + " | zones.a.example.file",
                 "dns: { bind: ['127.0.0.1:53'], maps: { m: { file: private/ca.pem } }, zones: {} } | dns.maps.m.file",
-                "dns: { bind: ['127.0.0.1:53'], maps: { m: { database: private/ca.pem } }, zones: {} } | dns.maps.m.database",
+                "dns: { bind: ['127.0.0.1:53'], maps: { m: { database: private/ca.pem } }, zones: {} }"
+                        + " | dns.maps.m.database",
             })
     void nothingElseIsEvenOpened(String part, String key) {
         assertThat(read(document("revision 1", FRONT + part)))

@@ -120,7 +120,8 @@ class DnsMapFilesTest {
                                     + " Use one of its codes, such as CA.",
                             "5:91 dns.maps.codes.continents.SA: warning: the database has no networks with this code."
                                     + " Use one of its codes, such as AS.",
-                            "6:23 dns.maps.none.database: warning: the map is empty. Add countries, continents or both.",
+                            "6:23 dns.maps.none.database: warning: the map is empty."
+                                    + " Add countries, continents or both.",
                             "7:24 dns.maps.other.database: warning: the database has no locations, so the map is empty."
                                     + " Use a country or city database, such as GeoLite2-Country.mmdb.");
         }

@@ -105,8 +105,8 @@ class ZoneFilesTest {
         zones();
         replace("more", "\nmore A 192.0.2\nshop A 192.0.2.3\n");
         assertThat(problems())
-                .containsExactly(
-                        "FOLDER/zones/more:2:8 dns.zones.example.com.file: A address: 192.0.2 (expected: an IPv4 address)");
+                .containsExactly("FOLDER/zones/more:2:8 dns.zones.example.com.file: A address: 192.0.2"
+                        + " (expected: an IPv4 address)");
 
         replace("more", "shop A 192.0.2.3\n");
         replace("net", ZONE + "www A 192.0.2.3\n");
