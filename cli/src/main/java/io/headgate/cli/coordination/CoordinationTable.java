@@ -20,52 +20,52 @@ import org.jspecify.annotations.Nullable;
  */
 public enum CoordinationTable {
     ROUTE(
-            "route a request or a connection, answer DNS",
+            "route a request or connection, answer a DNS query",
             "the last compiled snapshot",
-            "goes on; status says how old the snapshot is"),
+            "continues; status shows the snapshot's age"),
     HEALTH(
-            "judge an endpoint's health",
-            "each node's own numbered findings, merged",
-            "goes on by what the node finds itself"),
-    START("start a node", "the configuration that the node kept", "goes on; a node that has never served waits"),
+            "determine an endpoint's health",
+            "merging each node's numbered check results",
+            "continues with the node's own checks"),
+    START("start a node", "the node's saved configuration", "continues; a node that has never served waits"),
     READ_STALE(
             "read the store at a revision, or without a quorum",
-            "versions of keys are never overwritten",
-            "goes on; the answer may be old, and says its revision"),
+            "immutable versions of keys",
+            "continues; the response may be stale and has its revision"),
     READ(
             "read the newest value",
             Needs.ORDER,
-            "the leader asks a majority whether it still leads",
-            "on the side with a majority only"),
+            "the leader confirming its leadership with a quorum",
+            "only on the side with a quorum"),
     WRITE(
             "write to the store, commit a transaction, take a lease",
             Needs.COMMITMENT,
             "an entry of the replicated log",
-            "on the side with a majority only"),
+            "only on the side with a quorum"),
     CONFIGURE(
             "change the configuration, drain a site",
             Needs.COMMITMENT,
             "one transaction",
-            "on the side with a majority only; nodes serve what they have"),
+            "only on the side with a quorum; nodes keep serving"),
     ADMIT(
-            "admit a request within a limit that nodes share",
-            "each node's own part of the limit, under a lease",
-            "goes on; when the lease has ended, as the limit says"),
+            "admit a request under a global rate limit",
+            "each node's leased share of the limit",
+            "continues; after the lease expires, as the limit configures"),
     DIVIDE(
-            "give a part of a shared limit to another node",
+            "move a share of a global rate limit to another node",
             Needs.COMMITMENT,
-            "a transaction, once its holder has let it go",
-            "on the side with a majority only; nodes keep what they have"),
+            "a transaction, after the holder releases the share",
+            "only on the side with a quorum; nodes keep their shares"),
     SCALE(
-            "change how many replicas a pool has, or wake it",
+            "scale a pool, also from zero",
             Needs.COMMITMENT,
-            "an order in the store, written before it is done",
-            "on the side with a majority only; sizes stay as they are"),
+            "a decision written to the store before acting",
+            "only on the side with a quorum; replica counts stay unchanged"),
     DRILL(
-            "carry out a failover, planned or not",
+            "run a planned or unplanned failover",
             Needs.COMMITMENT,
-            "a journal in the store, written before it is done",
-            "on the side with a majority only; another runner goes on");
+            "a write-ahead journal in the store",
+            "only on the side with a quorum; another runner takes over");
 
     /** How much an operation asks of the others. */
     public enum Needs {
