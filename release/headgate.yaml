@@ -1,7 +1,8 @@
-# What this node serves. Edit it: a running node takes the change over, or says why not and goes on as it was.
-#   headgate check /etc/headgate/headgate.yaml    says everything that is wrong with this file
-#   headgate status                               shows what the node does
-# Every key of this file: configuration.md, which came along. To share a configuration among nodes: nodes.md.
+# Headgate configuration. A running node reloads this file when it changes. If the new file is invalid, the node logs
+# the errors and keeps the previous configuration.
+#   headgate check /etc/headgate/headgate.yaml    reports every error in this file
+#   headgate status                               shows the status of the node
+# In the manual, reference/configuration/ describes every key, and guides/shared-configuration.md covers several nodes.
 
 admin: { bind: "127.0.0.1:9901" }
 

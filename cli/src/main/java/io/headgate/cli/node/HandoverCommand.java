@@ -24,17 +24,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "handover",
         description = {
-            "Have a new process take over from a running headgate run or store serve, without a gap: with the same"
-                    + " arguments, and the program and configuration as they are now. Ends when the new one serves; the"
-                    + " old one ends what is under way. If the new one does not come to serve, the old one goes on, and"
-                    + " this exits with 1.",
+            "Replace a running headgate run or store serve with a new process, without downtime."
+                    + " The new process has the same arguments and uses the current program and"
+                    + " configuration. Returns once the new process is serving; the old one drains its"
+                    + " connections. If the new process fails to start, the old one keeps serving and the"
+                    + " exit code is 1.",
         },
         mixinStandardHelpOptions = true)
 public final class HandoverCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "PID", description = "The running process.")
+    @Parameters(index = "0", paramLabel = "PID", description = "ID of the running process.")
     private long process;
 
     @Override
@@ -55,7 +56,7 @@ public final class HandoverCommand implements Callable<Integer> {
                     out.println(line);
                     out.flush();
                 }
-                return CommandError.say(spec, "process " + process + " ended before it had handed over");
+                return CommandError.say(spec, "process " + process + " exited before the handover was complete");
             }
         } catch (IOException e) {
             return CommandError.say(spec, String.valueOf(e.getMessage()));
@@ -67,8 +68,8 @@ public final class HandoverCommand implements Callable<Integer> {
             return SocketChannel.open(UnixDomainSocketAddress.of(desk));
         } catch (IOException e) {
             throw new IOException(
-                    "process " + process + " cannot be asked at " + desk + ": " + e.getMessage()
-                            + " (expected: a headgate run or store serve that is ready)",
+                    "cannot reach process " + process + " at " + desk + ": " + e.getMessage()
+                            + ". The process must be a headgate run or store serve that is ready.",
                     e);
         }
     }

@@ -61,8 +61,9 @@ public final class RunCommand {
     public static CommandLine commandLine() {
         CommandSpec spec = CommandSpecs.command(
                 "run",
-                "Serve a configuration file until SIGTERM, then drain. The file is read again when it, or a"
-                        + " certificate or key that it names, changes, and on SIGHUP.",
+                "Serve a configuration file until SIGTERM, then drain connections. The file is"
+                        + " reloaded on SIGHUP and whenever it, or a certificate or key that it refers to,"
+                        + " changes.",
                 called -> new RunCommand(called).call());
         spec.addPositional(PositionalParamSpec.builder()
                 .paramLabel("FILE")
@@ -74,33 +75,37 @@ public final class RunCommand {
                 .build());
         CommandSpecs.add(
                 spec,
-                CommandSpecs.option("--workers", "N", Integer.class, "Event loops; one per processor unless given."),
                 CommandSpecs.option(
-                        "--transport", "NAME", IoTransport.class, "auto, epoll, io_uring or nio; auto unless given."),
+                        "--workers", "N", Integer.class, "Number of event loops (default: one per processor)."),
+                CommandSpecs.option(
+                        "--transport",
+                        "NAME",
+                        IoTransport.class,
+                        "I/O transport: auto, epoll, io_uring or nio (default: auto)."),
                 CommandSpecs.option(
                         "--site",
                         "SITE",
                         String.class,
-                        "The site this node is in: its endpoints are preferred."
-                                + " The first one in the file unless given."),
+                        "Site that this node is in; endpoints in that site are preferred (default: the first"
+                                + " site in the file)."),
                 CommandSpecs.option(
                         "--round-trips",
                         "FILE",
                         Path.class,
-                        "Measure how far away clients are, and write it here every minute for headgate dns"
-                                + " solve. Needs --site."),
+                        "Measure round-trip times to clients and write them to this file every minute, for"
+                                + " headgate dns solve. Requires --site."),
                 CommandSpecs.option(
                         "--log-format",
                         "FORMAT",
                         EventFormat.class,
-                        "How events are written to the standard error: text or json; text unless given."),
+                        "Format of events on standard error: text or json (default: text)."),
                 CommandSpecs.option(
                         "--data",
                         "DIR",
                         Path.class,
-                        "Where this node keeps what has to outlive it, such as the secret of persistence cookies."
-                                + " Unless given: $STATE_DIRECTORY, or else headgate in $XDG_STATE_HOME or"
-                                + " ~/.local/state."));
+                        "Data directory for state that survives restarts, such as the secret for sticky"
+                                + " session cookies (default: $STATE_DIRECTORY, or else headgate in $XDG_STATE_HOME or"
+                                + " ~/.local/state)."));
         return new CommandLine(spec);
     }
 
@@ -114,7 +119,7 @@ public final class RunCommand {
         if (roundTrips != null && site == null) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--round-trips without --site (expected: both, or it is not known whose they are)");
+                    "--round-trips requires --site, which names the site that the measurements belong to");
         }
         NodeConfigWatcher own = null;
         var seen = new FileChangeDetector();
@@ -201,7 +206,7 @@ public final class RunCommand {
                     switch (orders.take()) {
                         case STOP -> {
                             end.begin(Duration.ZERO);
-                            events.publish(NodeEvent.Kind.STOPPED, "the other members keep the store");
+                            events.publish(NodeEvent.Kind.STOPPED, "the other members continue to run the store");
                             return CommandLine.ExitCode.OK;
                         }
                         case CLOSE_MEMBER -> {

@@ -22,12 +22,13 @@ import picocli.CommandLine.Spec;
 /** {@code headgate secret}: manages the secret with which nodes sign persistence cookies and encrypt their gossip. */
 @Command(
         name = "secret",
-        description = "Change the secret that signs persistence cookies and seals what nodes tell one another.",
+        description =
+                "Show or rotate the secret that signs sticky session cookies and protects messages" + " between nodes.",
         subcommands = {SecretCommand.Show.class, SecretRotateCommand.class},
         mixinStandardHelpOptions = true)
 public final class SecretCommand implements Callable<Integer> {
-    static final String NONE = "no secret is there yet (expected: a store that nodes share their configuration by; the"
-            + " first node draws one)";
+    static final String NONE = "the store has no secret yet. The first node that uses this store for its shared"
+            + " configuration generates one.";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -35,7 +36,7 @@ public final class SecretCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw new CommandLine.ParameterException(
-                spec.commandLine(), "secret (expected: secret status or secret rotate)");
+                spec.commandLine(), "missing command (expected: secret status or secret rotate)");
     }
 
     /** A secret for people, without itself. */
@@ -76,7 +77,8 @@ public final class SecretCommand implements Callable<Integer> {
                     row.author.isEmpty() ? "-" : row.author));
             var users = new TextTable(Column.text("NODE"), Column.text("SECRETS"));
             nodes.forEach(user -> users.row(
-                    user.node, user.secrets == null ? "of an older release: learns no other" : user.secrets.words()));
+                    user.node,
+                    user.secrets == null ? "older release: cannot load a new secret" : user.secrets.words()));
             return table.render() + (users.isEmpty() ? "" : "\n" + users.render());
         }
     }
@@ -84,7 +86,7 @@ public final class SecretCommand implements Callable<Integer> {
     /** {@code secret status}. */
     @Command(
             name = "status",
-            description = "Show which secrets there are, by their numbers, and which each node uses and accepts.",
+            description = "List the secrets by number, and show which ones each node uses and accepts.",
             mixinStandardHelpOptions = true)
     static final class Show implements Callable<Integer> {
         @Mixin

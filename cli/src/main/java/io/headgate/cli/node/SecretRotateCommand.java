@@ -37,8 +37,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rotate",
         description = {
-            "Draw another secret and have it used as soon as every node knows it. The one before is accepted until its"
-                    + " clients' cookies have ended: no client loses its endpoint, and nodes go on hearing one another."
+            "Generate a new secret and activate it as soon as every node has it. The previous"
+                    + " secret is accepted until its cookies have expired, so clients keep their endpoints"
+                    + " and nodes keep communicating."
         },
         mixinStandardHelpOptions = true)
 final class SecretRotateCommand implements Callable<Integer> {
@@ -53,32 +54,30 @@ final class SecretRotateCommand implements Callable<Integer> {
             names = "--keep-old",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description =
-                    "How long cookies of the one before are accepted; unless given, as long as the configuration lets"
-                            + " a client keep one. With --data 1d.")
+            description = "How long to accept cookies signed with the previous secret (default: the longest"
+                    + " cookie lifetime in the configuration; 1d with --data).")
     private @Nullable Duration keep;
 
     @Option(
             names = "--now",
-            description =
-                    "Use it at once, and accept no other: clients with a cookie get an endpoint anew, and nodes that"
-                            + " are without the store are not heard until they have it back.")
+            description = "Activate the new secret immediately and reject all others. Clients with a cookie are"
+                    + " assigned an endpoint again, and messages from nodes that cannot reach the store are"
+                    + " ignored until they reconnect.")
     private boolean isNow;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description =
-                    "Of the node with a configuration file that runs with this folder, instead of those of a store.")
+            description = "Rotate the secret in this data directory of a standalone node, instead of the one in"
+                    + " a store.")
     private @Nullable Path data;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description =
-                    "How long to wait until every node uses it; 30s unless given, 0 for not at all. The nodes go on"
-                            + " without this command.")
+            description = "How long to wait for every node to use the new secret; 0 does not wait (default:"
+                    + " 30s). The rotation continues after this command exits.")
     private Duration wait = Duration.ofSeconds(30);
 
     @Override
@@ -88,7 +87,7 @@ final class SecretRotateCommand implements Callable<Integer> {
         if (given != null) {
             client.check("--keep-old", given, KEEP);
             if (isNow) {
-                return client.failed("--keep-old with --now (expected: one of them)");
+                return client.failed("--keep-old and --now cannot be used together");
             }
         }
         Path folder = data;
@@ -120,8 +119,8 @@ final class SecretRotateCommand implements Callable<Integer> {
     private static FleetSecrets withRoom(FleetSecrets known) {
         FleetSecrets left = known.at(Instant.now());
         if (left.old().size() >= FleetSecrets.MOST_OLD) {
-            throw new ConfigRejectedException(List.of(left.summary() + " (expected: at most " + FleetSecrets.MOST_OLD
-                    + " old ones; the last ends by itself, --now ends all)"));
+            throw new ConfigRejectedException(List.of(left.summary() + ". At most " + FleetSecrets.MOST_OLD
+                    + " old secrets can be accepted. Wait for one to expire, or use --now to revoke them" + " all."));
         }
         return left;
     }
@@ -138,11 +137,12 @@ final class SecretRotateCommand implements Callable<Integer> {
                 .map(NodeReport::node)
                 .toList();
         if (!older.isEmpty()) {
-            String why = String.join(", ", older) + ": of an older release, which learns no other secret while it runs";
+            String why = String.join(", ", older)
+                    + ": an older release is running, which cannot load a new secret without a restart";
             if (!isNow) {
-                return client.failed(why + " (expected: this release on every node, or --now)");
+                return client.failed(why + ". Upgrade every node first, or use --now.");
             }
-            client.warn(why + " (expected: this release there soon: it goes on with the one before)");
+            client.warn(why + ". Upgrade soon: that release keeps using the previous secret.");
         }
         Duration keepOld = keep == null ? longestCookie(store) : keep;
         String drawn = SecretRepository.drawn(new SecureRandom());
@@ -155,7 +155,7 @@ final class SecretRotateCommand implements Callable<Integer> {
                     ? known
                     : withRoom(known).begin(drawn, signature.time(), signature.author(), keepOld);
         });
-        client.warn(begun.summary() + (isNow ? "; clients with a cookie get an endpoint anew" : ""));
+        client.warn(begun.summary() + (isNow ? "; clients with a cookie are assigned an endpoint again" : ""));
         return await(store, shared, begun);
     }
 
@@ -190,10 +190,12 @@ final class SecretRotateCommand implements Callable<Integer> {
                 }
                 return client.failed(
                         missing.isEmpty()
-                                ? "secret " + number + " is not used by all yet (headgate secret status says by whom)"
-                                : "secret " + number + " is not used yet: " + String.join(", ", missing)
-                                        + " would not know it (expected: that they reach the store; the others use it"
-                                        + " as soon as they do, or have ended)");
+                                ? "secret " + number
+                                        + " is not used by every node yet. Run headgate secret status to see"
+                                        + " which nodes use it."
+                                : "secret " + number + " is not active yet: waiting for " + String.join(", ", missing)
+                                        + " to receive it from the store. It becomes active once those nodes reach"
+                                        + " the store or have stopped.");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate status}: prints a running node's status. Exits with 1 if the node is unreachable or not ready. */
 @Command(
         name = "status",
-        description = "Show what a running node serves. Exits with 1 when none answers, or it is not ready.",
+        description = "Show the status of a running node. Exits with 1 if the node is unreachable or not" + " ready.",
         mixinStandardHelpOptions = true)
 public final class StatusCommand implements Callable<Integer> {
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
@@ -37,10 +37,10 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "table, or json as the node sends it; table unless given.")
+            description = "Output format: table, or json as the node returns it (default: table).")
     private OutputOption.Format output = OutputOption.Format.TABLE;
 
-    @Option(names = "--watch", description = "Show it again every second, until interrupted.")
+    @Option(names = "--watch", description = "Refresh every second until interrupted.")
     private boolean watch;
 
     @Override

@@ -69,7 +69,7 @@ public final class StatusText {
                 text,
                 status.text("file") + ": "
                         + (inForce == null
-                                ? "nothing is in force yet"
+                                ? "no active configuration yet"
                                 : "revision " + inForce.count("revision") + " since " + seconds(inForce, "applied")
                                         + ": " + inForce.text("summary")));
         RowCells shared = status.part("shared");
@@ -84,7 +84,7 @@ public final class StatusText {
         if (member != null) {
             line(
                     text,
-                    "member " + member.text("name") + " of the store: " + state(member)
+                    "store member " + member.text("name") + ": " + state(member)
                             + (member.has("problem") ? ", PROBLEM: " + member.text("problem") : ""));
         }
         RowCells sql = status.part("sql");
@@ -92,14 +92,14 @@ public final class StatusText {
             line(
                     text,
                     "SQL on " + sql.text("bind") + ": " + sql.count("clients") + " clients, " + sql.count("statements")
-                            + " statements, of which " + sql.count("refused") + " were refused");
+                            + " statements, " + sql.count("refused") + " rejected or failed");
         }
         RowCells before = status.part("predecessor");
         if (before != null) {
             line(
                     text,
                     "took over from process " + before.count("process") + " at " + seconds(before, "time")
-                            + (before.flag("isEnding") ? ", which still ends connections" : ""));
+                            + (before.flag("isEnding") ? ", which is still draining connections" : ""));
         }
         Instant now = status.time("started").plusSeconds(status.count("uptimeSeconds"));
         for (RowCells each : status.rows("certificates")) {
@@ -141,10 +141,10 @@ public final class StatusText {
 
     private static String shares(RowCells shares) {
         String parts = shares.decimal("leaseSeconds") > 0
-                ? "this node has its parts"
-                : "THIS NODE'S PARTS HAVE ENDED, as it does not reach the store";
-        String divider = shares.has("divider") ? "divided by " + shares.text("divider") : "divided by nobody yet";
-        return "limits of all nodes: " + divider
+                ? "this node has its shares"
+                : "THIS NODE'S SHARES HAVE EXPIRED because it cannot reach the store";
+        String divider = shares.has("divider") ? "divided by " + shares.text("divider") : "not divided yet";
+        return "global rate limits: " + divider
                 + (shares.has("nodes")
                         ? " among " + shares.count("nodes") + ", of which " + shares.count("unconfirmed")
                                 + " have not confirmed the last change"

@@ -17,9 +17,8 @@ import picocli.CommandLine.Spec;
 /** {@code headgate token}: generates a token for the admin endpoint. */
 @Command(
         name = "token",
-        description =
-                "Draw a token for the admin endpoint, and print it with the line by which a configuration knows it. It is"
-                        + " kept nowhere.",
+        description = "Generate an admin API token and print it with the entry to add to admin.tokens. The"
+                + " token is not stored anywhere.",
         mixinStandardHelpOptions = true)
 public final class TokenCommand implements Callable<Integer> {
     private static final int BYTES = 32;
@@ -27,14 +26,17 @@ public final class TokenCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Who it is for, as the history will call them.")
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Name of the token's user, as shown in the change history.")
     private String name = "";
 
     @Option(
             names = "--role",
             paramLabel = "ROLE",
-            description =
-                    "read: look; operate: also drain sites; admin: also change the configuration; read unless given.")
+            description = "read (view only), operate (also drain sites) or admin (also change the"
+                    + " configuration) (default: read).")
     private AdminRole role = AdminRole.READ;
 
     @Override
@@ -50,8 +52,8 @@ public final class TokenCommand implements Callable<Integer> {
         spec.commandLine().getOut().flush();
         spec.commandLine()
                 .getErr()
-                .println("admin.tokens of the configuration:\n  " + name + ": { role: " + role.word() + ", sha256: "
-                        + AdminConfig.Token.hash(token) + " }");
+                .println("Add this to admin.tokens in the configuration:\n  " + name + ": { role: " + role.word()
+                        + ", sha256: " + AdminConfig.Token.hash(token) + " }");
         spec.commandLine().getErr().flush();
         return CommandLine.ExitCode.OK;
     }

@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigurationTables {
     private static final SystemColumn CHANGED = new SystemColumn(
-            "changed", SqlType.BIGINT, "The revision of the configuration since which it is so; null: it is a file.");
+            "changed",
+            SqlType.BIGINT,
+            "Configuration revision that last changed the object; null if the configuration is a" + " file.");
     private static final SystemColumn DEFINITION =
-            new SystemColumn("definition", SqlType.JSON, "What the configuration says of it.");
+            new SystemColumn("definition", SqlType.JSON, "The object's definition in the configuration.");
 
     private ConfigurationTables() {}
 
@@ -41,11 +43,13 @@ public final class ConfigurationTables {
         return List.of(
                 SystemTableDefinition.whole(
                         "configuration",
-                        "The objects of the configuration, as they were written.",
+                        "Configuration objects, as written.",
                         List.of(
                                 new SystemColumn("kind", SqlType.TEXT, "The top-level key, such as pools."),
                                 new SystemColumn(
-                                        "name", SqlType.TEXT, "The name; empty for a key of which there is one."),
+                                        "name",
+                                        SqlType.TEXT,
+                                        "Object name; empty for a top-level key that holds a single object."),
                                 CHANGED,
                                 DEFINITION),
                         asked -> objects.apply(asked).stream()
@@ -54,10 +58,13 @@ public final class ConfigurationTables {
                                 .toList()),
                 SystemTableDefinition.whole(
                         "sites",
-                        "Sites, as they are configured.",
+                        "Configured sites.",
                         List.of(
                                 new SystemColumn("name", SqlType.TEXT, "The name of the site."),
-                                new SystemColumn("drained", SqlType.BOOLEAN, "Whether DNS sends no new clients there."),
+                                new SystemColumn(
+                                        "drained",
+                                        SqlType.BOOLEAN,
+                                        "Whether the site is drained, so that DNS sends it no new clients."),
                                 CHANGED,
                                 DEFINITION),
                         asked -> named("sites", objects.apply(asked))
@@ -65,9 +72,9 @@ public final class ConfigurationTables {
                                 .toList()),
                 SystemTableDefinition.whole(
                         "hosts",
-                        "Hosts, as they are configured.",
+                        "Configured hosts.",
                         List.of(
-                                new SystemColumn("name", SqlType.TEXT, "The pattern, as routes.host has it."),
+                                new SystemColumn("name", SqlType.TEXT, "Host pattern, as in routes.host."),
                                 CHANGED,
                                 DEFINITION),
                         asked -> named("hosts", objects.apply(asked))

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class FleetTables {
     private static final String SILENT = "silent_nodes";
 
-    private static final SystemColumn NODE = new SystemColumn("node", SqlType.TEXT, "The node that says so.");
+    private static final SystemColumn NODE = new SystemColumn("node", SqlType.TEXT, "Node that reported the row.");
 
     private final String self;
     private final List<SystemTableDefinition> own;
@@ -58,10 +58,10 @@ public final class FleetTables {
         own.forEach(table -> tables.add(ofAll(table)));
         tables.add(SystemTableDefinition.whole(
                 SILENT,
-                "Nodes that are there, as far as the store knows, and do not answer: other tables lack their rows.",
+                "Registered nodes that did not respond. Their rows are missing from the other tables.",
                 List.of(
                         new SystemColumn("node", SqlType.TEXT, "The name of the node."),
-                        new SystemColumn("why", SqlType.TEXT, "What came of asking it.")),
+                        new SystemColumn("why", SqlType.TEXT, "Why the query to the node failed.")),
                 asked -> replies.to(asked, PeerQuery.Part.of(SILENT, List.of())).stream()
                         .filter(PeerQueryResult.Silent.class::isInstance)
                         .map(PeerQueryResult.Silent.class::cast)
@@ -78,10 +78,10 @@ public final class FleetTables {
             if (asked.revision() != 0) {
                 throw new SqlRefused(
                         SqlState.NOT_SUPPORTED,
-                        table.name() + " has no rows of revision " + asked.revision()
-                                + ": it shows what nodes know now",
+                        table.name() + " cannot be read at revision " + asked.revision()
+                                + ": it only shows the current state of nodes",
                         0,
-                        "SET headgate.revision = 0, or ask the tables configuration, revisions and keys");
+                        "SET headgate.revision = 0, or query the tables configuration, revisions and keys");
             }
             List<Bound> its = bounds.stream()
                     .filter(bound -> table.soughtBy().contains(bound.column()))

@@ -80,18 +80,20 @@ public final class MetricHistoryRecorder implements AutoCloseable {
     private SystemTableDefinition kept() {
         return SystemTableDefinition.whole(
                 "history_kept",
-                "How much there is of the history.",
+                "Size and time range of the metric history.",
                 List.of(
-                        new SystemColumn("since", SqlType.TIMESTAMPTZ, "When it begins; null: in a few seconds."),
+                        new SystemColumn(
+                                "since",
+                                SqlType.TIMESTAMPTZ,
+                                "Time of the oldest sample; null until the first sample is taken."),
                         new SystemColumn(
                                 "bytes",
                                 SqlType.BIGINT,
-                                "What it takes, at most about " + MetricHistory.MOST_BYTES + "."),
+                                "Memory used, in bytes; at most about " + MetricHistory.MOST_BYTES + "."),
                         new SystemColumn(
                                 "left_out",
                                 SqlType.BIGINT,
-                                "Numbers that are not in it, as there are more than " + MetricHistory.MOST_SERIES
-                                        + ".")),
+                                "Number of series omitted because of the limit of " + MetricHistory.MOST_SERIES + ".")),
                 _ -> {
                     List<MetricHistoryBlock.View> blocks = history.read();
                     return List.of(Arrays.asList(
@@ -106,20 +108,20 @@ public final class MetricHistoryRecorder implements AutoCloseable {
 
     private SystemTableDefinition history(List<String> labels) {
         List<SystemColumn> columns = new ArrayList<>(List.of(
+                new SystemColumn(TIME, SqlType.TIMESTAMPTZ, "Sample time, aligned to ten seconds on all nodes."),
+                new SystemColumn(METRIC, SqlType.TEXT, "Metric name, as listed in docs/reference/metrics.md."),
                 new SystemColumn(
-                        TIME, SqlType.TIMESTAMPTZ, "When it was so: whole ten seconds, the same on all nodes."),
-                new SystemColumn(METRIC, SqlType.TEXT, "The name, as docs/reference/metrics.md lists them."),
-                new SystemColumn(
-                        "value", SqlType.DOUBLE, "Counters count from the start of the process, as in a scrape.")));
+                        "value", SqlType.DOUBLE, "Sample value. Counters count from process start, as in a scrape.")));
         List<String> sought = new ArrayList<>(List.of(TIME, METRIC));
         for (String label : labels) {
             String name = SystemColumn.named(label);
-            columns.add(new SystemColumn(name, SqlType.TEXT, "The label " + label + "; null: the metric has none."));
+            columns.add(new SystemColumn(
+                    name, SqlType.TEXT, "Value of the label " + label + "; null if the metric does not have it."));
             sought.add(name);
         }
         return new SystemTableDefinition(
                 "history",
-                "Every counter and gauge as it was, every ten seconds for six hours.",
+                "Samples of every counter and gauge, taken every ten seconds and kept for six hours.",
                 columns,
                 sought,
                 (_, bounds) -> () -> new MetricHistoryRows(history.read(), labels, wanted(labels, bounds)));

@@ -114,6 +114,6 @@ record PeerQuery(
         } catch (IllegalArgumentException | GeneralSecurityException _) {
             // As if it were sealed for something else.
         }
-        throw new IOException("it does not know the nodes' secret");
+        throw new IOException("the peer does not have the nodes' secret");
     }
 }

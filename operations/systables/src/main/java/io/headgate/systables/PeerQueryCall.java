@@ -88,11 +88,11 @@ final class PeerQueryCall {
         }
         thread.join();
         PeerQueryResult known = reply;
-        return known == null ? new PeerQueryResult.Silent(node, "the question was given up") : known;
+        return known == null ? new PeerQueryResult.Silent(node, "the query was abandoned") : known;
     }
 
     private PeerQueryResult late() {
-        return new PeerQueryResult.Silent(node, "no answer within " + patience.toSeconds() + " s");
+        return new PeerQueryResult.Silent(node, "no response within " + patience.toSeconds() + " s");
     }
 
     /** Nobody waits for it any more. */
@@ -108,7 +108,7 @@ final class PeerQueryCall {
         } catch (IOException e) {
             reply = new PeerQueryResult.Silent(node, ConnectionFailure.words(e));
         } catch (RuntimeException e) {
-            reply = new PeerQueryResult.Silent(node, "no answer of a node: " + e);
+            reply = new PeerQueryResult.Silent(node, "invalid response: " + e);
         } finally {
             greeted.countDown();
         }
@@ -123,7 +123,7 @@ final class PeerQueryCall {
             spoken.getOutputStream().write((question.line(seal) + "\n").getBytes(StandardCharsets.US_ASCII));
             spoken.getOutputStream().flush();
             if (!question.isGreeting(PeerQueryServer.line(spoken.getInputStream()), seal)) {
-                throw new IOException("it answers another question");
+                throw new IOException("the response belongs to another query");
             }
             greeted.countDown();
             return tables(new BufferedReader(
@@ -144,7 +144,7 @@ final class PeerQueryCall {
         List<String> rows = new ArrayList<>();
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             if (room.addAndGet(-line.length()) < 0) {
-                throw new IOException("there was no room for its answer");
+                throw new IOException("the response is too large");
             }
             if (!TableRowCodec.Head.isHead(line)) {
                 rows.add(line);
@@ -161,6 +161,6 @@ final class PeerQueryCall {
             rows = new ArrayList<>();
             tables.put(head.table(), new TableRowCodec.Sent(head.columns(), rows));
         }
-        throw new IOException("its answer was cut short");
+        throw new IOException("the response was truncated");
     }
 }

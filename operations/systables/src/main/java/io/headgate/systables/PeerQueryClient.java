@@ -82,7 +82,7 @@ public final class PeerQueryClient {
         try {
             context = tls.context();
         } catch (IOException e) {
-            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "no other node can be asked: " + e.getMessage());
+            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "cannot query other nodes: " + e.getMessage());
         }
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         var room = new AtomicLong(MOST_CHARACTERS);
@@ -94,8 +94,8 @@ public final class PeerQueryClient {
             if (address == null) {
                 replies.add(new PeerQueryResult.Silent(
                         node.node(),
-                        "it says no address at which it answers (expected: node.gossip in its file, TLS with the store,"
-                                + " and a release that answers)"));
+                        "the node advertises no address for queries. It needs node.gossip in its node file,"
+                                + " TLS to the store, and a release that supports queries between nodes."));
             } else {
                 begun.add(PeerQueryCall.begin(
                         node.node(), socketAddress(address), question, seal, context, patience, room));
@@ -107,16 +107,16 @@ public final class PeerQueryClient {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new SqlRefused(SqlState.QUERY_CANCELED, "canceled while other nodes were asked");
+            throw new SqlRefused(SqlState.QUERY_CANCELED, "canceled while querying other nodes");
         } finally {
             begun.forEach(PeerQueryCall::giveUp);
         }
         if (room.get() < 0) {
             throw new SqlRefused(
                     SqlState.PROGRAM_LIMIT,
-                    "other nodes have more than " + MOST_CHARACTERS + " characters to say",
+                    "the responses of other nodes exceed " + MOST_CHARACTERS + " characters",
                     0,
-                    "a narrower question, such as one metric of history");
+                    "a narrower query, such as one metric of history");
         }
         return replies;
     }

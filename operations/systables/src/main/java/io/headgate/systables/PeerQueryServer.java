@@ -167,7 +167,7 @@ public final class PeerQueryServer implements AutoCloseable {
                 }
             }
         } catch (RuntimeException e) {
-            LOG.warn("a question of {}", question.by(), e);
+            LOG.warn("Could not serve a query from {}", question.by(), e);
             end = TableRowCodec.problem(e.toString());
         }
         out.write(end + "\n");
@@ -179,7 +179,8 @@ public final class PeerQueryServer implements AutoCloseable {
         var line = new StringBuilder();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0 || line.length() == PeerQuery.MOST_CHARACTERS) {
-                throw new IOException(next < 0 ? "it closed the connection" : "a line that does not end");
+                throw new IOException(
+                        next < 0 ? "the peer closed the connection" : "the peer sent a line that is too long");
             }
             line.append((char) next);
         }

@@ -155,8 +155,8 @@ public final class RelationTables {
     private <R> void addCounts(
             String name, String comment, List<String> keys, Rows<R> rows, Function<R, java.util.Map<String, Long>> of) {
         List<SystemColumn> columns = new ArrayList<>(keyColumns(keys));
-        columns.add(new SystemColumn("what", SqlType.TEXT, "What is counted."));
-        columns.add(new SystemColumn("count", SqlType.BIGINT, "How often it has happened."));
+        columns.add(new SystemColumn("what", SqlType.TEXT, "Name of the counted item."));
+        columns.add(new SystemColumn("count", SqlType.BIGINT, "Number of occurrences."));
         tables.add(SystemTableDefinition.whole(
                 name,
                 comment,
@@ -178,8 +178,8 @@ public final class RelationTables {
 
     private static List<SystemColumn> keyColumns(List<String> keys) {
         return keys.stream()
-                .map(key ->
-                        new SystemColumn(SystemColumn.named(key), SqlType.TEXT, "The " + key + " that it belongs to."))
+                .map(key -> new SystemColumn(
+                        SystemColumn.named(key), SqlType.TEXT, "The " + key + " that the row belongs to."))
                 .toList();
     }
 

@@ -81,20 +81,20 @@ public final class RequestRecorder {
     private SystemTableDefinition refused() {
         return SystemTableDefinition.whole(
                 "refused_requests",
-                "Requests that were refused or failed, by client, reason and minute.",
+                "Rejected or failed requests, by client, reason and minute.",
                 List.of(
-                        new SystemColumn("minute", SqlType.TIMESTAMPTZ, "When the minute began."),
+                        new SystemColumn("minute", SqlType.TIMESTAMPTZ, "Start of the minute."),
                         new SystemColumn(
                                 "client",
                                 SqlType.TEXT,
-                                "The address of who asked; null: of all whom there was no room for, as more than "
-                                        + RejectedClientCounts.MOST_PER_MINUTE + " had been refused in that minute."),
+                                "Client address; null for the total of all further clients once more than "
+                                        + RejectedClientCounts.MOST_PER_MINUTE + " were rejected in that minute."),
                         new SystemColumn(
                                 "reason",
                                 SqlType.TEXT,
-                                "Why, as docs/reference/access-log.md lists the reasons; status-503 and its like: an endpoint"
-                                        + " answered so."),
-                        new SystemColumn("requests", SqlType.BIGINT, "How many.")),
+                                "Reason code, as listed in docs/reference/access-log.md. A code such as status-503"
+                                        + " means that an endpoint returned that status."),
+                        new SystemColumn("requests", SqlType.BIGINT, "Number of requests.")),
                 _ -> refusedRows());
     }
 
@@ -120,19 +120,21 @@ public final class RequestRecorder {
     private SystemTableDefinition sampled() {
         return SystemTableDefinition.whole(
                 "sampled_requests",
-                "Of requests that went well, the first one that ended in each second on each event loop: the last "
-                        + SAMPLES + " of these.",
+                "Sample of successful requests: the first to complete in each second on each event"
+                        + " loop. Keeps the last " + SAMPLES + " samples.",
                 List.of(
-                        new SystemColumn("time", SqlType.TIMESTAMPTZ, "When it was over."),
-                        new SystemColumn("client", SqlType.TEXT, "The address of who asked."),
-                        new SystemColumn("listener", SqlType.TEXT, "Where it came in."),
-                        new SystemColumn("host", SqlType.TEXT, "The pattern of the host."),
+                        new SystemColumn("time", SqlType.TIMESTAMPTZ, "Time when the request completed."),
+                        new SystemColumn("client", SqlType.TEXT, "Client address."),
+                        new SystemColumn("listener", SqlType.TEXT, "Listener that received the request."),
+                        new SystemColumn("host", SqlType.TEXT, "Host pattern."),
                         new SystemColumn("route", SqlType.TEXT, "The name of the route."),
-                        new SystemColumn("pool", SqlType.TEXT, "Null: Headgate answered itself."),
-                        new SystemColumn("endpoint", SqlType.TEXT, "Which one has answered."),
-                        new SystemColumn("status", SqlType.BIGINT, "What the client got."),
+                        new SystemColumn("pool", SqlType.TEXT, "Pool name; null if Headgate generated the response."),
+                        new SystemColumn("endpoint", SqlType.TEXT, "Endpoint that responded."),
+                        new SystemColumn("status", SqlType.BIGINT, "HTTP status sent to the client."),
                         new SystemColumn(
-                                "duration_millis", SqlType.DOUBLE, "From the request's head to the response's end.")),
+                                "duration_millis",
+                                SqlType.DOUBLE,
+                                "Time from the request headers to the end of the response.")),
                 _ -> {
                     List<List<@Nullable Object>> rows = new ArrayList<>();
                     parts.forEach(part -> part.samples().forEach(sample -> rows.add(row(sample))));

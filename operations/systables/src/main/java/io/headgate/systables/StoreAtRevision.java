@@ -32,7 +32,7 @@ record StoreAtRevision(Store store, long revision) implements Store {
     }
 
     private static UnsupportedOperationException past() {
-        return new UnsupportedOperationException("the past (expected: that it is only read)");
+        return new UnsupportedOperationException("a past revision of the store is read-only");
     }
 
     @Override

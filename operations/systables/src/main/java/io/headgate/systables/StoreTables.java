@@ -57,12 +57,12 @@ public final class StoreTables {
         tables.add(its.revisions());
         tables.addAll(RelationTables.of(
                 "node_reports",
-                "What nodes say of themselves in the store, while they are there.",
+                "Status that running nodes report to the store.",
                 NodeRow.PRESENT,
                 asked -> its.read(asked, NodeReport::all)));
         tables.addAll(RelationTables.of(
                 "absent_nodes",
-                "Nodes that are lost or stopped, and that nobody has removed.",
+                "Lost or stopped nodes that have not been removed.",
                 NodeRow.ABSENT,
                 asked -> its.read(asked, NodeRegistry::absent)));
         return tables;
@@ -78,9 +78,9 @@ public final class StoreTables {
                     SqlState.INVALID_PARAMETER,
                     "headgate.revision: " + asked.revision() + ": " + refused.getMessage(),
                     0,
-                    "a revision of the store that it has not forgotten");
+                    "a store revision that has not been compacted");
         } catch (Unavailable unavailable) {
-            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the store: " + unavailable.getMessage());
+            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the store is unavailable: " + unavailable.getMessage());
         }
     }
 
@@ -93,12 +93,13 @@ public final class StoreTables {
                 "The keys of the store.",
                 List.of(
                         new SystemColumn("name", SqlType.TEXT, "The key."),
-                        new SystemColumn("value", SqlType.TEXT, "Null for who does not have the role admin."),
-                        new SystemColumn("bytes", SqlType.BIGINT, "How long the value is."),
-                        new SystemColumn("created", SqlType.BIGINT, "The store's revision that has made the key."),
-                        new SystemColumn("modified", SqlType.BIGINT, "The store's revision that has written it last."),
-                        new SystemColumn("version", SqlType.BIGINT, "How often it was written since it was made."),
-                        new SystemColumn("lease", SqlType.TEXT, "The lease that it goes with; null: it stays.")),
+                        new SystemColumn("value", SqlType.TEXT, "The value; null unless the user has the admin role."),
+                        new SystemColumn("bytes", SqlType.BIGINT, "Size of the value in bytes."),
+                        new SystemColumn("created", SqlType.BIGINT, "Store revision that created the key."),
+                        new SystemColumn("modified", SqlType.BIGINT, "Store revision that last modified the key."),
+                        new SystemColumn("version", SqlType.BIGINT, "Number of writes since the key was created."),
+                        new SystemColumn(
+                                "lease", SqlType.TEXT, "Lease that the key is attached to; null if it has none.")),
                 asked -> () -> keys(asked)
                         .map(found -> Arrays.<@Nullable Object>asList(
                                 found.key().text(),
@@ -143,11 +144,11 @@ public final class StoreTables {
     private SystemTableDefinition leases() {
         return SystemTableDefinition.whole(
                 "leases",
-                "Leases that keys of the store go with.",
+                "Leases that have keys attached.",
                 List.of(
-                        new SystemColumn("id", SqlType.TEXT, "The id of the lease, as keys.lease has it."),
-                        new SystemColumn("keys", SqlType.BIGINT, "How many go with it."),
-                        new SystemColumn("first", SqlType.TEXT, "The first of them.")),
+                        new SystemColumn("id", SqlType.TEXT, "Lease ID, as in keys.lease."),
+                        new SystemColumn("keys", SqlType.BIGINT, "Number of attached keys."),
+                        new SystemColumn("first", SqlType.TEXT, "First attached key.")),
                 asked -> {
                     Map<String, List<String>> leases = new TreeMap<>();
                     for (Iterator<KeyValue> found = keys(asked).iterator(); found.hasNext(); ) {
@@ -187,15 +188,15 @@ public final class StoreTables {
                 "Who changed the configuration, when and why.",
                 List.of(
                         new SystemColumn("revision", SqlType.BIGINT, "The number of the revision."),
-                        new SystemColumn("time", SqlType.TIMESTAMPTZ, "When it was made, by its author's clock."),
-                        new SystemColumn("author", SqlType.TEXT, "Who has made it."),
-                        new SystemColumn("message", SqlType.TEXT, "Why."),
-                        new SystemColumn("changed", SqlType.TEXT_ARRAY, "Objects that are as they are since then."),
-                        new SystemColumn("removed", SqlType.TEXT_ARRAY, "Objects that it has taken away."),
+                        new SystemColumn("time", SqlType.TIMESTAMPTZ, "Creation time, by the author's clock."),
+                        new SystemColumn("author", SqlType.TEXT, "Author of the revision."),
+                        new SystemColumn("message", SqlType.TEXT, "Reason for the change."),
+                        new SystemColumn("changed", SqlType.TEXT_ARRAY, "Objects that the revision added or changed."),
+                        new SystemColumn("removed", SqlType.TEXT_ARRAY, "Objects that the revision removed."),
                         new SystemColumn(
                                 "store_revision",
                                 SqlType.BIGINT,
-                                "The store's revision that has it, for SET headgate.revision.")),
+                                "Corresponding store revision, for SET headgate.revision.")),
                 asked -> read(asked, StoreTables::revisions));
     }
 

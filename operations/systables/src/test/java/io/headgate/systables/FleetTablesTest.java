@@ -125,10 +125,10 @@ class FleetTablesTest {
                     .containsExactly("a", "b");
             assertThat(run(client, "select node, why from silent_nodes order by node"))
                     .satisfiesExactly(
-                            line -> assertThat(line).isEqualTo("deaf|no answer within 3 s"),
-                            line -> assertThat(line).startsWith("older|it says no address"),
+                            line -> assertThat(line).isEqualTo("deaf|no response within 3 s"),
+                            line -> assertThat(line).startsWith("older|the node advertises no address"),
                             line -> assertThat(line).startsWith("stopped|").containsIgnoringCase("refused"),
-                            line -> assertThat(line).isEqualTo("stranger|it closed the connection"));
+                            line -> assertThat(line).isEqualTo("stranger|the peer closed the connection"));
         }
     }
 
@@ -159,6 +159,6 @@ class FleetTablesTest {
         run(client, "set headgate.revision = 7");
         assertThatThrownBy(() -> run(client, "select * from ports"))
                 .isInstanceOf(SqlRefused.class)
-                .hasMessageContaining("ports has no rows of revision 7");
+                .hasMessageContaining("ports cannot be read at revision 7");
     }
 }

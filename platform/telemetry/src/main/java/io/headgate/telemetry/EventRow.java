@@ -15,17 +15,17 @@ import java.util.Arrays;
 public final class EventRow {
     public static final Relation<NodeEvent> RELATION = Relation.<NodeEvent>of("Event")
             .with(
-                    count("id", "1 for the first event of a process, then one more for each.", NodeEvent::id),
-                    time("time", "When it happened.", NodeEvent::time),
+                    count("id", "Sequence number, starting at 1 in each process.", NodeEvent::id),
+                    time("time", "Time of the event.", NodeEvent::time),
                     word(
                             "kind",
-                            "What sort of event it is.",
+                            "Kind of event.",
                             Arrays.stream(NodeEvent.Kind.values())
                                     .map(NodeEvent.Kind::code)
                                     .toList(),
                             event -> event.kind().code()),
-                    text("message", "What happened, in one sentence.", NodeEvent::message),
-                    fields("fields", "What the message is made of, for programs.", NodeEvent::fields));
+                    text("message", "One-sentence description of the event.", NodeEvent::message),
+                    fields("fields", "The values in the message, as structured fields.", NodeEvent::fields));
 
     private EventRow() {}
 }

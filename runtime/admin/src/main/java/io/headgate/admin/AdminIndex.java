@@ -29,7 +29,7 @@ final class AdminIndex {
         all.add(AdminRoute.get(
                 "/",
                 null,
-                "What there is",
+                "List the available paths",
                 null,
                 request -> request.accept() != null && request.accept().contains("text/html") ? page(routes) : lines));
         all.addAll(routes);

@@ -103,7 +103,8 @@ public record AdminRoute(
             Parameter parameter = parameters.stream()
                     .filter(known -> known.name().equals(each.getKey()))
                     .findFirst()
-                    .orElseThrow(() -> new AdminServer.Refused(400, "query: " + each.getKey(), usage()));
+                    .orElseThrow(
+                            () -> new AdminServer.Refused(400, "unknown query parameter: " + each.getKey(), usage()));
             if (!each.getValue().matches(parameter.form().pattern())) {
                 throw new AdminServer.Refused(
                         400,
@@ -111,12 +112,12 @@ public record AdminRoute(
                         List.of(parameter.form().words()));
             }
             if (read.put(each.getKey(), each.getValue()) != null) {
-                throw new AdminServer.Refused(400, "query: " + each.getKey() + " twice", usage());
+                throw new AdminServer.Refused(400, "query parameter " + each.getKey() + " is given twice", usage());
             }
         }
         for (Parameter parameter : parameters) {
             if (parameter.isRequired() && !read.containsKey(parameter.name())) {
-                throw new AdminServer.Refused(400, "query: no " + parameter.name(), usage());
+                throw new AdminServer.Refused(400, "missing query parameter: " + parameter.name(), usage());
             }
         }
         return read;
@@ -124,7 +125,7 @@ public record AdminRoute(
 
     private List<String> usage() {
         if (parameters.isEmpty()) {
-            return List.of("no query");
+            return List.of("no query parameters");
         }
         List<String> usage = new ArrayList<>();
         parameters.forEach(parameter -> usage.add(

@@ -276,7 +276,7 @@ public final class AdminServer implements AutoCloseable {
                     .collect(Collectors.joining(", "));
             events.publish(
                     NodeEvent.Kind.ADMIN,
-                    "tokens that are known now: " + (names.isEmpty() ? "none" : names),
+                    "accepted admin tokens: " + (names.isEmpty() ? "none" : names),
                     fields(entry("tokens", names)));
         }
     }
@@ -336,7 +336,7 @@ public final class AdminServer implements AutoCloseable {
             } catch (UncheckedIOException gone) {
                 throw new IOException(gone);
             } catch (RuntimeException | Error e) {
-                log.warn("admin: the answer to {} is cut short", exchange.getRequestURI(), e);
+                log.warn("admin: the response to {} was truncated", exchange.getRequestURI(), e);
                 throw new IOException(e);
             }
         }
@@ -434,23 +434,23 @@ public final class AdminServer implements AutoCloseable {
         if (current.tokens().isEmpty()) {
             throw new Refused(
                     403,
-                    route.path() + " changes something",
-                    List.of("a token, which admin.tokens of the configuration has"));
+                    route.path() + " modifies state and requires authentication",
+                    List.of("a token listed in admin.tokens"));
         }
         String authorization = exchange.getRequestHeaders().getFirst("Authorization");
         AdminConfig.Token token = authorization == null || !authorization.startsWith(BEARER)
                 ? null
                 : current.owner(authorization.substring(BEARER.length())).orElse(null);
         if (token == null) {
-            denied(ANYBODY, exchange, route.path(), "refused: no token that is known");
-            throw new Refused(401, "no token that is known", List.of("Authorization: Bearer TOKEN"));
+            denied(ANYBODY, exchange, route.path(), "refused: missing or unknown token");
+            throw new Refused(401, "missing or unknown token", List.of("Authorization: Bearer TOKEN"));
         }
         if (!token.role().covers(needed)) {
             denied(
                     token.name(),
                     exchange,
                     route.path(),
-                    "refused: it has the role " + token.role().word());
+                    "refused: the token has the role " + token.role().word());
             throw new Refused(
                     403,
                     "the token of " + token.name() + " has the role "
@@ -466,7 +466,11 @@ public final class AdminServer implements AutoCloseable {
     private void denied(String by, HttpExchange exchange, String what, String outcome) {
         long untold = denials.computeIfAbsent(by, _ -> new DenialThrottle()).add(System.nanoTime());
         if (untold >= 0) {
-            audit(by, exchange, what, outcome + (untold == 0 ? "" : "; so were " + untold + " more before it"));
+            audit(
+                    by,
+                    exchange,
+                    what,
+                    outcome + (untold == 0 ? "" : "; " + untold + " earlier attempts were also refused"));
         }
     }
 
@@ -483,7 +487,7 @@ public final class AdminServer implements AutoCloseable {
         byte[] body = route.body() == null ? new byte[0] : body(exchange);
         String what = route.path() + (parameters.isEmpty() ? "" : " " + parameters);
         // Whatever ends the work, something may have been changed by then.
-        String outcome = "failed, and may have been done: see the log";
+        String outcome = "failed, but may have taken effect; see the log";
         boolean isRefused = false;
         try {
             Answer answer = route.page()
@@ -497,8 +501,8 @@ public final class AdminServer implements AutoCloseable {
             throw refused;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            outcome = "the node ends; it may have been done";
-            throw new Refused(503, "the node ends", List.of());
+            outcome = "the node is shutting down; the request may have taken effect";
+            throw new Refused(503, "the node is shutting down", List.of());
         } catch (RuntimeException e) {
             log.warn("admin: {}", exchange.getRequestURI(), e);
             throw new Refused(500, "internal error, see the log", List.of());
@@ -527,14 +531,14 @@ public final class AdminServer implements AutoCloseable {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            throw new Refused(400, "query: " + text, List.of("percent-encoded text"));
+            throw new Refused(400, "malformed query: " + text, List.of("percent-encoded text"));
         }
     }
 
     private static byte[] body(HttpExchange exchange) throws IOException {
         byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
         if (body.length > MAX_BODY_BYTES) {
-            throw new Refused(413, "the body is too long", List.of("at most " + MAX_BODY_BYTES + " bytes"));
+            throw new Refused(413, "the request body is too large", List.of("at most " + MAX_BODY_BYTES + " bytes"));
         }
         return body;
     }

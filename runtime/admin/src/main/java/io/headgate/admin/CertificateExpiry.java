@@ -32,15 +32,15 @@ public record CertificateExpiry(String file, String use, Instant due, Instant en
     public static final Relation<CertificateExpiry> RELATION = Relation.<CertificateExpiry>of("certificate")
             .labelled("file", CertificateExpiry::file)
             .with(
-                    text("file", "Where it is.", CertificateExpiry::file),
-                    text("use", "Who needs it, such as listener web.", CertificateExpiry::use),
-                    time("due", "From when on it should have been renewed.", CertificateExpiry::due),
+                    text("file", "Path of the certificate file.", CertificateExpiry::file),
+                    text("use", "Component that uses the certificate, such as listener web.", CertificateExpiry::use),
+                    time("due", "Time from which renewal is overdue.", CertificateExpiry::due),
                     time(
                             "end",
-                            "When it expires.",
+                            "Expiry time.",
                             CertificateExpiry::end,
                             gauge("headgate_certificate_end_timestamp_seconds")
-                                    .saying("When a certificate expires that the node shows or knows others by, in"
+                                    .saying("Expiry time of a certificate that the node presents or trusts, in"
                                             + " seconds since 1970.")));
 
     private static CertificateExpiry of(Path file, String use, X509Certificate certificate) {
@@ -115,6 +115,6 @@ public record CertificateExpiry(String file, String use, Instant due, Instant en
 
     /** {@code certs/web.pem of listener web ends at 2027-01-02T03:04:05Z}. */
     public String words(Instant now) {
-        return file + " of " + use + (now.isAfter(end) ? " ended at " : " ends at ") + end;
+        return file + " of " + use + (now.isAfter(end) ? " expired at " : " expires at ") + end;
     }
 }

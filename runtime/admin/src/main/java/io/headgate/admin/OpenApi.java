@@ -79,7 +79,7 @@ public final class OpenApi {
         }
         var document = new LinkedHashMap<String, Object>();
         document.put("openapi", "3.1.0");
-        document.put("info", Map.of("title", "Headgate's admin endpoint", "version", version));
+        document.put("info", Map.of("title", "Headgate admin API", "version", version));
         document.put("paths", paths);
         document.put(
                 "components",
@@ -97,7 +97,8 @@ public final class OpenApi {
         operation.put("summary", route.summary());
         AdminRole role = route.role();
         if (role != null) {
-            operation.put("description", "Needs a token of the role " + role.word() + ", where there are tokens.");
+            operation.put(
+                    "description", "Requires a token with the role " + role.word() + " if tokens are configured.");
             operation.put("security", List.of(Map.of("token", List.of())));
         }
         operation.put(
@@ -130,7 +131,7 @@ public final class OpenApi {
                         "default",
                         Map.of(
                                 "description",
-                                "What is wrong, and what would be right",
+                                "The error and the expected values",
                                 "content",
                                 Map.of("application/json", Map.of("schema", refusal)))));
         return operation;

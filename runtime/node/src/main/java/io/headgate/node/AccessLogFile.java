@@ -112,12 +112,12 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IOException(
-                    source + " access-log.path: " + path + " (expected: a file that can be appended to): "
-                            + cause.getMessage(),
-                    cause);
+                    source + " access-log.path: cannot open " + path + " for appending: " + cause.getMessage(), cause);
         } catch (TimeoutException _) {
             opened.complete(null);
-            log.warn("access log: {} does not open; lines wait, and are lost if it takes long", path);
+            log.warn(
+                    "access log: opening {} is blocked; lines are buffered, and dropped if the buffer" + " fills up",
+                    path);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -197,7 +197,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
         try {
             out.close();
         } catch (IOException e) {
-            log.error("access log: cannot be closed: {}", e.getMessage());
+            log.error("access log: cannot close the file: {}", e.getMessage());
         }
     }
 
@@ -207,9 +207,9 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
             everReported = true;
             reportedAtNanos = nowNanos;
             log.warn(
-                    "access log: {} batches of up to 40 KiB were lost: {}",
+                    "access log: dropped {} batches of up to 40 KiB: {}",
                     lostBatches.getAndSet(0),
-                    lastError == null ? "they came faster than they could be written" : lastError);
+                    lastError == null ? "lines arrived faster than they could be written" : lastError);
             lastError = null;
         }
     }
@@ -231,6 +231,6 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
         waiting.clear();
         // Ends a write to a pipe, too.
         writer.interrupt();
-        log.warn("access log: {} batches of up to 40 KiB were lost at its end: nobody took them", lost);
+        log.warn("access log: dropped {} batches of up to 40 KiB on close because the write was blocked", lost);
     }
 }

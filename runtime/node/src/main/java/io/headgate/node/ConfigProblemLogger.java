@@ -50,14 +50,15 @@ public final class ConfigProblemLogger implements ReloadListener {
     public void refused(List<String> problems, long revision) {
         int more = reported - NodeState.Rejected.MAX_PROBLEMS;
         if (more > 0) {
-            events.publish(NodeEvent.Kind.PROBLEM, "and " + more + " more: headgate check " + file);
+            events.publish(
+                    NodeEvent.Kind.PROBLEM, "and " + more + " more; to list them all, run headgate check " + file);
         } else if (reported == 0) {
             problems.forEach(problem -> events.publish(NodeEvent.Kind.PROBLEM, problem));
         }
         reported = 0;
         events.publish(
                 NodeEvent.Kind.REJECTED,
-                file + ": not applied; " + (revision == 0 ? "nothing" : "revision " + revision) + " stays in force",
+                file + ": not applied; " + (revision == 0 ? "nothing" : "revision " + revision) + " remains active",
                 fields(entry("file", file.toString()), entry("revision", revision)));
     }
 }

@@ -47,8 +47,9 @@ final class FleetComponent implements NodeComponent {
                 limits,
                 other -> events.publish(
                         NodeEvent.Kind.PROBLEM,
-                        "the clock of " + other + " or of this node is wrong (expected: clocks that drift apart by a"
-                                + " thousandth at most; limits may let through more)"));
+                        "the clock of " + other
+                                + " or of this node drifts by more than 0.1%, so global rate limits may admit too many"
+                                + " requests. Check time synchronisation on both."));
     }
 
     @Override

@@ -25,8 +25,8 @@ record HandoverState(
     public @Nullable String obstacle() {
         IoTransport transport = proxy.transport();
         if (transport != IoTransport.EPOLL) {
-            return "the transport is " + transport + " (expected: epoll, whose sockets can be taken over; or stop this"
-                    + " process and start another one)";
+            return "handover requires the epoll transport, but this process uses " + transport
+                    + ". Stop this process and start a new one instead.";
         }
         return HandoverCoordinator.obstacleOfProcess();
     }

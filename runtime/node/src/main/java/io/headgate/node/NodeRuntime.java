@@ -224,7 +224,7 @@ public final class NodeRuntime {
         try {
             configuration.refill();
         } catch (IOException e) {
-            events.publish(NodeEvent.Kind.PROBLEM, "pools keep the endpoints that they had: " + e.getMessage());
+            events.publish(NodeEvent.Kind.PROBLEM, "pools keep their previous endpoints: " + e.getMessage());
         }
     }
 
@@ -245,7 +245,7 @@ public final class NodeRuntime {
                 member.open();
             } catch (IOException e) {
                 events.publish(
-                        NodeEvent.Kind.PROBLEM, "the node serves without its member of the store: " + e.getMessage());
+                        NodeEvent.Kind.PROBLEM, "the node is serving without its store member: " + e.getMessage());
             }
         }
     }
@@ -272,7 +272,7 @@ public final class NodeRuntime {
             if (!shared.waits()) {
                 node.answerAs(own);
                 if (!shared.hasAny()) {
-                    manager.ready("waits for its first configuration: headgate apply");
+                    manager.ready("waiting for the first configuration; run headgate apply");
                 }
             }
             while (true) {
@@ -373,8 +373,8 @@ public final class NodeRuntime {
         end.announce(announce, drain);
         events.publish(
                 NodeEvent.Kind.DRAINING,
-                "/ready says no; new connections are taken for " + announce.toSeconds() + " s more, so that balancers"
-                        + " notice");
+                "/ready returns 503; accepting new connections for another " + announce.toSeconds()
+                        + " s so that load balancers notice");
         orders.awaitStop(announce);
     }
 
@@ -396,10 +396,10 @@ public final class NodeRuntime {
         String how;
         try {
             how = serving.drain(drain, tunnelDrain)
-                    ? "every connection ended by itself"
-                    : "closed connections that did not end in time";
+                    ? "all connections finished"
+                    : "closed the connections that were still open at the drain timeout";
         } catch (InterruptedException _) {
-            how = "closed all connections, as it was told to stop again";
+            how = "closed all connections after a second stop signal";
         }
         events.publish(NodeEvent.Kind.STOPPED, how);
     }

@@ -50,13 +50,13 @@ public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Liste
             case ProxyEvent.TlsFailed(var pool, var endpoint, var why) ->
                 log.publish(
                         NodeEvent.Kind.HEALTH,
-                        "pool " + pool + ", endpoint " + endpoint + ": requests fail, since TLS does: " + why,
+                        "pool " + pool + ", endpoint " + endpoint + ": requests are failing with a TLS error: " + why,
                         fields(entry("pool", pool), entry("endpoint", endpoint), entry("reason", why)));
             case ProxyEvent.Balance(var pool, var worker, var what) -> balance(pool, worker, what);
             case ProxyEvent.Swapped(var revision) ->
                 log.publish(
                         NodeEvent.Kind.APPLIED,
-                        "revision " + revision + " is in force",
+                        "revision " + revision + " is active",
                         fields(entry("revision", revision)));
             case ProxyEvent.DatagramsDropped(var listener, var reason) ->
                 log.publish(
@@ -66,9 +66,9 @@ public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Liste
             case ProxyEvent.DescriptorsLow(var descriptors) ->
                 log.publish(
                         NodeEvent.Kind.DESCRIPTORS,
-                        "clients are refused: nearly all of the " + descriptors
-                                + " files and sockets that may be open are (expected: a higher limit, by ulimit -n or"
-                                + " systemd's LimitNOFILE)",
+                        "rejecting clients: nearly all of the " + descriptors
+                                + " file descriptors are in use. Raise the limit with ulimit -n or systemd's"
+                                + " LimitNOFILE.",
                         fields(entry("limit", (long) descriptors)));
         }
     }
@@ -84,7 +84,7 @@ public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Liste
                 fields.put("seconds", duration.toSeconds());
                 log.publish(
                         NodeEvent.Kind.EJECTED,
-                        where + "endpoint " + endpoint + " failed " + failures + " times in a row, out of use for "
+                        where + "endpoint " + endpoint + " failed " + failures + " times in a row, ejected for "
                                 + duration.toSeconds() + " s",
                         fields);
             }
@@ -98,9 +98,9 @@ public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Liste
                         NodeEvent.Kind.PANIC_ENTERED,
                         where
                                 + (available == 0
-                                        ? "no endpoint is available, they are used all the same"
+                                        ? "no endpoint is available; using unavailable endpoints"
                                         : "only " + available + " of " + known
-                                                + " endpoints are available, others are used as well"),
+                                                + " endpoints are available; also using unavailable ones"),
                         counts(fields, available, known));
             case BalanceEvent.PanicLeft(var available, var known) ->
                 log.publish(

@@ -144,7 +144,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         @Override
         public void check() throws IOException {
             if (isEnding) {
-                throw new IOException("the node ends");
+                throw new IOException("the node is shutting down");
             }
         }
 

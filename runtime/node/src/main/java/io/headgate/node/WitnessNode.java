@@ -32,9 +32,7 @@ public final class WitnessNode {
             refusals.accepted();
             revision++;
             events.publish(
-                    NodeEvent.Kind.APPLIED,
-                    "revision " + revision + " is in force",
-                    fields(entry("revision", revision)));
+                    NodeEvent.Kind.APPLIED, "revision " + revision + " is active", fields(entry("revision", revision)));
         }
     }
 

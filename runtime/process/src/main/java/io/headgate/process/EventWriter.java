@@ -57,7 +57,7 @@ public final class EventWriter implements AutoCloseable {
                     seen + 1,
                     first.time(),
                     NodeEvent.Kind.LOST,
-                    missed + " events were not written: this output is read too slowly",
+                    missed + " events were dropped because this output is being read too slowly",
                     fields(Map.entry("events", missed)))));
         }
         events.forEach(event -> out.println(format.line(event)));

@@ -34,12 +34,12 @@ public final class GracefulShutdown implements AutoCloseable {
      * @param drain what comes after that
      */
     public void announce(Duration announce, Duration drain) {
-        manager.stopping(announce.plus(drain).plus(PATIENCE), "tells balancers that it ends");
+        manager.stopping(announce.plus(drain).plus(PATIENCE), "announcing shutdown to load balancers");
     }
 
     /** The process has this long for what is under way, and a few seconds more. */
     public void begin(Duration drain) {
-        manager.stopping(drain.plus(PATIENCE), "ends what is under way");
+        manager.stopping(drain.plus(PATIENCE), "draining connections");
         beginReplaced(drain);
     }
 

@@ -88,7 +88,8 @@ public final class HandoverCoordinator {
     /** Returns why this process cannot be replaced, whatever it serves; null if it can. */
     public static @Nullable String obstacleOfProcess() {
         return ProcessHandle.current().pid() == 1
-                ? "this is process 1 of a container, which ends with it (expected: another container beside this one)"
+                ? "this is process 1 of a container, which would stop when it exits. Start a second"
+                        + " container instead."
                 : null;
     }
 
@@ -108,7 +109,7 @@ public final class HandoverCoordinator {
         if (obstacle != null) {
             return obstacle;
         }
-        manager.reloading("a new process takes over", System.nanoTime());
+        manager.reloading("handing over to a new process", System.nanoTime());
         try (var attempt = new Attempt(say)) {
             var handover = new HandoverStateMachine(node.hasMember());
             attempt.carryOut(handover, handover.begin(System.nanoTime()));
@@ -157,9 +158,10 @@ public final class HandoverCoordinator {
                 case SERVES -> new Input.Serves();
                 case HAS_ALL -> new Input.HasAll();
                 case HAS_MEMBER -> new Input.HasMember();
-                case REFUSES -> new Input.Failed("the new process refuses: " + String.join("; ", parcel.lines()));
+                case REFUSES ->
+                    new Input.Failed("the new process refused to take over: " + String.join("; ", parcel.lines()));
                 case SOCKETS, VERDICTS, THAT_IS_ALL, SESSIONS, MEMBER, ALONE ->
-                    new Input.Failed("the new process said " + parcel.word() + " (expected: words of a new process)");
+                    new Input.Failed("the new process sent the unexpected message " + parcel.word());
             };
         }
 
@@ -177,8 +179,8 @@ public final class HandoverCoordinator {
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
-            return "the new process has ended" + how
-                    + " before it served (expected: its log, which is in that of this process, says why)";
+            return "the new process exited" + how
+                    + " before it started serving. See this process's log for its output.";
         }
 
         /**
@@ -192,10 +194,10 @@ public final class HandoverCoordinator {
                     String why = e.getMessage() == null ? e.toString() : e.getMessage();
                     switch (handover.state()) {
                         case OVER -> {
-                            problem = "the new process served, and has ended: " + why;
+                            problem = "the new process started serving and then exited: " + why;
                             return;
                         }
-                        case FAILED -> events.publish(NodeEvent.Kind.PROBLEM, "after a handover that failed: " + why);
+                        case FAILED -> events.publish(NodeEvent.Kind.PROBLEM, "after a failed handover: " + why);
                         case STARTING, PREPARING, PARTING, LENDING -> {
                             carryOut(handover, handover.step(new Input.Failed(why), System.nanoTime()));
                             return;
@@ -243,8 +245,8 @@ public final class HandoverCoordinator {
                 case Effect.EndNewProcess() -> endNewProcess();
                 case Effect.GiveUp(var why) -> {
                     problem = why;
-                    events.publish(NodeEvent.Kind.PROBLEM, "no handover, this process goes on: " + why);
-                    manager.ready("serves; a handover failed: " + why);
+                    events.publish(NodeEvent.Kind.PROBLEM, "handover failed, this process keeps serving: " + why);
+                    manager.ready("serving; a handover failed: " + why);
                 }
             }
         }
@@ -264,7 +266,7 @@ public final class HandoverCoordinator {
 
         private HandoverLink link() throws IOException {
             if (link == null) {
-                throw new IOException("the new process has not greeted");
+                throw new IOException("the new process has not connected");
             }
             return link;
         }

@@ -61,7 +61,7 @@ public final class HandoverRequestListener implements AutoCloseable {
             Path folder = Objects.requireNonNull(path.getParent());
             PrivateFiles.createFolders(folder);
             if (HandoverSocket.user(folder) != HandoverSocket.user(Path.of("/proc/self"))) {
-                throw new IOException(folder + ": it is another user's");
+                throw new IOException(folder + " is owned by another user");
             }
             Files.deleteIfExists(path);
             ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -81,7 +81,7 @@ public final class HandoverRequestListener implements AutoCloseable {
                 SocketChannel asker = socket.accept();
                 Thread.ofPlatform().daemon().name("headgate-handover-asked").start(() -> answer(asker));
             } catch (IOException e) {
-                LOG.debug("handover: nobody can ask any more: {}", e.getMessage());
+                LOG.debug("handover: no longer accepting requests: {}", e.getMessage());
                 return;
             }
         }
@@ -94,14 +94,15 @@ public final class HandoverRequestListener implements AutoCloseable {
                     asker.getOption(ExtendedSocketOptions.SO_PEERCRED).user();
             if (!user.equals(Files.getOwner(Path.of("/proc/self")))
                     && !user.getName().equals("root")) {
-                say.accept(FAILED + "asked by " + user.getName() + " (expected: the user of this process, or root)");
+                say.accept(FAILED + "permission denied for user " + user.getName()
+                        + ". Run handover as the user of this process, or as root.");
                 return;
             }
             String asked = new BufferedReader(Channels.newReader(asker, UTF_8)).readLine();
             if (!ASKED.equals(asked)) {
-                say.accept(FAILED + "not understood (expected: " + ASKED + ")");
+                say.accept(FAILED + "unknown request (expected: " + ASKED + ")");
             } else if (!turn.tryAcquire()) {
-                say.accept(FAILED + "another handover is under way");
+                say.accept(FAILED + "another handover is in progress");
             } else {
                 try {
                     String problem = succession.handOver(say);
@@ -111,7 +112,7 @@ public final class HandoverRequestListener implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("handover: whoever asked has gone: {}", e.getMessage());
+            LOG.debug("handover: the client disconnected: {}", e.getMessage());
         }
     }
 
@@ -120,7 +121,7 @@ public final class HandoverRequestListener implements AutoCloseable {
         try {
             asker.write(ByteBuffer.wrap((line + "\n").getBytes(UTF_8)));
         } catch (IOException e) {
-            LOG.debug("handover: not heard: {}: {}", line, e.getMessage());
+            LOG.debug("handover: could not send {}: {}", line, e.getMessage());
         }
     }
 

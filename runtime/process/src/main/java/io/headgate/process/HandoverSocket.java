@@ -44,7 +44,8 @@ public final class HandoverSocket {
             throw new IOException("there is no process " + process, e);
         } catch (IOException e) {
             throw new IOException(
-                    "process " + process + ": " + e.getMessage() + " (expected: to be asked by its user, or by root)",
+                    "process " + process + ": " + e.getMessage()
+                            + ". Run handover as the user of that process, or as root.",
                     e);
         }
     }

@@ -67,10 +67,10 @@ public record JvmRow(OperatingSystemMXBean system) {
 
     public static final Relation<JvmRow> RELATION = Relation.<JvmRow>of("jvm")
             .with(
-                    rows("memory", "What it is used for.", MEMORY, _ -> memory()),
+                    rows("memory", "Memory use by area.", MEMORY, _ -> memory()),
                     rows(
                             "collectors",
-                            "Who frees memory.",
+                            "Garbage collectors.",
                             COLLECTORS,
                             _ -> ManagementFactory.getGarbageCollectorMXBeans()),
                     count(

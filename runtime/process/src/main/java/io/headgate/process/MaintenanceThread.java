@@ -84,8 +84,7 @@ public final class MaintenanceThread implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        throw new IOException(
-                "a change of the configuration is under way and does not end (expected: ask again later)");
+        throw new IOException("a configuration change is still in progress. Try again later.");
     }
 
     /** No step begins after this. One that does not come to its end is left alone. */

@@ -31,7 +31,7 @@ public final class ShutdownWatchdog implements AutoCloseable {
                 }
                 events.publish(
                         NodeEvent.Kind.PROBLEM,
-                        "ended by force, " + patience.toSeconds() + " s after it was told to stop; it waited at "
+                        "forcing exit " + patience.toSeconds() + " s after the stop signal; shutdown was blocked at "
                                 + place(waiting));
                 var _ = ended.await(LAST_WORDS_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException _) {
@@ -51,7 +51,7 @@ public final class ShutdownWatchdog implements AutoCloseable {
                 return each.toString();
             }
         }
-        return "a place that cannot be seen";
+        return "an unknown location";
     }
 
     /** It has ended by itself. */

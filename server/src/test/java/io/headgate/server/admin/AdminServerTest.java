@@ -114,7 +114,7 @@ class AdminServerTest {
                         "127.0.0.1 done",
                         "127.0.0.1 refused: no such site",
                         "127.0.0.1 failed: the store does not answer",
-                        "127.0.0.1 failed, and may have been done: see the log");
+                        "127.0.0.1 failed, but may have taken effect; see the log");
     }
 
     @Test
@@ -152,6 +152,6 @@ class AdminServerTest {
         assertThat(log.since(0))
                 .filteredOn(event -> event.kind() == NodeEvent.Kind.ADMIN)
                 .extracting(NodeEvent::message)
-                .containsExactly("tokens that are known now: ops (admin)");
+                .containsExactly("accepted admin tokens: ops (admin)");
     }
 }

@@ -43,7 +43,7 @@ class CertificateMonitorTest {
         assertThat(told).hasSize(1);
         assertThat(told.getFirst().kind()).isEqualTo(NodeEvent.Kind.CERTIFICATE);
         assertThat(told.getFirst().message())
-                .matches(".*edge-1[.]pem of store ends at 20[0-9-]+T.*Z")
+                .matches(".*edge-1[.]pem of store expires at 20[0-9-]+T.*Z")
                 .doesNotContain("ca.pem");
     }
 

@@ -82,7 +82,7 @@ class ConfigApiTest {
                 folder.resolve("data").toString());
         running.add(node);
         node.await("admin: https://" + admin);
-        assertThat(ask(AdminRole.READ, "GET", "/ready", "").body()).contains("no configuration is in force yet");
+        assertThat(ask(AdminRole.READ, "GET", "/ready", "").body()).contains("no configuration is active yet");
         json(ask(AdminRole.ADMIN, "POST", "/v1/apply", FRONT));
         node.await("ready:");
     }
@@ -144,7 +144,8 @@ class ConfigApiTest {
 
         json(ask(AdminRole.ADMIN, "POST", "/v1/rollback?revision=1", ""));
         JsonNode history = json(ask(AdminRole.READ, "GET", "/v1/history?limit=2", ""));
-        assertThat(history.findValuesAsString("message")).containsExactly("as revision 1", "undrain site east");
+        assertThat(history.findValuesAsString("message"))
+                .containsExactly("rollback to revision 1", "undrain site east");
         assertThat(json(ask(AdminRole.READ, "GET", "/v1/get?objects=pools/api", ""))
                         .at("/objects/pools")
                         .propertyNames())
@@ -175,10 +176,10 @@ class ConfigApiTest {
         assertThat(ask(AdminRole.READ, "POST", "/v1/drain?site=east", "").statusCode())
                 .isEqualTo(403);
         for (Map.Entry<String, String> wrong : Map.of(
-                        "/v1/apply?mesage=x", "query: mesage",
+                        "/v1/apply?mesage=x", "unknown query parameter: mesage",
                         "/v1/apply?force=yes", "force: yes",
                         "/v1/apply?base=99", "revision 99",
-                        "/v1/drain", "query: no site",
+                        "/v1/drain", "missing query parameter: site",
                         "/v1/drain?site=east&over=1s", "over: 1s",
                         "/v1/drain?site=north", "site north (expected: one of east, west)")
                 .entrySet()) {

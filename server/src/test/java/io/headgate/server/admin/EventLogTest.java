@@ -120,6 +120,6 @@ final class EventLogTest {
                 .hasSize(1 + 1 + EventLog.CAPACITY - 1)
                 .startsWith(
                         NOON + " ready: first",
-                        NOON + " lost: 6 events were not written: this output is read too slowly");
+                        NOON + " lost: 6 events were dropped because this output is being read too slowly");
     }
 }

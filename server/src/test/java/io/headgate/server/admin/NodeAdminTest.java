@@ -57,7 +57,7 @@ final class NodeAdminTest {
 
         node.admin.draining();
         assertThat(node.ask("/ready").statusCode()).isEqualTo(503);
-        assertThat(json(node.ask("/ready"), "/reason")).contains("told to stop");
+        assertThat(json(node.ask("/ready"), "/reason")).contains("shutting down");
         assertThat(node.ask("/healthz").statusCode()).isEqualTo(200);
     }
 
@@ -234,8 +234,8 @@ final class NodeAdminTest {
 
         HttpResponse<String> change = node.send("POST", node.adminAddress(), "/v1/drain?site=east");
         assertThat(change.statusCode()).isEqualTo(403);
-        assertThat(change.body()).contains("a token, which admin.tokens of the configuration has");
-        assertThat(node.ask("/v1/nodes").body()).contains("this node's configuration is a file");
+        assertThat(change.body()).contains("a token listed in admin.tokens");
+        assertThat(node.ask("/v1/nodes").body()).contains("this node reads its configuration from a file");
 
         HttpResponse<String> head = node.send("HEAD", node.adminAddress(), "/healthz");
         assertThat(head.statusCode()).isEqualTo(200);
@@ -258,8 +258,7 @@ final class NodeAdminTest {
         for (String link : links) {
             assertThat(node.ask(link).statusCode()).as(link).isNotIn(400, 404, 405);
         }
-        assertThat(node.ask("/").body())
-                .contains("GET /status  All that there is to say of the node\n", "POST /v1/apply");
+        assertThat(node.ask("/").body()).contains("GET /status  Full status of the node\n", "POST /v1/apply");
     }
 
     @Test

@@ -140,6 +140,6 @@ class HandoverCoordinatorTest {
         assertThat(events.since(0))
                 .extracting(NodeEvent::message)
                 .anyMatch(message -> message.contains("the old process cannot open it either"))
-                .anyMatch(message -> message.startsWith("no handover, this process goes on: "));
+                .anyMatch(message -> message.startsWith("handover failed, this process keeps serving: "));
     }
 }

@@ -30,7 +30,7 @@ class HandoverSocketTest {
                 "handover", Long.toString(ProcessHandle.current().pid()));
         assertThat(other.exitCode()).isEqualTo(1);
         assertThat(other.err())
-                .contains("cannot be asked at ", "(expected: a headgate run or store serve that is ready)");
+                .contains("cannot reach process ", "must be a headgate run or store serve that is ready");
 
         assertThat(RunningStore.headgate("handover", "front.yaml").exitCode()).isEqualTo(2);
     }

@@ -91,7 +91,7 @@ class HandoverTest {
                 front.write("hosts: { nonsense");
                 NodeProcess.Answer answer = node.handOver();
                 assertThat(answer.exitCode()).isEqualTo(1);
-                assertThat(answer.err()).contains("the new process refuses: ", "front.yaml:");
+                assertThat(answer.err()).contains("the new process refused to take over: ", "front.yaml:");
                 assertThat(node.now().descendants()).isEmpty();
                 clients.awaitMore(5);
                 assertThat(clients.lost()).isEmpty();

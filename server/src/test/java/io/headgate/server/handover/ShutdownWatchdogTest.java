@@ -24,7 +24,7 @@ class ShutdownWatchdogTest {
                 .extracting(NodeEvent::message)
                 .singleElement()
                 .asString()
-                .contains("ended by force")
+                .contains("forcing exit")
                 .contains("ShutdownWatchdogTest");
     }
 }

@@ -76,10 +76,10 @@ class StopTest {
             assertThat(askOnce(front.admin(), "/ready")).startsWith("http/1.1 200");
 
             node.stop();
-            node.await("/ready says no");
+            node.await("/ready returns 503");
             assertThat(askOnce(front.admin(), "/ready"))
                     .startsWith("http/1.1 503")
-                    .contains("told to stop");
+                    .contains("shutting down");
             assertThat(askOnce(http, "/")).startsWith("http/1.1 200").doesNotContain("connection: close");
 
             node.stop();
@@ -87,7 +87,7 @@ class StopTest {
             node.await("draining: for up to 10 s");
             assertThat(ask(idle, "/")).startsWith("http/1.1 200").contains("connection: close");
             Await.until(node::said, () -> !node.now().isAlive());
-            assertThat(node.said()).contains("stopped: every connection ended by itself");
+            assertThat(node.said()).contains("stopped: all connections finished");
         }
     }
 

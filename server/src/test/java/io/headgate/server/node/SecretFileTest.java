@@ -83,7 +83,8 @@ class SecretFileTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertThatThrownBy(() -> secret())
                 .isInstanceOf(IOException.class)
-                .hasMessage(file + ": rw-r----- (expected: rw-------; if nobody else has read it: chmod 600)");
+                .hasMessage(
+                        file + ": rw-r----- (expected: rw-------). If the secret has not leaked, run chmod 600 on it.");
     }
 
     @Test

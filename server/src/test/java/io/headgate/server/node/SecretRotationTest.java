@@ -181,17 +181,19 @@ class SecretRotationTest {
         String first = olderReleasesRead();
         way.close();
         Await.until("edge-3 is missed", () -> run("nodes").out().contains("lost since "));
-        assertThat(run("wait").err()).contains("edge-3 is lost since ", "edge-1 serves it", "edge-2 serves it");
+        assertThat(run("wait").err())
+                .contains("edge-3 is lost since ", "edge-1 serves this revision", "edge-2 serves this revision");
         Run waiting = run("secret", "rotate", "--wait", "1s");
-        assertThat(waiting.err()).contains("secret 1 is used, 2 accepted and used next", "is not used yet: edge-3");
+        assertThat(waiting.err())
+                .contains("secret 1 is active, 2 accepted and pending", "is not active yet: waiting for edge-3");
         assertThat(waiting.exitCode()).isEqualTo(1);
         assertThat(run("secret", "status").out())
-                .contains("2  used next", "1  used", "edge-1  secret 1 is used, 2 accepted");
+                .contains("2  used next", "1  used", "edge-1  secret 1 is active, 2 accepted");
 
         // Asked again before edge-3 is back: then the nodes go on by themselves, and it would draw a third one.
         LiveCommand again =
                 started(LiveCommand.start("secret", "rotate", "--wait", "1h", "--endpoints", store.endpoint));
-        again.await("secret 1 is used, 2 accepted and used next");
+        again.await("secret 1 is active, 2 accepted and pending");
         started(way(wayPort));
         assertThat(again.ended()).isZero();
         assertThat(again.said())
@@ -199,7 +201,7 @@ class SecretRotationTest {
                 .containsPattern("1  accepted until 20")
                 .doesNotContain("3  used");
         for (Edge edge : edges) {
-            edge.command().await("secret: secret 2 is used, 1 accepted until ");
+            edge.command().await("secret: secret 2 is active, 1 accepted until ");
         }
         Await.until("clients have cookies of the new secret", () -> {
             boolean areNew = true;
@@ -220,8 +222,9 @@ class SecretRotationTest {
         assertThat(run("history").out().lines().skip(1))
                 .satisfiesExactly(
                         last -> assertThat(last)
-                                .matches(rotation(3, "the nodes' secret is changed at once; secret 2 counts no more")),
-                        begun -> assertThat(begun).matches(rotation(2, "the nodes' secret is changed")),
+                                .matches(rotation(
+                                        3, "rotated the nodes' secret immediately; secret 2 is no longer accepted")),
+                        begun -> assertThat(begun).matches(rotation(2, "rotated the nodes' secret")),
                         applied -> assertThat(applied).contains("1  20", "pools/api"));
         assertThat(edges.getFirst().get(clients.getFirst().cookie)).containsIgnoringCase("set-cookie: hg=");
         assertThat(olderReleasesRead()).matches("[0-9a-f]{64}").isNotEqualTo(first);
@@ -240,7 +243,7 @@ class SecretRotationTest {
     @Test
     void anOlderNodeIsNotLeftBehind() throws Exception {
         for (String command : List.of("status", "rotate")) {
-            assertThat(run("secret", command).err()).contains("no secret is there yet");
+            assertThat(run("secret", command).err()).contains("the store has no secret yet");
         }
         store.ok("put", "/headgate/secret/persistence", "0a".repeat(32));
         store.ok("put", "/headgate/node/old", """
@@ -250,10 +253,10 @@ class SecretRotationTest {
                 .returns(1, Run::exitCode)
                 .extracting(Run::err)
                 .asString()
-                .contains("old: of an older release", "expected: this release on every node, or --now");
+                .contains("old: an older release is running", "Upgrade every node first, or use --now");
         assertThat(run("secret", "status").out()).contains("1  used").doesNotContain("2  used");
-        assertThat(run("secret", "rotate", "--now", "--wait", "0s").err()).contains("old: of an older release");
-        assertThat(run("secret", "status").out()).contains("2  used", "old   of an older release");
+        assertThat(run("secret", "rotate", "--now", "--wait", "0s").err()).contains("old: an older release is running");
+        assertThat(run("secret", "status").out()).contains("2  used", "old   older release");
     }
 
     /** A node that has its configuration in a file has its secret in one, too. */
@@ -283,14 +286,14 @@ class SecretRotationTest {
         String first = client.cookie;
         for (int number = 2; number <= 4; number++) {
             Run rotated = RunningStore.headgate("secret", "rotate", "--data", data.toString());
-            assertThat(rotated.out()).contains("secret " + number + " is used, " + (number - 1) + " accepted until ");
-            edge.command().await("secret: secret " + number + " is used");
+            assertThat(rotated.out()).contains("secret " + number + " is active, " + (number - 1) + " accepted until ");
+            edge.command().await("secret: secret " + number + " is active");
             assertThat(client.visit(edge)).isEmpty();
         }
         assertThat(client.cookie).isNotEqualTo(first);
         assertThat(RunningStore.headgate("secret", "rotate", "--data", data.toString())
                         .err())
-                .contains("expected: at most 3 old ones");
+                .contains("At most 3 old secrets");
         edge.command().close();
 
         var again = new Edge(started(LiveCommand.start(command)), port);

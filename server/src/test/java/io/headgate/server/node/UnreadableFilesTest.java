@@ -113,7 +113,7 @@ class UnreadableFilesTest {
         assertThat(said()).contains("memory");
         assertThat(get("/")).isEqualTo("one");
         write("three", "");
-        await("revision 2 is in force");
+        await("revision 2 is active");
         assertThat(get("/")).isEqualTo("three");
     }
 
@@ -127,9 +127,9 @@ class UnreadableFilesTest {
             get(path);
         }
         write("two", "");
-        await("revision 2 is in force");
+        await("revision 2 is active");
         write("three", "");
-        await("revision 3 is in force");
+        await("revision 3 is active");
         assertThat(get("/")).isEqualTo("three");
         started.destroy();
         assertThat(started.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS))

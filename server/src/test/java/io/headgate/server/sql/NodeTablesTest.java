@@ -119,7 +119,7 @@ final class NodeTablesTest {
         Set<String> wanted = new HashSet<>();
         collect(NodeStatus.RELATION, wanted);
         // The table has more of them than /status.
-        wanted.remove("The newest, oldest first.");
+        wanted.remove("Recent events, oldest first.");
         assertThat(wanted).allMatch(help -> told.stream().anyMatch(each -> each.endsWith(help)));
     }
 

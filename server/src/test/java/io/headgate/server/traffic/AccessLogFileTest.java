@@ -116,7 +116,7 @@ class AccessLogFileTest {
 
         assertThatThrownBy(() -> open(path))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("front.yaml:3:13 access-log.path: " + path);
+                .hasMessageStartingWith("front.yaml:3:13 access-log.path: cannot open " + path);
     }
 
     @Test
@@ -130,7 +130,7 @@ class AccessLogFileTest {
             assertThat(heard.of("AccessLogFile"))
                     .singleElement()
                     .asString()
-                    .startsWith("access log: 1 batches")
+                    .startsWith("access log: dropped 1 batches")
                     .contains("No space left");
         }
     }

@@ -52,7 +52,7 @@ class CertificateReloadTest {
             replace("c2.pem", "c.pem");
             front.configuration().loadIfChanged();
             assertThat(front.log()).anyMatch(line -> line.contains("is not the key of"));
-            assertThat(front.log()).last().asString().endsWith("not applied; revision 1 stays in force");
+            assertThat(front.log()).last().asString().endsWith("not applied; revision 1 remains active");
             try (SSLSocket halfway = connect(trusted, front)) {
                 assertThat(shown(halfway)).isEqualTo(before);
             }

@@ -80,7 +80,7 @@ public final class HandoverClient implements AutoCloseable {
     private static Packet next(HandoverLink link) throws IOException {
         Packet next = link.receive(PATIENCE);
         if (next == null) {
-            throw new IOException("the process to take over from does not hand over (expected: its log says why)");
+            throw new IOException("the old process did not hand over. See its log for the reason.");
         }
         return next;
     }
@@ -175,7 +175,7 @@ public final class HandoverClient implements AutoCloseable {
         try {
             member.open();
         } catch (IOException e) {
-            refuse("the member of the store: " + e.getMessage());
+            refuse("cannot open the store member: " + e.getMessage());
             return false;
         }
         link.send(MessageType.HAS_MEMBER);

@@ -76,7 +76,8 @@ public final class HandoverLink implements AutoCloseable {
             int user = link.socket.peer().user();
             if (user != (int) Files.getAttribute(Path.of("/proc/self"), OWN_USER)) {
                 link.close();
-                throw new IOException("a process of user " + user + " (expected: one of this user)");
+                throw new IOException(
+                        "the peer process belongs to user " + user + ". Both processes must run as the same user.");
             }
             return link;
         }
@@ -163,7 +164,8 @@ public final class HandoverLink implements AutoCloseable {
             }
         }
         message.descriptors().forEach(Linux::close);
-        throw new IOException("word: " + word + " (expected: another version of the program)");
+        throw new IOException(
+                "unknown handover message: " + word + ". The other process may run an incompatible version.");
     }
 
     @Override

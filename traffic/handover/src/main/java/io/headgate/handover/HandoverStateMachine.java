@@ -140,16 +140,16 @@ public final class HandoverStateMachine {
             case Input.HasMember() ->
                 advance(State.LENDING, State.OVER, Duration.ZERO, nowNanos, new Effect.Leave(process));
             case Input.Failed(var why) -> fail(why);
-            case Input.Stopped() -> fail("the old process was told to stop");
+            case Input.Stopped() -> fail("the old process received a stop signal");
             case Input.Tick() ->
-                deadlineNanos - nowNanos > 0 ? List.of() : fail("the new process took too long while " + doing());
+                deadlineNanos - nowNanos > 0 ? List.of() : fail("the new process timed out while " + doing());
         };
     }
 
     private List<Effect> greeted(int format, long its, long nowNanos) {
         if (format != HandoverLink.FORMAT) {
-            return fail("the new process hands over in format " + format + ", this one in format " + HandoverLink.FORMAT
-                    + " (expected: stop this one and start that one)");
+            return fail("the new process uses handover format " + format + ", but this one uses format "
+                    + HandoverLink.FORMAT + ". Stop this process and start the new one instead.");
         }
         process = its;
         return advance(
@@ -163,7 +163,7 @@ public final class HandoverStateMachine {
 
     private List<Effect> advance(State from, State to, Duration patience, long nowNanos, Effect... effects) {
         if (state != from) {
-            return fail("the new process spoke out of turn while " + doing());
+            return fail("the new process sent an unexpected message while " + doing());
         }
         state = to;
         deadlineNanos = nowNanos + patience.toNanos();
@@ -190,11 +190,11 @@ public final class HandoverStateMachine {
 
     private String doing() {
         return switch (state) {
-            case STARTING -> "it started";
-            case PREPARING -> "it prepared";
-            case PARTING -> "it took over the clients of UDP listeners";
-            case LENDING -> "it opened the member of the store";
-            case OVER, FAILED -> "nothing was left to do";
+            case STARTING -> "starting";
+            case PREPARING -> "preparing to serve";
+            case PARTING -> "taking over the clients of UDP listeners";
+            case LENDING -> "opening the store member";
+            case OVER, FAILED -> "no handover was in progress";
         };
     }
 

@@ -75,7 +75,7 @@ final class Linux {
                         return result;
                     }
                     if (error == Errno.EAGAIN) {
-                        throw new SocketTimeoutException(name + ": took too long");
+                        throw new SocketTimeoutException(name + ": timed out");
                     }
                     if (error != Errno.EINTR) {
                         throw new IOException(name + ": errno " + error);

@@ -105,7 +105,7 @@ final class UnixSocket implements AutoCloseable {
     private static MemorySegment address(String name, Arena arena) throws IOException {
         byte[] bytes = name.getBytes(UTF_8);
         if (bytes.length == 0 || bytes.length >= PATH_BYTES) {
-            throw new IOException(bytes.length + " octets (expected: 1.." + (PATH_BYTES - 1) + ")");
+            throw new IOException(bytes.length + " bytes (expected: 1.." + (PATH_BYTES - 1) + ")");
         }
         boolean isAbstract = bytes[0] == '@';
         if (isAbstract) {
@@ -155,7 +155,7 @@ final class UnixSocket implements AutoCloseable {
     void send(String text, List<Integer> descriptors) throws IOException {
         byte[] bytes = text.getBytes(UTF_8);
         if (bytes.length == 0 || bytes.length > MAX_BYTES || descriptors.size() > MAX_DESCRIPTORS) {
-            throw new IllegalArgumentException(bytes.length + " octets, " + descriptors.size() + " descriptors"
+            throw new IllegalArgumentException(bytes.length + " bytes, " + descriptors.size() + " descriptors"
                     + " (expected: 1.." + MAX_BYTES + ", 0.." + MAX_DESCRIPTORS + ")");
         }
         try (Arena arena = Arena.ofConfined()) {
@@ -180,7 +180,9 @@ final class UnixSocket implements AutoCloseable {
             List<Integer> descriptors = descriptors(control, header.get(LONG, CONTROL_BYTES_AT));
             if ((header.get(INT, FLAGS_AT) & CUT) != 0) {
                 descriptors.forEach(Linux::close);
-                throw new IOException("a message was cut (expected: room for its descriptors: ulimit -n, LimitNOFILE)");
+                throw new IOException(
+                        "a handover message was truncated, probably for lack of file descriptors. Raise the"
+                                + " limit with ulimit -n or systemd's LimitNOFILE.");
             }
             return length == 0
                     ? null

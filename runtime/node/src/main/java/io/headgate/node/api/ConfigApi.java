@@ -66,10 +66,15 @@ public final class ConfigApi implements NodeComponent {
     private static final int DEFAULT_REVISIONS = 20;
     private static final int MAX_CHANGES = 10;
 
-    private static final Parameter MESSAGE = Parameter.optional("message", Form.TEXT, "Why; for the history.");
+    private static final Parameter MESSAGE =
+            Parameter.optional("message", Form.TEXT, "Reason for the change, recorded in the history.");
     private static final Parameter FORCE = Parameter.optional(
-            "force", Form.FLAG, "Also if a host loses its last endpoint for new clients, or the last site is drained.");
-    private static final Parameter SITE = Parameter.required("site", Form.TEXT, "A site of the shared configuration.");
+            "force",
+            Form.FLAG,
+            "Apply the change even if a host loses its last endpoint for new clients, or the last"
+                    + " site is drained.");
+    private static final Parameter SITE =
+            Parameter.required("site", Form.TEXT, "Name of a site in the shared configuration.");
 
     /** Null: the node's configuration is a file. */
     private final @Nullable NodeFile node;
@@ -154,10 +159,10 @@ public final class ConfigApi implements NodeComponent {
     record Nodes(long revision, boolean isServed, List<NodeReport> nodes, List<NodeRegistry.Entry> absent) {
         static final Relation<Nodes> RELATION = Relation.<Nodes>of("ConfigApi.Nodes")
                 .with(
-                        count("revision", "The revision that was asked for.", Nodes::revision),
-                        flag("isServed", "Whether all that are there serve it.", Nodes::isServed),
-                        rows("nodes", "Those that are there.", NodeRow.PRESENT, Nodes::nodes),
-                        rows("absent", "Those that are lost or stopped.", NodeRow.ABSENT, Nodes::absent));
+                        count("revision", "The requested revision.", Nodes::revision),
+                        flag("isServed", "Whether all running nodes serve the revision.", Nodes::isServed),
+                        rows("nodes", "Running nodes.", NodeRow.PRESENT, Nodes::nodes),
+                        rows("absent", "Lost or stopped nodes.", NodeRow.ABSENT, Nodes::absent));
     }
 
     @Override
@@ -166,58 +171,59 @@ public final class ConfigApi implements NodeComponent {
                 AdminRoute.get(
                         "/v1/get",
                         AdminRole.READ,
-                        "The shared configuration, or a part of it",
+                        "Get the shared configuration, or part of it",
                         Configuration.class,
                         request -> with(store -> get(store, request)),
-                        Parameter.optional("objects", Form.TEXT, "Such as pools/api,hosts; everything unless given."),
-                        Parameter.optional("revision", Form.NUMBER, "As it was then; the newest unless given.")),
+                        Parameter.optional(
+                                "objects", Form.TEXT, "Objects to return, such as pools/api,hosts (default: all)."),
+                        Parameter.optional("revision", Form.NUMBER, "Revision to read (default: the latest).")),
                 AdminRoute.get(
                         "/v1/history",
                         AdminRole.READ,
-                        "Who changed the configuration or the nodes' secret, newest first",
+                        "List changes to the configuration and the nodes' secret, newest first",
                         OpenApi.listOf(Revision.class),
                         request -> with(store -> history(store, request)),
-                        Parameter.optional("limit", Form.NUMBER, "How many; 20 unless given.")),
+                        Parameter.optional("limit", Form.NUMBER, "Maximum number of entries (default: 20).")),
                 AdminRoute.get(
                         "/v1/diff",
                         AdminRole.READ,
-                        "What a revision changed, or what differs between two",
+                        "Show the changes in a revision, or between two revisions",
                         OpenApi.listOf(ConfigDiff.class),
                         request -> with(store -> diff(store, request)),
-                        Parameter.required("revision", Form.NUMBER, "The later one."),
-                        Parameter.optional("from", Form.NUMBER, "The earlier one; the one before unless given.")),
+                        Parameter.required("revision", Form.NUMBER, "The later revision."),
+                        Parameter.optional("from", Form.NUMBER, "The earlier revision (default: the previous one).")),
                 AdminRoute.get(
                         "/v1/why",
                         AdminRole.READ,
-                        "Who or what has changed an object, when, why and how, newest first",
+                        "List the changes to one object with author, time and reason, newest first",
                         OpenApi.listOf(ConfigEditor.Change.class),
                         request -> with(store -> why(store, request)),
-                        Parameter.required("object", Form.TEXT, "Such as sites/east.")),
+                        Parameter.required("object", Form.TEXT, "The object, such as sites/east.")),
                 AdminRoute.get(
                         "/v1/nodes",
                         AdminRole.READ,
-                        "The nodes, and what they serve",
+                        "List the nodes and the revisions that they serve",
                         OpenApi.rowOf(() -> Nodes.RELATION),
                         _ -> with(store -> Nodes.RELATION.json(nodes(store, new RolloutStatus(store, 0), 0)))),
                 AdminRoute.post(
                         "/v1/nodes/remove",
                         AdminRole.OPERATE,
-                        "Take a node off the list that is lost or stopped, and will not come back",
+                        "Remove a lost or stopped node that will not return",
                         NodeRegistry.Entry.class,
                         request -> with(store -> NodeRegistry.remove(store, request.parameter("node"))),
-                        Parameter.required("node", Form.TEXT, "As /v1/nodes names it.")),
+                        Parameter.required("node", Form.TEXT, "Node name, as in /v1/nodes.")),
                 AdminRoute.get(
                         "/v1/wait",
                         AdminRole.READ,
-                        "The nodes, as soon as all serve a revision or time is up",
+                        "Wait until all nodes serve a revision or the timeout expires, then list the nodes",
                         OpenApi.rowOf(() -> Nodes.RELATION),
                         request -> with(store -> Nodes.RELATION.json(await(store, request))),
-                        Parameter.optional("revision", Form.NUMBER, "The newest unless given."),
-                        Parameter.optional("for", Form.DURATION, "How long at most, " + WAIT + "; 10s unless given.")),
+                        Parameter.optional("revision", Form.NUMBER, "Revision to wait for (default: the latest)."),
+                        Parameter.optional("for", Form.DURATION, "Timeout, " + WAIT + " (default: 10s).")),
                 AdminRoute.post(
                                 "/v1/apply",
                                 AdminRole.ADMIN,
-                                "Put objects into the configuration: all of them or none",
+                                "Apply objects to the configuration atomically",
                                 Applied.class,
                                 request -> with(store -> apply(store, request)),
                                 MESSAGE,
@@ -226,15 +232,15 @@ public final class ConfigApi implements NodeComponent {
                                 Parameter.optional(
                                         "base",
                                         Form.NUMBER,
-                                        "The revision that the body was made from: what others have changed since is"
-                                                + " not overwritten."),
+                                        "Revision that the body is based on. Changes made by others since then are not"
+                                                + " overwritten."),
                                 Parameter.optional(
-                                        "dry-run", Form.FLAG, "Check it, say what would change, and change nothing."))
-                        .taking("A configuration, or objects of one, as a file has them"),
+                                        "dry-run", Form.FLAG, "Validate and report the changes without applying them."))
+                        .taking("A whole configuration or some of its objects, in the format of a configuration file"),
                 AdminRoute.post(
                         "/v1/rollback",
                         AdminRole.ADMIN,
-                        "Make a new revision that equals an old one",
+                        "Roll back by creating a new revision that equals an earlier one",
                         Applied.class,
                         request -> with(store -> tidied(
                                 store,
@@ -242,21 +248,20 @@ public final class ConfigApi implements NodeComponent {
                                         .rollback(
                                                 number(request, "revision"),
                                                 request.flag("force"),
-                                                signed(request, "as revision " + request.parameter("revision"))))),
-                        Parameter.required("revision", Form.NUMBER, "One of the history."),
+                                                signed(
+                                                        request,
+                                                        "rollback to revision " + request.parameter("revision"))))),
+                        Parameter.required("revision", Form.NUMBER, "Revision to restore, from /v1/history."),
                         MESSAGE,
                         FORCE),
                 AdminRoute.post(
                         "/v1/drain",
                         AdminRole.OPERATE,
-                        "Send no new clients to a site",
+                        "Drain a site: send it no new clients",
                         Applied.class,
                         request -> with(store -> drain(store, request, drain(request))),
                         SITE,
-                        Parameter.optional(
-                                "over",
-                                Form.DURATION,
-                                "Let clients leave one after the other, the last ones after this time."),
+                        Parameter.optional("over", Form.DURATION, "Move clients away gradually over this duration."),
                         MESSAGE,
                         FORCE),
                 AdminRoute.post(
@@ -270,12 +275,12 @@ public final class ConfigApi implements NodeComponent {
                 AdminRoute.post(
                         "/v1/limit",
                         AdminRole.ADMIN,
-                        "Change how much a limit lets through",
+                        "Change the rate or burst of a rate limit",
                         Applied.class,
                         request -> with(store -> limit(store, request)),
-                        Parameter.required("limit", Form.TEXT, "A limit of the shared configuration."),
-                        Parameter.optional("rate", Form.TEXT, "Such as 100/s; as it was unless given."),
-                        Parameter.optional("burst", Form.NUMBER, "As it was unless given."),
+                        Parameter.required("limit", Form.TEXT, "Name of a limit in the shared configuration."),
+                        Parameter.optional("rate", Form.TEXT, "New rate, such as 100/s (default: unchanged)."),
+                        Parameter.optional("burst", Form.NUMBER, "New burst size (default: unchanged)."),
                         MESSAGE));
     }
 
@@ -286,7 +291,10 @@ public final class ConfigApi implements NodeComponent {
 
     private Answer with(Work work) throws InterruptedException {
         if (node == null) {
-            throw new Refused(409, "this node's configuration is a file", List.of("a node that shares one by a store"));
+            throw new Refused(
+                    409,
+                    "this node reads its configuration from a file",
+                    List.of("a node that uses a shared configuration"));
         }
         try (Store store = node.store().connect(PATIENCE)) {
             return Answer.json(200, work.with(store));
@@ -296,7 +304,7 @@ public final class ConfigApi implements NodeComponent {
             throw new Refused(
                     503,
                     unavailable.getMessage()
-                            + (unavailable.definite() ? "" : " (it may have been done: /v1/history tells)"),
+                            + (unavailable.definite() ? "" : " (the change may have been applied; check /v1/history)"),
                     List.of());
         } catch (AbortedException | RefusedException | IOException failed) {
             throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
@@ -326,8 +334,8 @@ public final class ConfigApi implements NodeComponent {
         ConfigRevision revision = number == null
                 ? shared.newest()
                 : shared.revision(number)
-                        .orElseThrow(() -> new ConfigRejectedException(
-                                List.of("revision " + number + " (expected: one of /v1/history)")));
+                        .orElseThrow(() -> new ConfigRejectedException(List.of(
+                                "revision " + number + " not found. See /v1/history for the available revisions.")));
         Set<ConfigObjectId> wanted = new java.util.HashSet<>();
         for (String name : request.parameter("objects").split(",", -1)) {
             if (!name.isEmpty()) {
@@ -353,7 +361,8 @@ public final class ConfigApi implements NodeComponent {
         List<ConfigEditor.Change> changes =
                 editor(store).changes(ConfigObjectId.parse(request.parameter("object")), MAX_CHANGES);
         if (changes.isEmpty()) {
-            throw new Refused(404, "object: " + request.parameter("object"), List.of("an object that /v1/get shows"));
+            throw new Refused(
+                    404, "unknown object: " + request.parameter("object"), List.of("an object listed by /v1/get"));
         }
         return changes;
     }

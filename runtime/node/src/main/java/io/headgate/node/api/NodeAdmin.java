@@ -201,23 +201,25 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
     private List<AdminRoute> routes() {
         List<AdminRoute> routes = new ArrayList<>(List.of(
                 AdminRoute.get(
-                        "/healthz",
+                        "/healthz", null, "Liveness check", Alive.class, _ -> Answer.json(200, new Alive("alive"))),
+                AdminRoute.get(
+                        "/ready",
                         null,
-                        "Whether the process lives",
-                        Alive.class,
-                        _ -> Answer.json(200, new Alive("alive"))),
-                AdminRoute.get("/ready", null, "Whether requests are taken: 200 or 503", Ready.class, _ -> ready()),
+                        "Readiness check: 200 if the node accepts requests, otherwise 503",
+                        Ready.class,
+                        _ -> ready()),
                 AdminRoute.get(
                         "/status",
                         AdminRole.READ,
-                        "All that there is to say of the node",
+                        "Full status of the node",
                         OpenApi.rowOf(() -> NodeStatus.RELATION),
                         _ -> Answer.json(200, NodeStatus.RELATION.json(status()))),
-                AdminRoute.get("/metrics", AdminRole.READ, "For Prometheus, and in OpenMetrics", null, this::metrics),
+                AdminRoute.get(
+                        "/metrics", AdminRole.READ, "Metrics in Prometheus or OpenMetrics format", null, this::metrics),
                 AdminRoute.get(
                         "/events",
                         AdminRole.READ,
-                        "What has happened, oldest first",
+                        "Recent events, oldest first",
                         EVENTS,
                         request -> Answer.json(
                                 200,
@@ -229,7 +231,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         routes.add(AdminRoute.get(
                 "/openapi.json",
                 AdminRole.READ,
-                "This document",
+                "OpenAPI description of this API",
                 null,
                 _ -> Answer.json(200, OpenApi.document(BuildInfo.version(), routes))));
         return routes;
@@ -252,11 +254,11 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
                                 false,
                                 phase,
                                 state.inForce() == null
-                                        ? "no configuration is in force yet"
-                                        : "the first health checks have not all come back yet"));
+                                        ? "no configuration is active yet"
+                                        : "the first health checks have not completed yet"));
             case SERVING -> Answer.json(200, new Ready(true, phase, null));
             case DRAINING ->
-                Answer.json(503, new Ready(false, phase, "told to stop: new connections belong elsewhere"));
+                Answer.json(503, new Ready(false, phase, "shutting down: send new connections to another node"));
         };
     }
 

@@ -25,8 +25,8 @@ public final class ScalingApi {
     /** A longer one belongs into the configuration, where everybody sees it. */
     public static final DurationBounds TIME = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(30));
 
-    private static final Parameter POOL =
-            Parameter.required("pool", Form.TEXT, "The pool, or the name of its scaling where it has several.");
+    private static final Parameter POOL = Parameter.required(
+            "pool", Form.TEXT, "Pool name, or the name of one of its scaling entries if it has several.");
 
     private ScalingApi() {}
 
@@ -35,16 +35,16 @@ public final class ScalingApi {
                 AdminRoute.post(
                         SET,
                         AdminRole.OPERATE,
-                        "Have a pool have so many replicas for a while, whatever its load is",
+                        "Override autoscaling: set a pool's size for a limited time",
                         Autoscaler.Wanted.class,
                         request -> answer(() -> set(capacity, request)),
                         POOL,
-                        Parameter.required("size", Form.NUMBER, "Replicas, or how large they are."),
-                        Parameter.required("for", Form.DURATION, "How long, " + TIME + ".")),
+                        Parameter.required("size", Form.NUMBER, "Number of replicas, or the size of each replica."),
+                        Parameter.required("for", Form.DURATION, "Duration of the override, " + TIME + ".")),
                 AdminRoute.post(
                         RELEASE,
                         AdminRole.OPERATE,
-                        "Have the load decide again how many replicas a pool has",
+                        "End an override and resume autoscaling",
                         Autoscaler.Wanted.class,
                         request -> answer(() -> capacity.release(request.parameter("pool"))),
                         POOL));

@@ -100,7 +100,7 @@ public final class NodeComponents implements Iterable<NodeComponent>, AutoClosea
             return true;
         });
         if (attempt instanceof Attempt.Failed<Boolean>(var why)) {
-            events.publish(NodeEvent.Kind.PROBLEM, "not all is served as before: " + why);
+            events.publish(NodeEvent.Kind.PROBLEM, "could not fully roll back a failed configuration change: " + why);
         }
     }
 

@@ -77,9 +77,9 @@ final class SqlAuthenticator implements PgAuthenticator {
         }
         deny(visitor);
         return new AuthResult.Refused("authentication failed for user \"" + visitor.user() + "\" (expected: "
-                + (now.tokens.isEmpty() ? "" : "a name of admin.tokens and its token")
+                + (now.tokens.isEmpty() ? "" : "a name from admin.tokens with its token as the password")
                 + (now.tokens.isEmpty() || !now.hasAuthority ? "" : ", or ")
-                + (now.hasAuthority ? "a certificate for this name" : "")
+                + (now.hasAuthority ? "a client certificate for this name" : "")
                 + ")");
     }
 
@@ -117,8 +117,8 @@ final class SqlAuthenticator implements PgAuthenticator {
         long untold = denials.add(System.nanoTime());
         if (untold >= 0) {
             String from = AddressText.of(visitor.from());
-            String outcome = "refused: neither token nor certificate is known"
-                    + (untold == 0 ? "" : "; so were " + untold + " more before it");
+            String outcome = "refused: no valid token or certificate"
+                    + (untold == 0 ? "" : "; " + untold + " earlier attempts were also refused");
             events.publish(
                     NodeEvent.Kind.AUDIT,
                     visitor.user() + " from " + from + ": sql: " + outcome,

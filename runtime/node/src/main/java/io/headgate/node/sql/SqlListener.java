@@ -175,7 +175,7 @@ public final class SqlListener implements NodeComponent {
             String address = BoundAddresses.shown(next.address);
             events.publish(
                     NodeEvent.Kind.SQL,
-                    "answers clients of PostgreSQL on " + address,
+                    "accepting PostgreSQL clients on " + address,
                     fields(entry("address", address)));
         } else if (before != null) {
             events.publish(NodeEvent.Kind.SQL, "off");
@@ -206,8 +206,8 @@ public final class SqlListener implements NodeComponent {
         if (!isTold && strays.add(System.nanoTime()) >= 0) {
             events.publish(
                     NodeEvent.Kind.SQL,
-                    "a statement of another node was to be canceled here, and that node cannot be told (expected: nodes"
-                            + " that answer one another, or a balancer that sends each client to one node)");
+                    "cannot forward a cancel request to the node that runs the statement. Enable queries"
+                            + " between nodes (node.gossip), or have the load balancer send each client to one node.");
         }
     }
 

@@ -12,22 +12,22 @@ import io.headgate.telemetry.Relation;
 public record SqlRow(String bind, boolean isTls, long clients, long statements, long refused, long rows) {
     public static final Relation<SqlRow> RELATION = Relation.<SqlRow>of("sql")
             .with(
-                    text("bind", "Where clients of PostgreSQL connect.", SqlRow::bind),
-                    flag("tls", "Whether clients may ask for TLS.", SqlRow::isTls),
-                    count(
-                            "clients",
-                            "Clients of PostgreSQL that are connected.",
-                            SqlRow::clients,
-                            gauge("headgate_sql_clients")),
+                    text("bind", "Address that PostgreSQL clients connect to.", SqlRow::bind),
+                    flag("tls", "Whether clients can request TLS.", SqlRow::isTls),
+                    count("clients", "Connected PostgreSQL clients.", SqlRow::clients, gauge("headgate_sql_clients")),
                     count(
                             "statements",
-                            "Statements that clients of PostgreSQL have run.",
+                            "Statements run by PostgreSQL clients.",
                             SqlRow::statements,
                             counter("headgate_sql_statements_total")),
                     count(
                             "refused",
-                            "Statements of theirs that were refused, or have failed.",
+                            "SQL statements that were rejected or failed.",
                             SqlRow::refused,
                             counter("headgate_sql_refused_total")),
-                    count("rows", "Rows that they were sent.", SqlRow::rows, counter("headgate_sql_rows_total")));
+                    count(
+                            "rows",
+                            "Rows sent to PostgreSQL clients.",
+                            SqlRow::rows,
+                            counter("headgate_sql_rows_total")));
 }

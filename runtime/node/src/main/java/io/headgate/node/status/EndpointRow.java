@@ -61,10 +61,15 @@ record EndpointRow(
 
     private static final Relation<ResolvedHost> NAME = Relation.<ResolvedHost>of("endpointName")
             .with(
-                    items("addresses", "Those that it stands for now.", String.class, EndpointRow::addresses),
+                    items(
+                            "addresses",
+                            "Addresses that the name currently resolves to.",
+                            String.class,
+                            EndpointRow::addresses),
                     optionalText(
                             "problem",
-                            "Why it has none, or why these may be old; null: nothing is wrong.",
+                            "Why the name has no addresses, or why they may be stale; null if there is no"
+                                    + " problem.",
                             ResolvedHost::problem));
 
     /** Scrapes leave out those that only end their connections: without their site they would be new series. */
@@ -75,91 +80,93 @@ record EndpointRow(
             .scraping(EndpointRow::isConfigured)
             .with(
                     words("POOL", row -> row.parent().text("name")),
-                    text("id", "Its site and its address, as configured.", EndpointRow::id, shown("ENDPOINT")),
-                    text("site", "Empty if it has none.", EndpointRow::site),
+                    text("id", "Site and address of the endpoint, as configured.", EndpointRow::id, shown("ENDPOINT")),
+                    text("site", "Site of the endpoint; empty if it has none.", EndpointRow::site),
                     words("HEALTH", EndpointRow::healthInWords),
                     count(
                             "weight",
-                            "Its configured share.",
+                            "Configured weight of the endpoint.",
                             row -> row.isConfigured() ? row.first().spec().weight() : 0,
                             gauge("headgate_endpoint_weight"),
                             shown("WEIGHT")),
                     flag(
                             "configured",
-                            "Whether it still is; if not, its last connections end.",
+                            "Whether the endpoint is still configured; if not, its remaining connections are"
+                                    + " draining.",
                             EndpointRow::isConfigured),
                     flag(
                             "draining",
-                            "Whether it only keeps the clients that it has.",
+                            "Whether the endpoint is draining: it keeps its existing clients and gets no new"
+                                    + " ones.",
                             row -> !row.isConfigured() || row.first().spec().draining()),
                     text(
                             "health",
-                            "What active checks say: healthy, unhealthy, pending; unchecked without checks,"
-                                    + " removed when it is no longer configured.",
+                            "Result of active health checks: healthy, unhealthy or pending; unchecked if there"
+                                    + " are no checks, removed if the endpoint is no longer configured.",
                             EndpointRow::health),
                     flag(
                             "healthy",
-                            "1 unless active checks say otherwise.",
+                            "1 if the endpoint passes its active health checks or has none.",
                             row -> row.isConfigured() && row.first().health() == EndpointHealth.HEALTHY,
                             gauge("headgate_endpoint_healthy"),
                             notInJson()),
                     count(
                             "ejectedWorkers",
-                            "Workers on which it is out of use because requests failed.",
+                            "Workers that have ejected the endpoint because requests failed.",
                             row -> workers(row.views, EndpointView::ejected),
                             gauge("headgate_endpoint_ejected_workers")),
                     count(
                             "availableWorkers",
-                            "Workers that give it new requests, panic aside.",
+                            "Workers that send new requests to the endpoint, not counting panic mode.",
                             row -> workers(row.views, EndpointView::available),
                             gauge("headgate_endpoint_available_workers")),
                     count(
                             "inFlight",
-                            "Tries under way now.",
+                            "Attempts in flight to the endpoint.",
                             row -> row.counted.inFlight(),
                             gauge("headgate_endpoint_requests_in_flight"),
                             shown("IN FLIGHT")),
                     count(
                             "pending",
-                            "Requests waiting for a connection now.",
+                            "Requests waiting for a connection to the endpoint.",
                             row -> row.counted.pending(),
                             gauge("headgate_endpoint_requests_pending")),
                     count(
                             "openConnections",
-                            "Connections open now, those being made included.",
+                            "Open connections to the endpoint, including those being established.",
                             row -> row.counted.openConnections(),
                             gauge("headgate_endpoint_connections"),
                             shown("OPEN")),
                     count(
                             "idleConnections",
-                            "Connections open now and unused.",
+                            "Idle connections to the endpoint.",
                             row -> row.counted.idleConnections(),
                             gauge("headgate_endpoint_connections_idle")),
                     count(
                             "connects",
-                            "Connections made.",
+                            "Connections established to the endpoint.",
                             row -> row.counted.connects(),
                             counter("headgate_endpoint_connects_total")),
                     count(
                             "connectFailures",
-                            "Connections that could not be made.",
+                            "Failed connection attempts to the endpoint.",
                             row -> row.counted.connectFailures(),
                             counter("headgate_endpoint_connect_failures_total")),
                     count(
                             "requests",
-                            "Tries sent to it.",
+                            "Attempts sent to the endpoint.",
                             row -> row.counted.requests(),
                             counter("headgate_endpoint_requests_total"),
                             shown("REQUESTS")),
                     count(
                             "failures",
-                            "Tries that ended in a reset, a timeout or a 5xx.",
+                            "Attempts that ended in a reset, a timeout or a 5xx response.",
                             row -> row.counted.failures(),
                             counter("headgate_endpoint_failures_total")),
                     number("FAILED", row -> row.count("failures") + row.count("connectFailures")),
                     count(
                             "addresses",
-                            "Addresses that it has now; 0 while its name has none.",
+                            "Current number of addresses of the endpoint; 0 while its name resolves to none.",
                             row -> row.hostName == null
                                     ? 1
                                     : row.hostName.addresses().size(),
@@ -167,15 +174,19 @@ record EndpointRow(
                             notInJson()),
                     millis(
                             "latencyMillis",
-                            "Recent latency, rising at once and falling slowly; the worst over all workers, 0 if"
-                                    + " unknown.",
+                            "Recent latency (a moving average that rises at once and decays slowly), highest of"
+                                    + " all workers; 0 if unknown.",
                             EndpointRow::latencyMillis,
                             gauge("headgate_endpoint_latency_seconds"),
                             shown("LATENCY")),
-                    part("name", "What its name stands for; null: it has an address.", NAME, EndpointRow::hostName),
+                    part(
+                            "name",
+                            "DNS resolution of the endpoint's name; null if it is configured by address.",
+                            NAME,
+                            EndpointRow::hostName),
                     count(
                             "boundClients",
-                            "Clients with connections of their own, for NTLM or Negotiate.",
+                            "Clients with dedicated connections, for NTLM or Negotiate.",
                             row -> row.counted.boundClients(),
                             gauge("headgate_endpoint_bound_clients")));
 

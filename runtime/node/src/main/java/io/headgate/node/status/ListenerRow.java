@@ -45,10 +45,10 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
     private static final ListenerStats NOTHING = new ListenerStats();
 
     private static final InScrape TIMEOUTS = counter("headgate_listener_timeouts_total")
-            .saying("Heads and TLS handshakes (head) and bodies (body) that took too long.")
+            .saying("Timeouts of request headers and TLS handshakes (head) and of request bodies (body).")
             .by("phase");
     private static final InScrape BYTES = counter("headgate_listener_bytes_total")
-            .saying("Bytes that clients sent (received) and were sent (sent); of tcp and udp listeners.")
+            .saying("Bytes received from and sent to clients of tcp and udp listeners.")
             .by("direction")
             .of(LAYER_4);
 
@@ -58,17 +58,17 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                     text("name", "The name of the listener.", ListenerRow::name, shown("NAME")),
                     text(
                             "bind",
-                            "Where it listens, as configured; empty when it no longer is.",
+                            "Configured listen address; empty if the listener was removed.",
                             ListenerRow::bind,
                             shown("BIND").ifEmpty("removed")),
                     text(
                             "protocol",
-                            "As configured; empty when it no longer is.",
+                            "Configured protocol; empty if the listener was removed.",
                             ListenerRow::protocol,
                             shown("PROTOCOL")),
                     count(
                             "open",
-                            "Connections open now.",
+                            "Open client connections.",
                             row -> row.counted.open(),
                             gauge("headgate_listener_connections"),
                             shown("OPEN")),
@@ -80,13 +80,13 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             shown("ACCEPTED")),
                     count(
                             "refused",
-                            "Connections closed at once because too many were open.",
+                            "Connections closed immediately because too many were open.",
                             row -> row.counted.refused(),
                             counter("headgate_listener_connections_refused_total"),
                             shown("REFUSED")),
                     count(
                             "requests",
-                            "Request heads that parsed.",
+                            "Requests whose headers were parsed successfully.",
                             row -> row.counted.requests(),
                             counter("headgate_listener_requests_total"),
                             shown("REQUESTS").of(LAYER_7)),
@@ -99,46 +99,46 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             counter("headgate_listener_tls_failures_total")),
                     time(
                             "certificateEnd",
-                            "When the first of its certificates expires, in seconds since 1970; of https listeners.",
+                            "Earliest expiry time of an https listener's certificates, in seconds since 1970.",
                             ListenerRow::certificateEnd,
                             gauge("headgate_listener_certificate_end_timestamp_seconds"),
                             notInJson()),
                     count(
                             "headTimeouts",
-                            "Heads and TLS handshakes that took too long.",
+                            "Request headers and TLS handshakes that timed out.",
                             row -> row.counted.headTimeouts(),
                             TIMEOUTS.as("head")),
                     count(
                             "bodyTimeouts",
-                            "Bodies that took too long.",
+                            "Request bodies that timed out.",
                             row -> row.counted.bodyTimeouts(),
                             TIMEOUTS.as("body")),
                     counts(
                             "refusedHeads",
-                            "Requests refused for their form, by reason.",
+                            "Requests rejected as malformed, by reason.",
                             ListenerRow::refusedHeads,
                             counter("headgate_listener_requests_refused_total").by("reason")),
                     bytes(
                             "received",
-                            "Bytes that clients of a tcp or udp listener sent.",
+                            "Bytes received from clients of a tcp or udp listener.",
                             row -> row.counted.received(),
                             BYTES.as("received"),
                             shown("RECEIVED").of(LAYER_4)),
                     bytes(
                             "sent",
-                            "Bytes that clients of a tcp or udp listener were sent.",
+                            "Bytes sent to clients of a tcp or udp listener.",
                             row -> row.counted.sent(),
                             BYTES.as("sent"),
                             shown("SENT").of(LAYER_4)),
                     bytes(
                             "spliced",
-                            "How many of these bytes the kernel passed on without copying them, as it does for tcp"
-                                    + " listeners with what comes in bulk.",
+                            "Bytes that the kernel forwarded without copying (splice), as it does for bulk"
+                                    + " transfers on tcp listeners.",
                             row -> row.counted.spliced(),
                             counter("headgate_listener_spliced_bytes_total").of(LAYER_4)),
                     count(
                             "dropped",
-                            "Datagrams that could not be passed on, in either direction; of udp listeners.",
+                            "Datagrams that a udp listener could not forward, in either direction.",
                             row -> row.counted.dropped(),
                             counter("headgate_listener_datagrams_dropped_total").of(LAYER_4),
                             shown("DROPPED").of(LAYER_4)),
@@ -152,7 +152,7 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
                             shown("DROP REASONS").of(LAYER_4)),
                     counts(
                             "cuts",
-                            "Clients of tcp and udp listeners that were sent away before they were done, by reason.",
+                            "Clients of tcp and udp listeners that Headgate disconnected, by reason.",
                             ListenerRow::cuts,
                             counter("headgate_listener_cuts_total").by("reason").of(LAYER_4),
                             shown("SENT AWAY").of(LAYER_4)));

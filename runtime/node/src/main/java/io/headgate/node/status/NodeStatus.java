@@ -78,24 +78,28 @@ public record NodeStatus(
             .with(
                     count(
                             "revision",
-                            "The revision in force.",
+                            "Active configuration revision.",
                             NodeState.InForce::revision,
                             gauge("headgate_config_revision")),
                     time(
                             "applied",
-                            "When it came into force.",
+                            "Time when the revision was applied.",
                             NodeState.InForce::appliedAt,
                             gauge("headgate_config_applied_timestamp_seconds")
-                                    .saying("When the revision in force came into force, in seconds since 1970.")),
+                                    .saying("Time when the active revision was applied, in seconds since 1970.")),
                     text(
                             "summary",
-                            "How many objects of each kind there are.",
+                            "Number of objects of each kind.",
                             row -> row.frontDoor().summary()));
 
     private static final Relation<NodeState.Rejected> REJECTED = Relation.<NodeState.Rejected>of("rejected")
             .with(
-                    time("time", "When it was.", NodeState.Rejected::at),
-                    items("problems", "What is wrong with it.", String.class, NodeState.Rejected::problems));
+                    time("time", "Time of the rejection.", NodeState.Rejected::at),
+                    items(
+                            "problems",
+                            "Errors in the rejected configuration.",
+                            String.class,
+                            NodeState.Rejected::problems));
 
     public static final Relation<NodeStatus> RELATION = Relation.<NodeStatus>of("status")
             .with(
@@ -106,118 +110,121 @@ public record NodeStatus(
                             _ -> Runtime.version().toString()),
                     count(
                             "build",
-                            "Always 1; the labels say what runs.",
+                            "Always 1; the labels give the Headgate and Java versions.",
                             _ -> 1,
                             metric(MetricDescriptor.Type.INFO, "headgate_build_info")
                                     .by("version", "java")
                                     .as(BuildInfo.version(), Runtime.version().toString()),
                             notInJson()),
-                    time("started", "When the process began to serve.", NodeStatus::started),
-                    count("uptimeSeconds", "Seconds since then.", NodeStatus::uptimeSeconds),
+                    time("started", "Time when the process started serving.", NodeStatus::started),
+                    count("uptimeSeconds", "Seconds since the process started serving.", NodeStatus::uptimeSeconds),
                     word(
                             "state",
-                            "What it is doing.",
+                            "Lifecycle state of the node.",
                             Arrays.stream(Phase.values()).map(Phase::code).toList(),
                             row -> row.state.phase().code()),
                     flag(
                             "ready",
-                            "1 while requests are taken, 0 while starting and draining.",
+                            "1 while the node accepts requests, 0 while it is starting or draining.",
                             row -> row.state.phase() == Phase.SERVING,
                             gauge("headgate_ready"),
                             notInJson()),
                     text("file", "The configuration file.", NodeStatus::file),
                     part(
                             "configuration",
-                            "What is in force; null: nothing is yet.",
+                            "Active configuration; null if there is none yet.",
                             CONFIGURATION,
                             row -> row.state.inForce()),
                     counts(
                             "reloads",
-                            "Configurations that came into force (applied), the first included, or did not (rejected).",
+                            "Configuration loads, including the first, by result: applied or rejected.",
                             NodeStatus::reloads,
                             counter("headgate_config_reloads_total").by("result"),
                             notInJson()),
-                    reportedPart("shared", "Null: the configuration is a file.", SharedConfigRow.RELATION),
-                    part("member", "Null: the node keeps no store.", EmbeddedMemberRow.RELATION, NodeStatus::member),
+                    reportedPart(
+                            "shared",
+                            "State of the shared configuration; null if the configuration is a file.",
+                            SharedConfigRow.RELATION),
+                    part(
+                            "member",
+                            "Embedded store member; null if the node has none.",
+                            EmbeddedMemberRow.RELATION,
+                            NodeStatus::member),
                     part(
                             "rejected",
-                            "The last refusal since the configuration came into force; null: there was none.",
+                            "Latest configuration rejected since the active one was applied; null if there is"
+                                    + " none.",
                             REJECTED,
                             row -> row.state.rejected()),
                     flag(
                             "refused",
-                            "1 while the newest configuration is refused and an older one served, 0 while not.",
+                            "1 while the latest configuration is rejected and an older one is active, otherwise"
+                                    + " 0.",
                             row -> row.state.rejected() != null,
                             gauge("headgate_config_refused"),
                             notInJson()),
                     rows(
                             "certificates",
-                            "Certificates that the node shows, and by which it knows others; the one that ends first"
-                                    + " in front.",
+                            "Certificates that the node presents or trusts, earliest expiry first.",
                             CertificateExpiry.RELATION,
                             NodeStatus::certificates),
                     part(
                             "predecessor",
-                            "The process that this one has taken over from; null: none.",
+                            "Process that this one took over from; null if there was no handover.",
                             Predecessor.RELATION,
                             NodeStatus::predecessor),
                     flag(
                             "predecessorEnding",
-                            "1 while the process that this one has taken over from still ends connections.",
+                            "1 while the previous process is still draining connections after a handover.",
                             row -> row.predecessor != null && row.predecessor.isEnding(),
                             gauge("headgate_predecessor_ending"),
                             notInJson()),
-                    text("transport", "How it asks the system for what happens at sockets.", NodeStatus::transport),
-                    count("workers", "Event loops.", NodeStatus::workers, gauge("headgate_workers")),
+                    text("transport", "I/O transport in use, such as epoll.", NodeStatus::transport),
+                    count("workers", "Number of event loops.", NodeStatus::workers, gauge("headgate_workers")),
                     count(
                             "connectionErrors",
-                            "Connections, to clients or endpoints, that ended in an unexpected error.",
+                            "Client or endpoint connections that ended in an unexpected error.",
                             row -> row.stats.connectionErrors(),
                             counter("headgate_connection_errors_total"),
                             notInJson()),
                     rows(
                             "listeners",
-                            "Listeners, in the order of the file; then those that are no longer configured and still"
-                                    + " have connections.",
+                            "Listeners in configuration order, followed by removed listeners that still have"
+                                    + " connections.",
                             ListenerRow.RELATION,
                             NodeStatus::listeners),
                     reportedRows(
                             "forwarded",
                             "Endpoints of listeners whose packets the kernel forwards.",
                             KernelEndpointRow.RELATION),
-                    rows("pools", "Pools, in the order of the file.", PoolRow.RELATION, NodeStatus::pools),
+                    rows("pools", "Pools, in configuration order.", PoolRow.RELATION, NodeStatus::pools),
                     rows(
                             "routes",
-                            "Routes of every host, in the order of the file.",
+                            "Routes of every host, in configuration order.",
                             RouteRow.RELATION,
                             NodeStatus::routes),
-                    reportedRows("limits", "Limits on requests, in the order of the file.", RateLimitRow.RELATION),
+                    reportedRows("limits", "Rate limits, in configuration order.", RateLimitRow.RELATION),
                     reportedPart(
                             "shares",
-                            "How the node stands with limits that all nodes keep together; null: there are none.",
+                            "This node's shares of global rate limits; null if there are no such limits.",
                             QuotaSyncRow.RELATION),
                     reportedRows(
                             "inquiries",
-                            "Listeners that answer Envoys which ask about limits.",
+                            "Listeners that serve Envoy's rate limit service.",
                             RateLimitListenerRow.RELATION),
                     reportedRows(
                             "concurrencyLimits",
-                            "Limits on requests at a time, in the same order.",
+                            "Concurrency limits, in configuration order.",
                             ConcurrencyLimitRow.RELATION),
                     reportedRows(
-                            "scaling",
-                            "How many replicas pools have, in the order of the file.",
-                            ScalingStatus.RELATION),
-                    reportedRows(
-                            "drills",
-                            "Plans of failovers whose readiness somebody has looked at.",
-                            ReadinessStatus.RELATION),
-                    reportedPart("dns", "Null: none is served.", DnsRow.RELATION),
-                    reportedPart("sql", "Null: no clients of PostgreSQL are answered.", SqlRow.RELATION))
+                            "scaling", "Autoscaling state of pools, in configuration order.", ScalingStatus.RELATION),
+                    reportedRows("drills", "Drill plans whose readiness has been checked.", ReadinessStatus.RELATION),
+                    reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
+                    reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION))
             .withAll(FilterTypes.OF_ROUTES.stream()
                     .map(type -> FilterRow.<NodeStatus>column(type, status -> status.filters(type)))
                     .toList())
-            .with(rows("events", "The newest, oldest first.", EventRow.RELATION, NodeStatus::events));
+            .with(rows("events", "Recent events, oldest first.", EventRow.RELATION, NodeStatus::events));
 
     /** A list whose rows a component reports with {@link StatusRows#putAll}. */
     private static <R> StatusColumn<NodeStatus> reportedRows(String name, String help, Relation<R> relation) {
@@ -264,9 +271,9 @@ public record NodeStatus(
     public record Predecessor(long process, Instant time, boolean isEnding) {
         static final Relation<Predecessor> RELATION = Relation.<Predecessor>of("predecessor")
                 .with(
-                        count("process", "The number of the process.", Predecessor::process),
-                        StatusColumn.time("time", "When this one took over.", Predecessor::time),
-                        flag("isEnding", "Whether it is still there, for what was under way.", Predecessor::isEnding));
+                        count("process", "Process ID.", Predecessor::process),
+                        StatusColumn.time("time", "Time of the handover.", Predecessor::time),
+                        flag("isEnding", "Whether the process is still draining connections.", Predecessor::isEnding));
 
         /** The same, as it is at this moment. */
         public Predecessor now() {

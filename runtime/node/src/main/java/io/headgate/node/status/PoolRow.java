@@ -28,11 +28,15 @@ record PoolRow(String name, @Nullable PoolConfig config, List<PoolView> views, L
             .scraping(PoolRow::isConfigured)
             .with(
                     text("name", "The name of the pool.", PoolRow::name),
-                    flag("configured", "Whether it still is; if not, its last connections end.", PoolRow::isConfigured),
-                    text("policy", "As configured; empty when it no longer is.", PoolRow::policy),
+                    flag(
+                            "configured",
+                            "Whether the pool is still configured; if not, its remaining connections are"
+                                    + " draining.",
+                            PoolRow::isConfigured),
+                    text("policy", "Configured load balancing policy; empty if the pool was removed.", PoolRow::policy),
                     count(
                             "panicWorkers",
-                            "Workers that use endpoints which are not available, because too few are.",
+                            "Workers in panic mode: they use unavailable endpoints because too few are available.",
                             row -> row.views.stream().filter(PoolView::inPanic).count(),
                             gauge("headgate_pool_panic_workers")),
                     rows("endpoints", "The endpoints of the pool.", EndpointRow.RELATION, PoolRow::endpoints));

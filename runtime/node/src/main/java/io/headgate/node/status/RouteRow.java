@@ -37,44 +37,48 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
 
     private static final Relation<Histogram> LATENCY = Relation.<Histogram>of("latency")
             .with(
-                    millis("p50Millis", "Half of the responses took no longer.", its -> millisAt(its, 0.5)),
-                    millis("p90Millis", "Nine of ten responses took no longer.", its -> millisAt(its, 0.9)),
-                    millis("p99Millis", "99 of 100 responses took no longer.", its -> millisAt(its, 0.99)));
+                    millis("p50Millis", "Median response time.", its -> millisAt(its, 0.5)),
+                    millis("p90Millis", "90th percentile of the response time.", its -> millisAt(its, 0.9)),
+                    millis("p99Millis", "99th percentile of the response time.", its -> millisAt(its, 0.99)));
 
     static final Relation<RouteRow> RELATION = Relation.<RouteRow>of("route")
             .labelled("host", RouteRow::host)
             .labelled("route", RouteRow::name)
             .with(
-                    text("host", "The pattern of the host.", RouteRow::host, shown("HOST")),
+                    text("host", "Host pattern.", RouteRow::host, shown("HOST")),
                     text("name", "The name of the route.", RouteRow::name, shown("ROUTE")),
-                    text("action", "What it does, such as pool api.", RouteRow::action, shown("ACTION")),
-                    count("responses", "All responses.", row -> row.counted.responses(), shown("RESPONSES")),
+                    text("action", "Action of the route, such as pool api.", RouteRow::action, shown("ACTION")),
+                    count(
+                            "responses",
+                            "Total number of responses.",
+                            row -> row.counted.responses(),
+                            shown("RESPONSES")),
                     number("5xx %", RouteRow::percentFailed),
                     counts(
                             "byClass",
-                            "Responses by class of status: 1xx to 5xx, other.",
+                            "Responses by status class: 1xx to 5xx, or other.",
                             RouteRow::byClass,
                             counter("headgate_route_responses_total").by("code")),
                     distribution(
                             "duration",
-                            "From a request's head to the end of its response.",
+                            "Time from the request headers to the end of the response.",
                             RouteRow::durations,
                             metric(MetricDescriptor.Type.HISTOGRAM, "headgate_route_duration_seconds")),
                     count(
                             "retries",
-                            "Tries after the first.",
+                            "Retries: attempts after the first.",
                             row -> row.counted.retries(),
                             counter("headgate_route_retries_total"),
                             shown("RETRIES")),
                     count(
                             "cancelled",
-                            "Exchanges that the client gave up before the response was complete.",
+                            "Requests that the client cancelled before the response was complete.",
                             row -> row.counted.cancelledByClient(),
                             counter("headgate_route_cancelled_total")),
                     part(
                             "latency",
-                            "Quantiles of the time from a request's head to its response's end; null before the first"
-                                    + " response.",
+                            "Quantiles of the time from the request headers to the end of the response; null"
+                                    + " before the first response.",
                             LATENCY,
                             RouteRow::latency),
                     number("p50 ms", row -> latency(row, "p50Millis")),

@@ -133,7 +133,7 @@ public final class NodeTables implements NodeComponent {
             known = new ArrayList<>();
             known.addAll(RelationTables.of(
                     "nodes",
-                    "Nodes, and what runs there.",
+                    "Nodes, with their versions and state.",
                     NodeStatus.RELATION,
                     _ -> List.of(admin.get().status())));
             known.removeIf(table -> table.name().equals("events"));
@@ -141,7 +141,7 @@ public final class NodeTables implements NodeComponent {
                     .filter(table -> table.name().equals("endpoints"))
                     .map(endpoints -> endpoints.only(
                             "health",
-                            "What each node thinks of each endpoint.",
+                            "Health of each endpoint as seen by each node.",
                             List.of(
                                     "pool",
                                     "site",
@@ -154,7 +154,7 @@ public final class NodeTables implements NodeComponent {
                     .toList());
             known.addAll(RelationTables.of(
                     "events",
-                    "What has happened, the last " + EventLog.CAPACITY + " of each node.",
+                    "Recent events: the last " + EventLog.CAPACITY + " of each node.",
                     EventRow.RELATION,
                     _ -> events.since(0)));
             known.addAll(requests.tables());
@@ -182,7 +182,7 @@ public final class NodeTables implements NodeComponent {
         List<SystemTableDefinition> tables = new ArrayList<>(StoreTables.of(() -> kept));
         tables.addAll(RelationTables.of(
                 "store_members",
-                "Members of the store that this node asks, and how they are.",
+                "Store members that this node connects to, and their status.",
                 StoreStatusRow.RELATION,
                 _ -> StoreStatusRow.of(Objects.requireNonNull(node).store(), PATIENCE)));
         return tables;
@@ -254,9 +254,9 @@ public final class NodeTables implements NodeComponent {
         } catch (IOException e) {
             events.publish(
                     NodeEvent.Kind.PROBLEM,
-                    "node.gossip: " + BoundAddresses.shown(address) + ": " + e.getMessage()
-                            + " (expected: a port that is free for TCP, too); what other nodes ask by SQL stays without"
-                            + " this one's answer");
+                    "node.gossip: cannot listen on " + BoundAddresses.shown(address) + ": " + e.getMessage()
+                            + ". The port must also be free for TCP. SQL queries on other nodes will not include"
+                            + " this node's rows.");
         }
     }
 
