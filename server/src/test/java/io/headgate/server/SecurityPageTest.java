@@ -10,51 +10,51 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Checks that every promise in docs/security.md has a test. */
+/** Checks that every guarantee in docs/security.md has a test. */
 class SecurityPageTest {
-    /** The test class and method of each promise, by its first words. */
+    /** The test class and method of each guarantee, by its first words. */
     private static final Map<String, String> TESTS = Map.ofEntries(
-            entry("Each page of the", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
-            entry("Without `admin.tokens` nobody", "NodeAdminTest onlyReadingIsAllowed"),
-            entry("Without `admin.tokens` pages", "NodeAdminTest aHostThatIsNotLoopbackByItselfIsRefused"),
+            entry("Every admin API path", "ConfigApiTest whoMayNotIsToldWhatItTakesAndNothingChanges"),
+            entry("Without `admin.tokens`, the", "NodeAdminTest onlyReadingIsAllowed"),
+            entry("Without `admin.tokens`, web", "NodeAdminTest aHostThatIsNotLoopbackByItselfIsRefused"),
             entry("An admin address", "BrokenFilesTest everyProblemIsReportedAtItsPlaceAndNothingElse"),
             entry(
-                    "A token that is taken out",
+                    "A token removed from the",
                     "NodeConfigWatcherTest aTokenThatIsTakenOutIsGoneWhateverBecomesOfTheSharedConfiguration"),
-            entry("A token is sent", "StatusCommandTest aTokenIsShownWithoutTlsOnThisMachineOnly"),
+            entry("The CLI sends", "StatusCommandTest aTokenIsShownWithoutTlsOnThisMachineOnly"),
             entry(
                     "Every change",
                     "AdminServerTest everyChangeIsInTheLogWithTheAddressItCameFromAlsoOneThatFailedInside"),
-            entry("Whoever is refused", "AdminServerTest whoIsRefusedAgainAndAgainIsCountedAndHidesNobodyElse"),
+            entry("Repeated denied", "AdminServerTest whoIsRefusedAgainAndAgainIsCountedAndHidesNobodyElse"),
             entry("A store with", "TlsTest aClientWithoutCertificateIsRefusedWhereOneIsAskedFor"),
-            entry("A store that asks", "OpenStoreTest itGoesOnAndSaysWhatThatMeansAtTheStart"),
+            entry("A store that other", "OpenStoreTest itGoesOnAndSaysWhatThatMeansAtTheStart"),
             entry("Without TLS", "StoreUsageTest badUsageSaysWhatWasGivenAndWhatWasExpected"),
-            entry("Over TLS", "StoreMembersTest whoHasAnotherNamesCertificateOfTheSameAuthorityIsNotListenedTo"),
+            entry("With TLS", "StoreMembersTest whoHasAnotherNamesCertificateOfTheSameAuthorityIsNotListenedTo"),
             entry(
-                    "The folder of a store",
+                    "The store's directory",
                     "PrivateStoreTest whatAStoreWritesIsItsOwnersAndSoIsWhatAnEarlierVersionLeft"),
             entry("A secret file", "SecretFileTest aSecretThatOthersMayReadIsRefused"),
-            entry("Old messages", "GossipTest whatIsPlayedAgainBringsNobodyBack"),
-            entry("Fields by which", "SpellingsTest noSpellingOfAFieldThatIsNotTheClientsIsBelieved"),
-            entry("Whatever a route refuses", "SpellingsTest noSpellingReachesWhatARouteRefusesOrDoesNotGive"),
-            entry("Dots behind", "RequestPathTest dotsBehindEncodedSlashesDoNotLeadOutOfWhatARouteGivesOut"),
-            entry("A field that a route", "TrailersTest whatARouteRemovesOrSetsInRequestsIsNoTrailerEither"),
+            entry("Replayed", "GossipTest whatIsPlayedAgainBringsNobodyBack"),
+            entry("Forwarding headers", "SpellingsTest noSpellingOfAFieldThatIsNotTheClientsIsBelieved"),
+            entry("A path that a route blocks", "SpellingsTest noSpellingReachesWhatARouteRefusesOrDoesNotGive"),
+            entry("Dot segments", "RequestPathTest dotsBehindEncodedSlashesDoNotLeadOutOfWhatARouteGivesOut"),
+            entry("A header that a route", "TrailersTest whatARouteRemovesOrSetsInRequestsIsNoTrailerEither"),
             entry(
                     "An upstream connection",
                     "ConnectionBindingTest anAuthenticatedConnectionServesOnlyItsClientAndClosesWithIt"),
             entry("A forged", "PersistenceTest aForgedOrForeignCookieIsIgnoredAndReplaced"),
             entry(
-                    "While the nodes' secret",
+                    "During secret rotation,",
                     "SecretRotationTest noClientLosesItsEndpointAndNoNodeAnotherAlsoWhileOneIsWithoutTheStore"),
             entry("A node with `node.files`", "AllowedDirectoriesTest nothingElseIsEvenOpened"),
-            entry("What was applied", "UnusualTextTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
-            entry("What somebody has", "DisplayTextTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
-            entry("Nothing that a client", "MetricsTest aScrapeGivesEveryListedMetricAndNoOther"));
+            entry("An applied config", "UnusualTextTest whatWasAppliedIsGotAndAppliedAgainTheSame"),
+            entry("User-supplied text", "DisplayTextTest textIsOneLineThatMovesNothingAndStaysAsItIs"),
+            entry("Client input never", "MetricsTest aScrapeGivesEveryListedMetricAndNoOther"));
 
     @Test
     void everyPromiseHasItsTest() throws IOException {
         List<String> promises = Files.readAllLines(Path.of("../docs/security.md")).stream()
-                .dropWhile(line -> !line.equals("| promise |"))
+                .dropWhile(line -> !line.equals("| Guarantee |"))
                 .skip(2)
                 .toList();
         assertThat(promises).hasSameSizeAs(TESTS.entrySet());
