@@ -50,7 +50,7 @@ class LibrariesTest {
     @Test
     void wholeExamplesOfTheirPagesCompile(@TempDir Path folder) throws IOException {
         List<String> sources = new ArrayList<>();
-        for (String page : List.of("property", "simulation", "transactions")) {
+        for (String page : List.of("internals/property-testing", "internals/simulation", "reference/transactions")) {
             MatchResult example = EXAMPLE.matcher(Files.readString(Path.of("../docs", page + ".md")))
                     .results()
                     .findFirst()

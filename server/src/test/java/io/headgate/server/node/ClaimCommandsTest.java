@@ -88,7 +88,7 @@ class ClaimCommandsTest {
                 .filter(promise -> promise != NamedGuarantee.ITS_OWN)
                 .map(promise -> "| `" + promise.word() + "` | " + promise.meaning() + " |\n")
                 .collect(Collectors.joining());
-        assertThat(Files.readString(Path.of("../docs/internals/coordination.md")))
+        assertThat(Files.readString(Path.of("../docs/reference/coordination.md")))
                 .contains(pieces)
                 .contains(promises);
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * are merged. Only the owner calls {@link #sync} and {@link #close}.
  *
  * <p>Where syncs are rare and short the owner waits by itself, when it has done what it does now: waking a thread and
- * being woken by it costs as much as such a sync (docs/benchmarks.md, "before"). Whoever is busy, or has a slow disk,
+ * being woken by it costs as much as such a sync. Whoever is busy, or has a slow disk,
  * has better things to do meanwhile.
  */
 final class DiskSyncer {
