@@ -277,7 +277,7 @@ class SecretRotationTest {
             """.formatted(port, String.join(", ", endpoints)));
         String[] command = {"run", file.toString(), "--workers", "1", "--data", data.toString()};
         Run none = RunningStore.headgate("secret", "rotate", "--data", data.toString());
-        assertThat(none.err()).contains("persistence-secret is not there (expected: the folder of headgate run --data");
+        assertThat(none.err()).contains("persistence-secret does not exist. Use the data directory");
 
         var edge = new Edge(started(LiveCommand.start(command)), port);
         edge.command().await("ready:");
