@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate canary}: the commands that run synthetic checks against a service and report the results. */
 @Command(
         name = "canary",
-        description = "Measure what the clients of a service meet: best at a site of which the service has nothing.",
+        description = "Measure outages, RTO and RPO as a service's clients see them. Best run from a third site.",
         subcommands = {CanaryReportCommand.class, CanaryRunCommand.class},
         mixinStandardHelpOptions = true)
 public final class CanaryCommand implements Runnable {

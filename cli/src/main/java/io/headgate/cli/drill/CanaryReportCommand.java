@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate canary report}: summarises the recorded results of synthetic checks. */
 @Command(
         name = "report",
-        description = "Say what a canary's log means, also while it is written: outages, and what a failover cost.",
+        description = "Report outages, RTO and lost writes from a canary log. The canary may still be running.",
         mixinStandardHelpOptions = true)
 final class CanaryReportCommand implements Callable<Integer> {
     private static final DurationBounds SLOW = new DurationBounds(Duration.ofMillis(1), Duration.ofMinutes(1));
@@ -38,19 +38,19 @@ final class CanaryReportCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "LOG", description = "What headgate canary run has written.")
+    @Parameters(index = "0", paramLabel = "LOG", description = "The log file of headgate canary run.")
     private Path log = Path.of("");
 
-    @Option(names = "--from", paramLabel = "SITE", description = "The site that served until the failover.")
+    @Option(names = "--from", paramLabel = "SITE", description = "The site that served clients before the failover.")
     private @Nullable String from;
 
-    @Option(names = "--to", paramLabel = "SITE", description = "The site that served after it.")
+    @Option(names = "--to", paramLabel = "SITE", description = "The site that served clients after the failover.")
     private @Nullable String to;
 
     @Option(
             names = "--site",
             paramLabel = "ADDRESS=SITE",
-            description = "Clients find this site at this address; may be given again. Not needed where the log has the"
+            description = "Maps an address to its site. Repeatable. Not needed if the canary ran with --site-header."
                     + " sites.")
     private Map<String, String> sites = new LinkedHashMap<>();
 
@@ -58,14 +58,14 @@ final class CanaryReportCommand implements Callable<Integer> {
             names = "--last",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "Look at the log's last part only; at all of it unless given.")
+            description = "Analyse only this much of the end of the log (default: the whole log).")
     private @Nullable Duration last;
 
     @Option(
             names = "--slow",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "An answer that takes longer is slow; 1s unless given.")
+            description = "Count responses that take longer than this as slow (default: 1s).")
     private Duration slow = Duration.ofSeconds(1);
 
     @Mixin
@@ -78,7 +78,7 @@ final class CanaryReportCommand implements Callable<Integer> {
             DurationConverter.check(spec, "--last", last, LAST);
         }
         if ((from == null) != (to == null)) {
-            throw new ParameterException(spec.commandLine(), "--from, --to (expected: both or none)");
+            throw new ParameterException(spec.commandLine(), "--from and --to must be used together.");
         }
         try {
             CanaryLog looked = last == null ? CanaryLog.read(log) : CanaryLog.last(log, last);

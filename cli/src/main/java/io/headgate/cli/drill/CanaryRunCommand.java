@@ -43,8 +43,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run",
         description = {
-            "Write and read through a service's front door once a second, and log what came of it.",
-            "PUTs a new id to URL/ID and GETs it from there: once by a client that asks DNS each time, and once by one"
+            "Write to and read from a service once a second, and log the results.",
+            "Each probe PUTs a new id to URL/ID and GETs it back. One client queries DNS for every probe, and"
+                    + " another caches the address for its TTL. On exit, the canary reports which acknowledged"
+                    + " writes were lost."
                     + " that keeps the address for its time to live. Whoever ends it with Ctrl-C is told which of the"
                     + " writes are gone."
         },
@@ -63,72 +65,73 @@ final class CanaryRunCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "URL",
-            description = "Where the service keeps what the canary writes: https://shop.example.com/canary.")
+            description =
+                    "The base URL at which the service stores test writes, such as https://shop.example.com/canary.")
     private String url = "";
 
     @Option(
             names = "--log",
             paramLabel = "FILE",
             required = true,
-            description = "Where to write what was met, a line of JSON each. A log that is there goes on.")
+            description = "The log file, in JSON Lines format. An existing log is appended to.")
     private Path log = Path.of("");
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "What the log calls the service; the URL's host unless given.")
+            description = "The service's name in the log (default: the URL's host).")
     private @Nullable String name;
 
     @Option(
             names = "--every",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "From one probe of a client to its next, 100ms..1m; 1s unless given.")
+            description = "Interval between the probes of each client, 100ms..1m (default: 1s).")
     private Duration every = Duration.ofSeconds(1);
 
     @Option(
             names = "--for",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "End after this time; on Ctrl-C unless given.")
+            description = "Stop after this time (default: run until Ctrl-C).")
     private @Nullable Duration time;
 
     @Option(
             names = "--method",
             paramLabel = "METHOD",
-            description = "How an id is written: PUT or POST to URL/ID; PUT unless given.")
+            description = "The HTTP method for writes, PUT or POST (default: PUT).")
     private String method = "PUT";
 
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
-            description = "A header of every request; may be given again.")
+            description = "A header to send with every request. Repeatable.")
     private Map<String, String> headers = new LinkedHashMap<>();
 
     @Option(
             names = "--site-header",
             paramLabel = "NAME",
-            description = "The answers' header that says which site has served them; without it, addresses tell.")
+            description = "The response header that names the serving site (default: identify sites by address).")
     private @Nullable String siteHeader;
 
     @Option(
             names = "--name-server",
             paramLabel = "ADDRESS",
-            description = "Ask this name server, ADDRESS or ADDRESS:PORT, and not those of this machine; may be given"
-                    + " again.")
+            description =
+                    "A name server to query, as ADDRESS or ADDRESS:PORT (default: the system resolver). Repeatable."
+                            + " again.")
     private List<String> nameServers = List.of();
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "The authority that signed the service's certificate; one that this machine trusts unless"
-                    + " given.")
+            description = "The CA that signed the service's certificate (default: the system's CAs)." + " given.")
     private Path authority = TrustedCas.SYSTEM;
 
     @Option(
             names = "--keepers",
             paramLabel = "N",
-            description = "Clients that keep an address, 1..100; 1 unless given.")
+            description = "Number of clients that cache DNS responses, 1..100 (default: 1).")
     private int keepers = 1;
 
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -151,11 +154,11 @@ final class CanaryRunCommand implements Callable<Integer> {
         Signals.on("TERM", stopped::countDown);
         PrintWriter out = spec.commandLine().getOut();
         try (Canary canary = Canary.start(probing, vantage, log)) {
-            out.println("writing to " + log + (time == null ? "; Ctrl-C ends it" : ""));
+            out.println("writing to " + log + (time == null ? "; press Ctrl-C to stop" : ""));
             out.flush();
             await(canary);
             canary.stop();
-            out.println("looking for what was written");
+            out.println("checking for lost writes");
             out.flush();
             int _ = canary.audit();
             IOException failure = canary.failure();

@@ -48,10 +48,12 @@ final class CanaryText {
                     client.rtoMillis() == null ? "-" : seconds(client.rtoMillis()));
         }
         Double stale = measured.stalePercent();
-        return "RTO " + (rto == null ? "unknown: not every client got to the new site" : seconds(rto))
+        return "RTO " + (rto == null ? "unknown: some clients did not reach the target site" : seconds(rto))
                 + (atLeast == null ? "" : ", at least " + seconds(atLeast))
                 + (phases.isEmpty() ? "" : ": " + phases) + "\n"
-                + (stale == null ? "" : String.format(Locale.ROOT, "old address kept for too long: %.0f%%%n", stale))
+                + (stale == null
+                        ? ""
+                        : String.format(Locale.ROOT, "probes sent to the old address after its TTL: %.0f%%%n", stale))
                 + clients.render();
     }
 
@@ -62,16 +64,16 @@ final class CanaryText {
     private static String lost(Lost lost) {
         String ids = lost.ids().stream().limit(SHOWN_IDS).collect(Collectors.joining(", "));
         int more = lost.ids().size() - SHOWN_IDS;
-        return lost.ids().size() + " of " + lost.acknowledged() + " acknowledged writes are gone"
+        return lost.ids().size() + " of " + lost.acknowledged() + " acknowledged writes were lost"
                 + (lost.ids().isEmpty() ? "" : ", RPO " + seconds(lost.rpoMillis()) + ": " + ids)
                 + (more > 0 ? " and " + more + " more" : "")
-                + (lost.unknown() == 0 ? "" : "; " + lost.unknown() + " were not looked for") + "\n";
+                + (lost.unknown() == 0 ? "" : "; " + lost.unknown() + " were not checked") + "\n";
     }
 
     private static String served(FailoverMeasurement measured) {
         return String.format(
                 Locale.ROOT,
-                "errors in %.1f s, in %.1f s of them reads worked; slow in %.1f s%n",
+                "errors for %.1f s (reads still worked for %.1f s of that); slow responses for %.1f s%n",
                 measured.errorSeconds(),
                 measured.readOnlySeconds(),
                 measured.slowSeconds());
@@ -86,7 +88,7 @@ final class CanaryText {
                     outage.client(),
                     time(outage.begin()),
                     end == null
-                            ? "goes on"
+                            ? "ongoing"
                             : seconds(Duration.between(outage.begin(), end).toMillis()),
                     DisplayText.text(outage.problem()));
         }

@@ -12,8 +12,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         description = {
-            "Check a plan, and ask nobody.",
-            "Finds circles, steps that nobody could put back, names of nothing, promotions without a fence, and steps"
+            "Validate a drill plan without contacting anything.",
+            "Finds dependency cycles, commands without an undo, undefined names, promotions without a fence, and"
+                    + " concurrent steps that change the same thing."
                     + " that may run at once and change the same."
         },
         mixinStandardHelpOptions = true)

@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cleanup",
         description = {
-            "Remove what rehearsals have left whose process was killed: copies, networks, files.",
-            "Those that go on are left alone."
+            "Remove the sandboxes and data store copies that killed rehearsals left behind.",
+            "Running rehearsals are not affected."
         },
         mixinStandardHelpOptions = true)
 final class DrillCleanUpCommand implements Callable<Integer> {
@@ -28,7 +28,10 @@ final class DrillCleanUpCommand implements Callable<Integer> {
     @Mixin
     private DrillCommand.PlanFile plan = new DrillCommand.PlanFile();
 
-    @Option(names = "--folder", paramLabel = "DIR", description = "As the rehearsal was told.")
+    @Option(
+            names = "--folder",
+            paramLabel = "DIR",
+            description = "The rehearsal's --folder (default: ~/.local/state/headgate/drills).")
     private Path folder = DrillCommand.folder();
 
     @Override
@@ -39,7 +42,7 @@ final class DrillCleanUpCommand implements Callable<Integer> {
                 removed.forEach(spec.commandLine().getOut()::println);
                 spec.commandLine()
                         .getOut()
-                        .println(removed.isEmpty() ? "nothing was left" : removed.size() + " removed");
+                        .println(removed.isEmpty() ? "nothing to remove" : removed.size() + " removed");
                 spec.commandLine().getOut().flush();
                 return CommandLine.ExitCode.OK;
             } catch (IOException e) {

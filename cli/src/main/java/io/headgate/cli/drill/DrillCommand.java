@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate drill}: the commands for rehearsed and real failovers to another site. */
 @Command(
         name = "drill",
-        description = "Rehearse and carry out failovers to another site, as a plan says it.",
+        description = "Rehearse and run failovers to another site, following a drill plan.",
         subcommands = {
             DrillNewCommand.class,
             DrillCheckCommand.class,
@@ -76,7 +76,10 @@ public final class DrillCommand implements Runnable {
         @Spec(Spec.Target.MIXEE)
         private CommandSpec spec = CommandSpec.create();
 
-        @Parameters(index = "0", paramLabel = "PLAN", description = "A plan's file; headgate drill new writes one.")
+        @Parameters(
+                index = "0",
+                paramLabel = "PLAN",
+                description = "The drill plan file. headgate drill new generates one.")
         private Path file = Path.of("");
 
         Path file() {
@@ -156,13 +159,13 @@ public final class DrillCommand implements Runnable {
             try (StoreMember member = start.start(journal, client::warn);
                     Store store = new MemberStore(member.member(), PATIENCE)) {
                 client.warn("the journal is in " + journal
-                        + "; headgate drill status, stop and skip find it by --endpoints "
+                        + "; to use headgate drill status, stop or skip, add --endpoints "
                         + BoundAddresses.shown(member.clientAddress()));
                 return work.with(store);
             }
         } catch (IOException e) {
-            return client.failed(journal + ": " + e.getMessage()
-                    + " (expected: a folder that no other drill uses; --folder names another)");
+            return client.failed("Cannot open the journal in " + journal + ": " + e.getMessage()
+                    + ". If another drill uses that directory, choose a different one with --folder.");
         } catch (Unavailable | IllegalStateException failed) {
             return client.failed(String.valueOf(failed.getMessage()));
         }

@@ -26,16 +26,19 @@ final class DrillConsole {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Option(names = "--yes", description = "Say yes to all that the plan asks.")
+    @Option(names = "--yes", description = "Answer yes to every confirmation.")
     private boolean isYes;
 
-    @Option(names = "--report", paramLabel = "FILE", description = "Write a page with a timeline, as HTML.")
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Also write the report, with a timeline, as an HTML page.")
     private @Nullable Path page;
 
     @Option(
             names = "--folder",
             paramLabel = "DIR",
-            description = "For copies and logs; ~/.local/state/headgate/drills unless given.")
+            description = "Directory for copies, logs and the journal (default: ~/.local/state/headgate/drills).")
     private Path folder = DrillCommand.folder();
 
     /** A drill that is carried out. */
@@ -101,7 +104,7 @@ final class DrillConsole {
             drills.say(run, new OperatorSignal(OperatorSignal.YES, step, ConfigCommit.user()));
             return;
         }
-        client.warn("yes or no, here or by headgate drill confirm " + step);
+        client.warn("Type yes or no, or run: headgate drill confirm " + step);
         Console console = System.console();
         if (console != null && console.isTerminal()) {
             // A line cannot be waited for with an end, and the process must not wait for this one.
@@ -121,7 +124,7 @@ final class DrillConsole {
                                 ConfigCommit.user()));
                 return;
             }
-            console.printf("yes or no%n");
+            console.printf("Type yes or no.%n");
         }
     }
 }

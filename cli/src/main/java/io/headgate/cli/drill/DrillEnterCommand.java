@@ -17,16 +17,22 @@ import picocli.CommandLine.Spec;
 /** {@code headgate drill enter}: runs a command inside a rehearsal's sandbox. */
 @Command(
         name = "enter",
-        description = "Look into a rehearsal that is under way on this machine: run a command inside, or a shell.",
+        description = "Open a shell, or run a command, in the sandbox of a rehearsal that is running on this machine.",
         mixinStandardHelpOptions = true)
 final class DrillEnterCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--folder", paramLabel = "DIR", description = "As the rehearsal was told.")
+    @Option(
+            names = "--folder",
+            paramLabel = "DIR",
+            description = "The rehearsal's --folder (default: ~/.local/state/headgate/drills).")
     private Path folder = DrillCommand.folder();
 
-    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "Its words, behind --; a shell unless given.")
+    @Parameters(
+            paramLabel = "COMMAND",
+            arity = "0..*",
+            description = "The command and its arguments, after -- (default: sh).")
     private List<String> command = List.of("sh");
 
     @Override
@@ -36,7 +42,8 @@ final class DrillEnterCommand implements Callable<Integer> {
             if (opened.size() != 1) {
                 return CommandError.say(
                         spec,
-                        folder + ": " + opened.size() + " rehearsals are under way (expected: one; --folder names where"
+                        "Found " + opened.size() + " running rehearsals in " + folder
+                                + ", but need exactly one. Pass the --folder that the rehearsal uses."
                                 + " another has its copies)");
             }
             var words = new ArrayList<>(opened.values().iterator().next());

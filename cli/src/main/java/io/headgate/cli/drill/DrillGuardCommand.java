@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "guard",
         description = {
-            "Stand beside a PostgreSQL server, and end it when its site may not take writes any more.",
-            "Runs until SIGTERM, which shuts a primary down and gives its right back."
+            "Run the fencing agent on a PostgreSQL server's machine. It stops the server when its site may no"
+                    + " longer accept writes.",
+            "Runs until SIGTERM, which shuts a primary down and releases its write lease."
         },
         mixinStandardHelpOptions = true)
 final class DrillGuardCommand implements Callable<Integer> {
@@ -34,13 +35,16 @@ final class DrillGuardCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Parameters(index = "1", paramLabel = "STORE", description = "One of the plan's stores, with guard: in it.")
+    @Parameters(index = "1", paramLabel = "STORE", description = "A data store of the plan that sets guard.")
     private String name = "";
 
     @Parameters(index = "2", paramLabel = "SITE", description = "The site whose server is on this machine.")
     private String site = "";
 
-    @Option(names = "--user", paramLabel = "USER", description = "The server's user; who runs this unless given.")
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            description = "OS user that PostgreSQL runs as (default: the current user).")
     private String user = System.getProperty("user.name", "");
 
     /** What is guarded. */
@@ -52,7 +56,8 @@ final class DrillGuardCommand implements Callable<Integer> {
             DataStoreSpec spec = valid.plan().stores().get(name);
             Guarded guarded = spec instanceof DataStoreSpec.Postgres postgres ? guarded(postgres) : null;
             return guarded == null
-                    ? client.failed(name + " at " + site + " (expected: a PostgreSQL server of the plan's stores, and"
+                    ? client.failed("The plan has no guarded PostgreSQL server for " + name + " at " + site
+                            + ". Check both names, and set guard (such as guard: 10s) in the data store."
                             + " guard: 10s in its store)")
                     : client.withStore(store -> guard(guarded, store));
         });

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "preview",
         description = {
-            "Show what a plan would do, in which order, and how long that has taken before.",
-            "Steps of one group may run at once."
+            "Show a plan's steps in order, and how long they took in earlier drills. Changes nothing.",
+            "Steps in the same group may run concurrently."
         },
         mixinStandardHelpOptions = true)
 final class DrillPreviewCommand implements Callable<Integer> {
@@ -37,7 +37,7 @@ final class DrillPreviewCommand implements Callable<Integer> {
             description = "failover, disaster, failback, rejoin or practice (default: failover).")
     private RunKind kind = RunKind.FAILOVER;
 
-    @Option(names = "--offline", description = "Ask no store: without the times of earlier drills.")
+    @Option(names = "--offline", description = "Do not contact the store; omit the durations of earlier drills.")
     private boolean isOffline;
 
     @Override
@@ -65,7 +65,7 @@ final class DrillPreviewCommand implements Callable<Integer> {
         Long expected = preview.expectedMillis();
         client.print(
                 table.render()
-                        + (expected == null ? "" : "all of it usually takes " + DrillText.millis(expected) + "\n"),
+                        + (expected == null ? "" : "typical total duration: " + DrillText.millis(expected) + "\n"),
                 preview);
         return CommandLine.ExitCode.OK;
     }

@@ -15,8 +15,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "resume",
         description = {
-            "Go on with the drill that is under way, when whoever carried it out is gone.",
-            "Any machine can that reaches the store, and has the files and programs that the plan names. If the plan"
+            "Continue an unfinished drill after the process that ran it has died.",
+            "Works from any machine that reaches the store and has the plan's files and programs. If the plan names"
+                    + " a configuration file, resume on the original machine and pass PLAN."
                     + " names a configuration, the drill is one of this machine, and PLAN has to be given."
         },
         mixinStandardHelpOptions = true)
@@ -24,7 +25,7 @@ final class DrillResumeCommand implements Callable<Integer> {
     @Mixin
     private DrillConsole runner = new DrillConsole();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PLAN", description = "The plan's file.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PLAN", description = "The drill plan file.")
     private @Nullable Path file;
 
     @Override

@@ -25,9 +25,8 @@ final class DrillRunCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description =
-                    "Start despite critical findings or a blackout." + " For disaster: abandon a run that is not over."
-                            + " For rejoin: stop a former primary that is running again.")
+            description = "Start despite critical findings or a blackout." + " For disaster: abandon an unfinished run."
+                    + " For rejoin: stop a former primary that is running again.")
     private boolean isForced;
 
     private final LostSite lost = new LostSite();
@@ -50,19 +49,17 @@ final class DrillRunCommand implements Callable<Integer> {
                 named(
                         "rehearse",
                         RunKind.REHEARSAL,
-                        "Have copies of everything fail over, in a network of their own. Production is only read."),
+                        "Rehearse a failover on copies in a sandbox (network namespace). Production is only read."),
                 named(
                         "failover",
                         RunKind.FAILOVER,
-                        "Move to the plan's other site while both are there. Nothing is lost; what fails is put back."),
+                        "Run a planned failover while both sites are up. Loses no writes, and rolls back on failure"
+                                + " until the new primary accepts a write."),
                 named(
                         "disaster",
                         RunKind.DISASTER,
-                        "Move to the plan's other site when the first one is gone, with what it had not passed on."),
-                named(
-                        "failback",
-                        RunKind.FAILBACK,
-                        "Move back, once the old site has what was written since it was left."),
+                        "Fail over after a site is lost. Writes that it had not replicated are lost."),
+                named("failback", RunKind.FAILBACK, "Fail back to the original site once it has caught up."),
                 named(
                         "rejoin",
                         RunKind.REJOIN,
@@ -70,7 +67,8 @@ final class DrillRunCommand implements Callable<Integer> {
                 named(
                         "practice",
                         RunKind.PRACTICE,
-                        "Move a small share of the clients for a while, as the plan's practice says. They come back by"
+                        "Run a partial failover: move the share of clients set in the plan's practice, then"
+                                + " move them back."
                                 + " themselves."));
     }
 

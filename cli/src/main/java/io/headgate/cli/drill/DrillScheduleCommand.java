@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "schedule",
         description = {
-            "Have nodes practise a plan by themselves, at the times that its practice says.",
-            "They keep it as it is now: schedule it again when it has changed."
+            "Schedule partial failovers, which the nodes run at the times in the plan's practice section.",
+            "The nodes use a copy of the plan. Run this command again after you change the plan."
         },
         mixinStandardHelpOptions = true)
 final class DrillScheduleCommand implements Callable<Integer> {
@@ -23,7 +23,7 @@ final class DrillScheduleCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Option(names = "--remove", description = "Have them do so no more.")
+    @Option(names = "--remove", description = "Remove the plan's schedule.")
     private boolean isRemoved;
 
     @Override
@@ -32,13 +32,17 @@ final class DrillScheduleCommand implements Callable<Integer> {
             String name = valid.plan().name();
             var drills = new DrillStore(store);
             if (isRemoved) {
-                return drills.unschedule(name) ? CommandLine.ExitCode.OK : client.failed(name + " was not scheduled");
+                return drills.unschedule(name)
+                        ? CommandLine.ExitCode.OK
+                        : client.failed("Plan " + name + " is not scheduled.");
             }
             if (valid.plan().practice() == null) {
-                return client.failed("practice: missing (expected: practice: { share: 5%, for: 10m, days: [tue] })");
+                return client.failed(
+                        "The plan has no practice section. Add one, such as practice: { share: 5%, for: 10m,"
+                                + " days: [tue] }");
             }
             drills.schedule(name, valid.text());
-            client.print("nodes practise " + name + " from now on\n");
+            client.print("scheduled partial failovers of " + name + "\n");
             return CommandLine.ExitCode.OK;
         }));
     }

@@ -34,7 +34,11 @@ final class DrillSignalCommand implements Callable<Integer> {
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "STEP", description = "As headgate drill status names it.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "STEP",
+            description = "The step's name, as headgate drill status shows it.")
     private String step = "";
 
     private DrillSignalCommand(String word) {
@@ -43,16 +47,19 @@ final class DrillSignalCommand implements Callable<Integer> {
 
     static List<CommandLine> all() {
         return List.of(
-                named("confirm", OperatorSignal.YES, "Say yes to a step that asks, of the drill that is under way."),
-                named("deny", OperatorSignal.NO, "Say no to it."),
+                named("confirm", OperatorSignal.YES, "Answer yes to a confirm step of the running drill."),
+                named(
+                        "deny",
+                        OperatorSignal.NO,
+                        "Answer no to a confirm step of the running drill, which fails the step."),
                 named(
                         "skip",
                         OperatorSignal.SKIP,
-                        "Have a step count as done that fails all the time, once you have done it by hand."),
+                        "Mark a step that keeps failing as done, after you have done it by hand."),
                 named(
                         "stop",
                         OperatorSignal.STOP,
-                        "Have everything put back that the drill under way has changed, if it still can."));
+                        "Stop the running drill and roll it back, if a rollback is still possible."));
     }
 
     private static CommandLine named(String name, String word, String description) {
@@ -67,14 +74,14 @@ final class DrillSignalCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     word.equals(OperatorSignal.STOP)
-                            ? step + " (expected: no step, as all of them are put back)"
-                            : "no step (expected: one of headgate drill status)");
+                            ? "Unexpected step " + step + ": stop rolls back all steps."
+                            : "Missing STEP. Run headgate drill status to list the steps.");
         }
         return client.withStore(store -> {
             var drills = new DrillStore(store);
             Optional<RunRecord> run = drills.active();
             if (run.isEmpty()) {
-                return client.failed("no drill is under way (expected: one; headgate drill status)");
+                return client.failed("No drill is in progress. Run headgate drill status to list earlier drills.");
             }
             RunStatus standing = RunStatus.of(store).orElse(null);
             String wrong = standing == null ? null : wrong(standing);
@@ -83,7 +90,7 @@ final class DrillSignalCommand implements Callable<Integer> {
             }
             drills.say(run.get().id(), new OperatorSignal(word, step, ConfigCommit.user()));
             if (standing != null && standing.runner() == null) {
-                client.warn("nobody carries the drill out: headgate drill resume");
+                client.warn("No process is running the drill. Continue it with headgate drill resume.");
             }
             return CommandLine.ExitCode.OK;
         });
@@ -92,8 +99,8 @@ final class DrillSignalCommand implements Callable<Integer> {
     /** Why nobody would listen; null: somebody does. */
     private @Nullable String wrong(RunStatus standing) {
         if (standing.run().kind().equals(RunKind.REHEARSAL.word())) {
-            return "drill " + standing.run().id() + " is a rehearsal (expected: that its process is ended, "
-                    + standing.runner() + ")";
+            return "drill " + standing.run().id() + " is a rehearsal. To end it, stop its process: "
+                    + standing.runner();
         }
         // A plan that cannot be read here has no steps to compare with.
         if (step.isEmpty() || standing.steps().isEmpty()) {
@@ -104,12 +111,14 @@ final class DrillSignalCommand implements Callable<Integer> {
                 .findFirst()
                 .orElse(null);
         if (its == null) {
-            return step + " (expected: one of "
+            return "Unknown step " + step + " (expected: one of "
                     + standing.steps().stream().map(RunStatus.StepStatus::step).collect(Collectors.joining(", "))
                     + ")";
         }
         return word.equals(OperatorSignal.SKIP) && !its.canBeSkipped()
-                ? step + " is " + its.state() + " (expected: a step that is under way, and does not decide who takes"
+                ? "Cannot skip " + step + " (state: " + its.state()
+                        + "). Only a step in progress can be skipped, and not one that decides which site"
+                        + " accepts writes."
                         + " writes)"
                 : null;
     }

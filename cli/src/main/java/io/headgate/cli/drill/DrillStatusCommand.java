@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 /** {@code headgate drill status}: shows the state of drill runs. */
 @Command(
         name = "status",
-        description = "Show how the drill stands that is under way, and the last ones.",
+        description = "Show the progress of the current drill, and list recent drills.",
         mixinStandardHelpOptions = true)
 final class DrillStatusCommand implements Callable<Integer> {
     private static final int SHOWN = 10;
@@ -35,7 +35,7 @@ final class DrillStatusCommand implements Callable<Integer> {
             List<RunRecord> runs = new DrillStore(store).runs();
             RunStatus active = RunStatus.of(store).orElse(null);
             client.print(
-                    (active == null ? "no drill is under way\n" : shown(active)) + shown(runs),
+                    (active == null ? "no drill is in progress\n" : shown(active)) + shown(runs),
                     new Answer(active, runs));
             return CommandLine.ExitCode.OK;
         });
@@ -46,10 +46,10 @@ final class DrillStatusCommand implements Callable<Integer> {
         standing.steps().forEach(step -> steps.row(step.step(), step.state(), step.words()));
         String runner = standing.runner();
         String direction = standing.isForward()
-                ? standing.isCommitted() ? "there is only forward" : "it can still be put back"
-                : "everything is put back, as " + standing.why();
+                ? standing.isCommitted() ? "a rollback is no longer possible" : "a rollback is still possible"
+                : "rolling back: " + standing.why();
         return DrillText.line(standing.run()) + "\n"
-                + (runner == null ? "nobody carries it out: headgate drill resume" : runner + " carries it out") + "; "
+                + (runner == null ? "no process is running it (use headgate drill resume)" : "run by " + runner) + "; "
                 + direction + "\n" + (steps.isEmpty() ? "" : "\n" + steps.render());
     }
 

@@ -29,11 +29,11 @@ final class DrillText {
         Long took = ReportTime.millisOf(run);
         String how = took == null ? "not over" : run.ending() + " after " + millis(took);
         return "drill " + run.id() + ": " + run.kind() + " of " + run.plan() + " from " + run.from() + " to " + run.to()
-                + ", " + how + (run.why().isEmpty() ? "" : ", as " + run.why());
+                + ", " + how + (run.why().isEmpty() ? "" : "; reason: " + run.why());
     }
 
     static String findings(List<ReadinessFinding> findings) {
-        var table = new TextTable(text("SEVERITY"), text("WHERE"), text("WHAT"), text("EXPECTED"));
+        var table = new TextTable(text("SEVERITY"), text("WHERE"), text("WHAT"), text("FIX"));
         findings.forEach(finding -> table.row(
                 finding.severity().name().toLowerCase(Locale.ROOT),
                 finding.subject(),

@@ -79,7 +79,7 @@ final class DrillCanaries implements AutoCloseable {
         });
         switch (started) {
             case Attempt.Made<Canary>(var canary) -> canaries.put(service, canary);
-            case Attempt.Failed<Canary>(var why) -> problems.put(service, "it was not measured: " + why);
+            case Attempt.Failed<Canary>(var why) -> problems.put(service, "the canary could not start: " + why);
         }
     }
 
@@ -174,11 +174,11 @@ final class DrillCanaries implements AutoCloseable {
     private ServiceReport report(ProtectedService service, FailoverFacts move) {
         Canary canary = canaries.get(service.name());
         if (canary == null) {
-            return report(service, null, problems.getOrDefault(service.name(), "it has no canary"));
+            return report(service, null, problems.getOrDefault(service.name(), "the service has no canary"));
         }
         IOException failure = canary.failure();
         if (failure != null) {
-            return report(service, null, "the canary's log ends too early: " + failure.getMessage());
+            return report(service, null, "the canary could not write its log: " + failure.getMessage());
         }
         Attempt<FailoverMeasurement> measured =
                 Attempt.at(() -> FailoverMeasurement.of(CanaryLog.read(log(service.name()), begun), move));

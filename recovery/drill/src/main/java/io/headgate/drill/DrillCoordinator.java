@@ -156,9 +156,10 @@ public final class DrillCoordinator {
             return drills.begin(turn, record, plan.text());
         });
         if (id < 0) {
-            throw new ConfigRejectedException(
-                    List.of("drill " + -id + " is not over (expected: one at a time; headgate drill"
-                            + " resume goes on with it, headgate drill stop puts everything back)"));
+            throw new ConfigRejectedException(List.of("drill " + -id
+                    + " has not finished, and only one drill can run at a time. Continue it with headgate drill"
+                    + " resume, or roll it back with headgate drill stop."
+                    + " resume goes on with it, headgate drill stop puts everything back)"));
         }
         RunRecord begun = drills.run(id).orElseThrow();
         return kind == RunKind.REHEARSAL ? rehearse(begun, its, file) : carryOut(begun, its, file, found);
@@ -170,17 +171,17 @@ public final class DrillCoordinator {
             if (!Set.of(Role.PRIMARY, Role.STANDBY).contains(role(plan, store, to))
                     && role(plan, store, from) == Role.STANDBY) {
                 throw new ConfigRejectedException(
-                        List.of(store + " is a running standby at " + from + ", and does not answer at " + to + ". If "
+                        List.of(store + " is a running standby at " + from + ", and does not respond at " + to + ". If "
                                 + to + " is the lost site, add --lost " + to + "."));
             }
         }
-        drills.supersede(clock.instant(), "a disaster began, by " + around.user(), isForced)
+        drills.supersede(clock.instant(), "superseded by a disaster run that was started by " + around.user(), isForced)
                 .ifPresent(ended -> around.told()
                         .accept("drill " + ended.id() + ", a " + ended.kind() + " by " + ended.by()
-                                + ", is ended for this"));
+                                + ", was ended to make way for this run"));
         drills.active().ifPresent(active -> {
             throw new ConfigRejectedException(List.of("drill " + active.id() + ", a " + active.kind()
-                    + ", is not over. If it cannot finish," + " add --force to abandon it."));
+                    + ", has not finished. If it cannot finish," + " add --force to abandon it."));
         });
     }
 
@@ -225,25 +226,26 @@ public final class DrillCoordinator {
         boolean isMoving = kind != RunKind.REHEARSAL
                 && kind != RunKind.REJOIN
                 && (kind == RunKind.PRACTICE
-                        || plan.steps().stream().anyMatch(step -> "where clients go".equals(StepGraph.target(step))));
+                        || plan.steps().stream().anyMatch(step -> "client routing".equals(StepGraph.target(step))));
         if (isMoving && plan.configuration() != null) {
             throw new ConfigRejectedException(List.of("configuration: " + plan.configuration()
-                    + " (expected: none, and nodes that share theirs by the store, as clients are moved by that)"));
+                    + ": a plan that names a configuration file cannot move clients. Use a shared"
+                    + " configuration, and remove this key."));
         }
         if (kind == RunKind.PRACTICE && plan.practice() == null) {
             throw new ConfigRejectedException(
-                    List.of("practice: missing (expected: practice: { share: 5%, for: 10m })"));
+                    List.of("The plan has no practice section. Add one, such as practice: { share: 5%, for: 10m }"));
         }
         if (kind != RunKind.DISASTER
                 && kind != RunKind.REHEARSAL
                 && kind != RunKind.REJOIN
                 && plan.blackouts().stream().anyMatch(hours -> hours.contain(clock.instant()))) {
-            reasons.add("this is a time of the plan's blackouts (expected: another time, or --force)");
+            reasons.add("The current time is in one of the plan's blackouts. Wait, or add --force.");
         }
         found.stream()
                 .filter(finding -> finding.severity() == Severity.CRITICAL)
-                .forEach(finding -> reasons.add(finding.subject() + ": " + finding.message() + " (expected: "
-                        + finding.expected() + "; --force begins all the same)"));
+                .forEach(finding -> reasons.add(finding.subject() + ": " + finding.message() + ". Fix: "
+                        + finding.expected() + ". Or add --force to start anyway."));
         if (!isForced && !reasons.isEmpty()) {
             throw new ConfigRejectedException(reasons);
         }
@@ -261,11 +263,10 @@ public final class DrillCoordinator {
      */
     public DrillReport resume() throws IOException, InterruptedException {
         RunRecord run = drills.active()
-                .orElseThrow(() -> new ConfigRejectedException(
-                        List.of("no drill is under way (expected: one whose runner is gone)")));
+                .orElseThrow(() -> new ConfigRejectedException(List.of("There is no unfinished drill to resume.")));
         if (run.kind().equals(RunKind.REHEARSAL.word())) {
             throw new ConfigRejectedException(List.of("drill " + run.id()
-                    + " is a rehearsal, which ends with its process (expected: headgate drill rehearse,"
+                    + " is a rehearsal, which cannot be resumed. Run headgate drill rehearse again."
                     + " to begin anew)"));
         }
         DrillRunner.awaitTurn(around.store(), around.told());

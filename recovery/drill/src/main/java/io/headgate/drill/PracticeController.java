@@ -140,7 +140,7 @@ public final class PracticeController implements SingletonController<PracticeCon
     private @Nullable Decision end(PracticeRecord last, DrillPlan plan, Instant now) {
         String trouble = troubles.get(last.plan());
         if (trouble != null) {
-            return new Decision.End(last, plan.from(), "its clients are back early, as " + trouble);
+            return new Decision.End(last, plan.from(), "ended early and moved the clients back: " + trouble);
         }
         return now.isBefore(Instant.parse(last.until())) ? null : new Decision.End(last, plan.from(), "went well");
     }

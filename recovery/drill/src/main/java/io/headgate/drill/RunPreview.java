@@ -90,13 +90,13 @@ public record RunPreview(List<Line> lines, @Nullable Long expectedMillis) {
 
     private static String words(StepAction action) {
         return switch (action) {
-            case StepAction.Drain(var over) -> "clients leave within " + DrillPage.shown(over.toMillis());
-            case StepAction.Shift(var percent, var _) -> percent + "% of the clients move";
+            case StepAction.Drain(var over) -> "drain clients over " + DrillPage.shown(over.toMillis());
+            case StepAction.Shift(var percent, var _) -> "move " + percent + "% of the clients";
             case StepAction.Wait(var time) -> "wait " + DrillPage.shown(time.toMillis());
-            case StepAction.Fence(var store) -> "end writes to " + store;
-            case StepAction.Promote(var store) -> "take writes to " + store;
-            case StepAction.Rejoin(var store) -> "follow again: " + store;
-            case StepAction.Verify(var journeys) -> "try " + String.join(", ", journeys);
+            case StepAction.Fence(var store) -> "fence " + store;
+            case StepAction.Promote(var store) -> "promote " + store;
+            case StepAction.Rejoin(var store) -> "rejoin " + store;
+            case StepAction.Verify(var journeys) -> "verify " + String.join(", ", journeys);
             case StepAction.Command(var arguments) -> "run " + String.join(" ", arguments);
             case StepAction.Call(var request) -> request.method() + " " + request.url();
             case StepAction.Confirm(var question) -> "ask: " + question;
@@ -110,7 +110,7 @@ public record RunPreview(List<Line> lines, @Nullable Long expectedMillis) {
         return switch (step.undo()) {
             case StepRollback.By(var action) -> words(action);
             case StepRollback.Nothing _ -> "nothing to do";
-            case StepRollback.Usual _ -> RunStateMachine.isUndoable(step) ? "by itself" : "-";
+            case StepRollback.Usual _ -> RunStateMachine.isUndoable(step) ? "automatic" : "-";
         };
     }
 }

@@ -148,7 +148,7 @@ public record CanaryLog(
             if (line.has("version")) {
                 begin(line);
             } else if (startedAt == null) {
-                throw none("it does not begin with a version");
+                throw none("the first line has no version");
             }
             ProbeResult probe = CanaryLogWriter.probe(line, laterMillis);
             if (probe != null) {
@@ -176,14 +176,14 @@ public record CanaryLog(
         }
 
         private IOException none(String why) {
-            return new IOException(file + ":" + number + ": " + why + " (expected: a canary's log of version "
+            return new IOException(file + ":" + number + ": " + why + " (expected: a canary log of version "
                     + CanaryLogWriter.VERSION + ")");
         }
 
         Instant startedAt() throws IOException {
             Instant began = startedAt;
             if (began == null) {
-                throw none("nothing is there");
+                throw none("the file is empty");
             }
             return began;
         }

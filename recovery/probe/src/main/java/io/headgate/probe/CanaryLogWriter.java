@@ -57,7 +57,7 @@ final class CanaryLogWriter implements AutoCloseable {
             throw e;
         }
         channel.close();
-        throw new IOException(file + ": another canary writes it (expected: a log for each)");
+        throw new IOException(file + ": another canary is writing to this log. Give each canary its own --log.");
     }
 
     /** What is behind it is half a line of a process that died. */
@@ -148,7 +148,7 @@ final class CanaryLogWriter implements AutoCloseable {
     }
 
     private static Act act(JsonNode json) {
-        return new Act(json.path("tookMillis").asLong(0), json.path("problem").asString("nothing is known of it"));
+        return new Act(json.path("tookMillis").asLong(0), json.path("problem").asString("no result was recorded"));
     }
 
     /** A line that is an audit; null if it is something else. */

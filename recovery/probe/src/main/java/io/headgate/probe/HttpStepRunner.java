@@ -98,7 +98,7 @@ final class HttpStepRunner {
                 cookies.put(request.url(), Map.of("Set-Cookie", answer.values("Set-Cookie")));
                 judge(step, answer, problems);
             } catch (IOException e) {
-                problems.add(e.getMessage() + " (expected: an answer within "
+                problems.add(e.getMessage() + " (expected: a response within "
                         + step.timeout().toMillis() + " ms)");
             }
         }
@@ -120,7 +120,7 @@ final class HttpStepRunner {
         step.fields().forEach((name, text) -> {
             String value = StepTemplate.fill(text, values, UnaryOperator.identity());
             if (HttpStepValidator.hasControl(value)) {
-                problems.add("field " + name + ": a line end or another control character in a value (expected: text)");
+                problems.add("header " + name + ": the value contains a line break or another control character");
             } else {
                 fields.add(new Field(name, value));
             }
@@ -195,8 +195,9 @@ final class HttpStepRunner {
                 String wanted = plain(text);
                 List<String> found = answer.values(name);
                 if (found.stream().noneMatch(value -> value.contains(wanted))) {
-                    problems.add("field " + name + ": " + (found.isEmpty() ? "none" : clipped(found.toString()))
-                            + " (expected: " + (wanted.isEmpty() ? "one" : "\"" + wanted + "\" in it") + ")");
+                    problems.add("header " + name + ": " + (found.isEmpty() ? "missing" : clipped(found.toString()))
+                            + " (expected: "
+                            + (wanted.isEmpty() ? "any value" : "a value that contains \"" + wanted + "\"") + ")");
                 }
             }
             case ResponseExpectation.Text(var text) -> {
@@ -205,7 +206,7 @@ final class HttpStepRunner {
                     String shown = body.length() > MAX_REASON
                             ? "a body of " + body.length() + " characters"
                             : "body \"" + DisplayText.text(body) + "\"";
-                    problems.add(shown + " (expected: \"" + plain(text) + "\" in it)");
+                    problems.add(shown + " (expected: a body that contains \"" + plain(text) + "\")");
                 }
             }
             case ResponseExpectation.Json(var pointer, var text) -> {

@@ -29,16 +29,16 @@ final class HttpStepValidator {
         checkUrl(url);
         fields.forEach((name, value) -> {
             if (!TOKEN.matcher(name).matches() || OURS.contains(name.toLowerCase(Locale.ROOT))) {
-                throw new IllegalArgumentException("fields: \"" + name + "\" (expected: a name such as Accept; none of "
-                        + new TreeSet<>(OURS) + ")");
+                throw new IllegalArgumentException("headers: \"" + name
+                        + "\" (expected: a name such as Accept; none of " + new TreeSet<>(OURS) + ")");
             }
             if (hasControl(value)) {
-                throw new IllegalArgumentException("fields." + name + ": a control character (expected: one line)");
+                throw new IllegalArgumentException("headers." + name + ": the value contains a control character");
             }
         });
         for (String name : takes) {
             if (!StepTemplate.NAME.matcher(name).matches()) {
-                throw new IllegalArgumentException("takes: \"" + name + "\" (expected: " + StepTemplate.NAME + ")");
+                throw new IllegalArgumentException("take: \"" + name + "\" (expected: " + StepTemplate.NAME + ")");
             }
         }
     }
@@ -63,8 +63,8 @@ final class HttpStepValidator {
             }
         }
         throw new IllegalArgumentException("url: \"" + url
-                + "\" (expected: http:// or https:// and a host, then a path that is percent-encoded; no user, no #,"
-                + " and ${...} only behind the host)");
+                + "\" (expected: http:// or https://, a host and a percent-encoded path, with no user or"
+                + " fragment, and ${...} only after the host)");
     }
 
     /** @throws IllegalArgumentException if the step uses a value that nobody has by then */
@@ -84,7 +84,7 @@ final class HttpStepValidator {
             for (String name : StepTemplate.names(text)) {
                 if (!known.contains(name)) {
                     throw new IllegalArgumentException("step \"" + step.name() + "\": ${" + name
-                            + "} (expected: a value that an earlier step takes, or one that is given: "
+                            + "} is not defined (expected: a secret, or a value from the take of an earlier step: "
                             + new TreeSet<>(known) + ")");
                 }
             }

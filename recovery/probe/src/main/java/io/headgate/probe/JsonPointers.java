@@ -16,8 +16,7 @@ final class JsonPointers {
         try {
             JsonPointer.compile(pointer);
         } catch (IllegalArgumentException _) {
-            throw new IllegalArgumentException(
-                    "\"" + pointer + "\" (expected: a place in JSON such as /items/0/price)");
+            throw new IllegalArgumentException("\"" + pointer + "\" (expected: a JSON Pointer such as /items/0/price)");
         }
     }
 

@@ -112,7 +112,7 @@ final class PinnedHttpExchange {
         }
         return leftMillis() > 0
                 ? new IOException(ConnectionFailure.root(e), e)
-                : new IOException("no whole answer in time", e);
+                : new IOException("timed out before the response was complete", e);
     }
 
     private int leftMillis() {
@@ -183,7 +183,7 @@ final class PinnedHttpExchange {
         while (true) {
             int past = head.parse(octets, from, received, method);
             if (past == ResponseHead.INVALID) {
-                throw new IOException("no HTTP: " + head.error().reason());
+                throw new IOException("invalid HTTP response: " + head.error().reason());
             }
             if (past >= 0 && head.status() >= 200) {
                 InputStream rest = new SequenceInputStream(new ByteArrayInputStream(octets, past, received - past), in);
@@ -197,7 +197,7 @@ final class PinnedHttpExchange {
             }
             int more = received == octets.length ? -1 : in.read(octets, received, octets.length - received);
             if (more < 0) {
-                throw new EOFException("the connection ended after " + received + " bytes of an answer");
+                throw new EOFException("the connection closed after " + received + " bytes of the response");
             }
             received += more;
         }
@@ -224,10 +224,11 @@ final class PinnedHttpExchange {
             case CHUNKED -> chunks(in);
         };
         if (body.length > MAX_BODY_BYTES) {
-            throw new IOException("an answer of more than " + MAX_BODY_BYTES + " bytes");
+            throw new IOException("the response body exceeds " + MAX_BODY_BYTES + " bytes");
         }
         if (head.contentLength() > body.length && head.framing() == BodyFraming.LENGTH) {
-            throw new EOFException("the answer ended after " + body.length + " of " + head.contentLength() + " bytes");
+            throw new EOFException(
+                    "the response body ended after " + body.length + " of " + head.contentLength() + " bytes");
         }
         return body;
     }
@@ -239,7 +240,7 @@ final class PinnedHttpExchange {
         while (body.size() <= MAX_BODY_BYTES) {
             int length = in.read(block);
             if (length < 0) {
-                throw new EOFException("the answer ended within its chunks, after " + body.size() + " bytes");
+                throw new EOFException("the chunked response body was cut off after " + body.size() + " bytes");
             }
             ByteBuffer buffer = ByteBuffer.wrap(block);
             int at = 0;
@@ -252,7 +253,7 @@ final class PinnedHttpExchange {
                     }
                     case INVALID ->
                         throw new IOException(
-                                "chunks that are none: " + scanner.error().reason());
+                                "invalid chunked encoding: " + scanner.error().reason());
                 }
                 at = scanner.next();
             }

@@ -51,9 +51,9 @@ final class PinnedNames {
                 "pinned-name",
                 site.isEmpty() ? Severity.WARNING : Severity.CRITICAL,
                 "names." + name,
-                place + " binds " + name + " to " + AddressText.of(address)
+                place + " pins " + name + " to " + AddressText.of(address)
                         + (site.isEmpty() ? "" : ", an address of " + site),
-                "no line there, so that DNS moves it",
+                "remove the entry, so that the name follows DNS",
                 new LinkedHashMap<>(Map.of("to", AddressText.of(address), "line", place))));
     }
 }

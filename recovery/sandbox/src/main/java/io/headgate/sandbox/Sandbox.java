@@ -90,7 +90,7 @@ public final class Sandbox implements AutoCloseable {
     public static Sandbox open(SandboxSettings settings) throws IOException {
         if (!settings.folder().toString().matches("[^\\s,:\"\\\\]{1," + MAX_FOLDER + "}")) {
             throw new IOException("folder: " + settings.folder() + " (expected: a path of at most " + MAX_FOLDER
-                    + " characters, without blanks, quotes, ',', ':' and '\\')");
+                    + " characters, without spaces, quotes, ',', ':' and '\\')");
         }
         try {
             SandboxDirectory.sweep(settings.folder());
@@ -111,7 +111,7 @@ public final class Sandbox implements AutoCloseable {
 
     private static String told(List<ReadinessFinding> missing) {
         ReadinessFinding first = missing.getFirst();
-        return "no bubble: " + first.message() + " (expected: " + first.expected() + ")";
+        return "cannot create the sandbox: " + first.message() + ". Fix: " + first.expected();
     }
 
     /** Writes all that the bubble is made of, and gives the environment by which programs trust the sink. */
@@ -164,7 +164,7 @@ public final class Sandbox implements AutoCloseable {
     public void start(ApplicationSpec application) throws IOException {
         if (!Files.isDirectory(application.folder())) {
             throw new IOException(
-                    application.name() + ".folder: " + application.folder() + " (expected: a folder of this machine)");
+                    application.name() + ".folder: " + application.folder() + " (expected: an existing directory)");
         }
         Map<String, String> environment = new HashMap<>(environment(application.user()));
         environment.putAll(application.environment());
@@ -246,7 +246,7 @@ public final class Sandbox implements AutoCloseable {
             }
             folder.remove();
         } catch (IOException e) {
-            throw new UncheckedIOException("left behind: " + folder.path(), e);
+            throw new UncheckedIOException("cannot remove the sandbox directory " + folder.path(), e);
         }
     }
 

@@ -54,11 +54,17 @@ final class SandboxFindings {
                     Severity.WARNING,
                     "",
                     text + " was called, and nothing listens there",
-                    "a copy of what listens there in production",
+                    "add the service that listens there in production to applications",
                     text);
         }
         if (seen.unlisted() > 0) {
-            all.add("unlisted-calls", Severity.NOTE, "", seen.unlisted() + " calls are in no list", "fewer calls", "");
+            all.add(
+                    "unlisted-calls",
+                    Severity.NOTE,
+                    "",
+                    seen.unlisted() + " calls exceeded the recording limit and are not listed",
+                    "reduce the number of outbound calls",
+                    "");
         }
         return all.findings;
     }
@@ -85,14 +91,14 @@ final class SandboxFindings {
     private void notReady(ApplicationState state) {
         String seconds = "%.1f s".formatted(state.after().toMillis() / 1e3);
         String message = state.exitCode().isPresent()
-                ? "ended with exit code " + state.exitCode().getAsInt() + " after " + seconds
+                ? "exited with code " + state.exitCode().getAsInt() + " after " + seconds
                 : "was not ready after " + seconds;
         add(
                 "not-ready",
                 Severity.CRITICAL,
                 state.name(),
                 message,
-                "to be ready, as it has to be after a failover",
+                "read the application's log in the evidence, and check its command and ready",
                 Map.of("log", state.logEnd()));
     }
 
@@ -102,8 +108,8 @@ final class SandboxFindings {
                     "missing-environment",
                     Severity.CRITICAL,
                     application,
-                    "says that it has no " + variable,
-                    variable + " in its environment at this site",
+                    "logs that " + variable + " is not set",
+                    "set " + variable + " in the application's environment at this site",
                     Map.of("variable", variable));
         }
     }
@@ -180,7 +186,7 @@ final class SandboxFindings {
                     Severity.CRITICAL,
                     first.application(),
                     "calls " + to + ", an address of " + site + often,
-                    "a name that moves with the failover, or an address of this site",
+                    "use a name that moves with the failover, or an address of this site",
                     evidence);
         } else if (act.equals(REJECTED)) {
             add(
@@ -188,7 +194,7 @@ final class SandboxFindings {
                     Severity.NOTE,
                     first.application(),
                     "calls " + to + often + ", and rejects the stub's certificate",
-                    "a client that trusts the system's CA bundle or SSL_CERT_FILE",
+                    "make the client trust the system's CA bundle or SSL_CERT_FILE",
                     evidence);
         } else if (act.equals(INCOMPLETE)) {
             add(
@@ -196,7 +202,7 @@ final class SandboxFindings {
                     Severity.NOTE,
                     first.application(),
                     "calls " + to + often + ", and does not complete the TLS handshake",
-                    "a client that trusts the system's CA bundle, and neither times out nor exits",
+                    "check that the client trusts the system's CA bundle, and does not time out or exit",
                     evidence);
         } else if (!SAFE.contains(act)) {
             add(
@@ -204,7 +210,7 @@ final class SandboxFindings {
                     Severity.WARNING,
                     first.application(),
                     (first.what().isEmpty() ? "mail" : first.what()) + " would have gone to " + to + often,
-                    "to be sent once, whichever site sends it",
+                    "make sure that only one site sends this",
                     evidence);
         } else {
             add(
@@ -212,7 +218,7 @@ final class SandboxFindings {
                     Severity.NOTE,
                     first.application(),
                     "calls " + to + often,
-                    "that the destination accepts connections from this site",
+                    "check that the destination accepts connections from this site",
                     evidence);
         }
     }
@@ -227,8 +233,8 @@ final class SandboxFindings {
                         "unknown-name",
                         isOurs ? Severity.WARNING : Severity.NOTE,
                         question.application(),
-                        "asks for " + question.name() + ", which nobody in the bubble has",
-                        "a copy of what answers there, and its name in the plan",
+                        "looks up " + question.name() + ", which is not defined in the sandbox",
+                        "add a copy of that service, and its name, to the plan",
                         question.name());
             }
         }
@@ -247,8 +253,8 @@ final class SandboxFindings {
                 "hard-coded-resolver",
                 Severity.WARNING,
                 first.application(),
-                "asks " + first.resolver() + " for " + first.name() + ", and not this machine's resolver",
-                "the resolver of the machine it runs on",
+                "queries " + first.resolver() + " for " + first.name() + ", bypassing the system resolver",
+                "make the application use the system resolver",
                 first.resolver());
     }
 

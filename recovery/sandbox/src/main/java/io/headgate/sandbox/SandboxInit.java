@@ -127,21 +127,22 @@ final class SandboxInit {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        throw new IOException("no bubble: " + Files.readString(folder.log()).strip());
+        throw new IOException(
+                "cannot create the sandbox: " + Files.readString(folder.log()).strip());
     }
 
     /** The first process inside, by its number outside. */
     static long first(ProcessHandle keeper) throws IOException {
         return keeper.children()
                 .findFirst()
-                .orElseThrow(() -> new IOException("no bubble: it has ended already"))
+                .orElseThrow(() -> new IOException("cannot create the sandbox: its init process has exited"))
                 .pid();
     }
 
     /** @throws IOException if it has ended: then its number may be that of a process outside, or will be */
     List<String> prefix(String user) throws IOException {
         if (!process.isAlive()) {
-            throw new IOException("the bubble has ended (expected: one that is open)");
+            throw new IOException("the sandbox has already been closed");
         }
         return prefix(inside, user);
     }
@@ -166,7 +167,8 @@ final class SandboxInit {
         } else {
             UnixAccount own = UnixAccount.own();
             if (!user.isEmpty() && !user.equals(own.name())) {
-                throw new IOException("user: " + user + " (expected: " + own.name() + ", or root to open the bubble)");
+                throw new IOException(
+                        "cannot run as user " + user + " in the sandbox. Use " + own.name() + ", or rehearse as root.");
             }
             prefix.addAll(List.of("--user", "--preserve-credentials"));
             prefix.addAll(namespaces);

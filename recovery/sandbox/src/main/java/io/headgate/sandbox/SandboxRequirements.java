@@ -52,12 +52,15 @@ final class SandboxRequirements {
     static List<ReadinessFinding> missing() {
         List<ReadinessFinding> missing = new ArrayList<>();
         if (!Files.isDirectory(Path.of("/proc/self/ns"))) {
-            return List.of(finding("no-linux", "this system has no namespaces", "Linux", ""));
+            return List.of(finding("no-linux", "this system does not support namespaces", "rehearse on Linux", ""));
         }
         PROGRAMS.forEach((program, itsPackage) -> {
             if (!isThere(program)) {
                 missing.add(finding(
-                        "program-missing", "there is no program " + program, "the package " + itsPackage, program));
+                        "program-missing",
+                        "the program " + program + " is not installed",
+                        "install the package " + itsPackage,
+                        program));
             }
         });
         if (missing.isEmpty()) {
@@ -89,7 +92,7 @@ final class SandboxRequirements {
                 missing.add(judge(exitCode, said));
             }
         } catch (IOException e) {
-            missing.add(finding("no-namespaces", e.toString(), "to be allowed to start unshare", ""));
+            missing.add(finding("no-namespaces", e.toString(), "allow this user to run unshare", ""));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -97,12 +100,17 @@ final class SandboxRequirements {
 
     private static ReadinessFinding judge(int exitCode, String said) throws IOException {
         return switch (exitCode) {
-            case 11 -> finding("no-network", "a network of its own cannot be set up", "CAP_NET_ADMIN", said);
+            case 11 -> finding("no-network", "the network namespace cannot be configured", "grant CAP_NET_ADMIN", said);
             case 12 ->
-                finding("no-filter", "the kernel takes no rules of nftables", "a kernel with nf_tables and NAT", said);
-            case 13 -> finding("no-overlay", "files cannot be laid over others", "a kernel with overlayfs", said);
+                finding("no-filter", "the kernel rejects nftables rules", "use a kernel with nf_tables and NAT", said);
+            case 13 ->
+                finding("no-overlay", "an overlay file system cannot be mounted", "use a kernel with overlayfs", said);
             default ->
-                finding("no-namespaces", "this user may not make namespaces", "root with CAP_SYS_ADMIN" + open(), said);
+                finding(
+                        "no-namespaces",
+                        "this user is not allowed to create namespaces",
+                        "run as root with CAP_SYS_ADMIN" + open(),
+                        said);
         };
     }
 
@@ -111,7 +119,7 @@ final class SandboxRequirements {
         for (var each : SWITCHES.entrySet()) {
             Path setting = Path.of("/proc/sys", each.getKey());
             if (Files.exists(setting) && !Files.readString(setting).strip().equals(each.getValue())) {
-                text.append(", or sysctl ")
+                text.append(", or run sysctl ")
                         .append(each.getKey().replace('/', '.'))
                         .append("=")
                         .append(each.getValue());

@@ -91,8 +91,8 @@ public final class PlanDraft {
                 : pickSite(servers.stream().filter(Server::isPrimary).toList(), addresses, sites, wantedTo);
         String to = wantedTo != null ? wantedTo : pickSite(servers, addresses, sites, from);
         if (!sites.contains(from) || !sites.contains(to) || from.equals(to)) {
-            throw new ConfigRejectedException(List.of("from " + from + " to " + to
-                    + " (expected: two sites of the configuration, which has " + sites + ")"));
+            throw new ConfigRejectedException(List.of("Cannot plan a failover from " + from + " to " + to
+                    + " (expected: two different sites out of " + sites + ")"));
         }
         Set<String> names = new HashSet<>();
         List<StoreDraft> stores = databases.clusters().stream()

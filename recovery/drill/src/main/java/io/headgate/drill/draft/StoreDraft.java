@@ -90,7 +90,7 @@ final class StoreDraft {
 
     private void warn(DraftYaml yaml) {
         if (cluster.servers().stream().anyMatch(server -> server.patroni() == Patroni.UNKNOWN)) {
-            yaml.todo(2, "Check whether Patroni manages this cluster; the role may not look for its files.");
+            yaml.todo(2, "Check whether Patroni manages this cluster; the database role lacks permission to check.");
         }
         long primaries = cluster.servers().stream().filter(Server::isPrimary).count();
         Server source = bySite.get(from);
@@ -108,7 +108,8 @@ final class StoreDraft {
                 .distinct()
                 .toList();
         if (known.isEmpty()) {
-            yaml.todo(3, "Confirm the directory of pg_ctl. The role may not read pg_config, so this is Debian's.");
+            yaml.todo(
+                    3, "Confirm the directory of pg_ctl. The role cannot read pg_config, so this is Debian's default.");
         } else if (known.size() > 1) {
             yaml.todo(3, "The servers have pg_ctl in different directories, " + known + "; a plan takes only one.");
         }

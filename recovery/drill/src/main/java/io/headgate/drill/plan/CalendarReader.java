@@ -42,7 +42,7 @@ final class CalendarReader {
         return value.object(section -> {
             Integer percent = section.require("share", YamlValue::percent);
             if (percent != null && (percent < 1 || percent > MOST_PERCENT)) {
-                section.conflict("share", percent + "% (expected: 1%.." + MOST_PERCENT + "%, as it is practice)");
+                section.conflict("share", percent + "% (expected: 1%.." + MOST_PERCENT + "%)");
             }
             Duration lasting = section.require("for", its -> its.duration(LASTING));
             Set<DayOfWeek> days = days(section);

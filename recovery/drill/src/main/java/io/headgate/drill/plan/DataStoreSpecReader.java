@@ -177,7 +177,7 @@ record DataStoreSpecReader(Path folder) {
         Path password = section.read("password", this::path);
         Path authority = section.read("ca", this::path);
         return user.isBlank() || database.isBlank()
-                ? section.read("user", value -> value.<PostgresLogin>wrong("a role of the database"))
+                ? section.read("user", value -> value.<PostgresLogin>wrong("the name of a database role"))
                 : new PostgresLogin(user, database, password, authority);
     }
 

@@ -34,7 +34,7 @@ record HardcodedHostCheck(DrillPlan plan) {
                     .ifPresent(host -> guard.warning(
                             Kind.CONFLICT,
                             "names " + host + " at " + plan.from()
-                                    + ", so it would roll a disaster back while that site is down"));
+                                    + ", so it would roll back a disaster run while that site is down"));
         }
     }
 

@@ -24,7 +24,7 @@ public record JourneyRunner(DrillPlan plan) {
             try {
                 values.put(secret.getKey(), TextFile.read(secret.getValue()).strip());
             } catch (IOException e) {
-                throw new IOException("secrets." + secret.getKey() + ": " + e + " (expected: a file with it)", e);
+                throw new IOException("secrets." + secret.getKey() + ": cannot read the file: " + e, e);
             }
         }
         return journey.run(vantage, values);
@@ -34,7 +34,7 @@ public record JourneyRunner(DrillPlan plan) {
     public @Nullable String trouble(String name, VantagePoint vantage) throws InterruptedException {
         Journey journey = plan.journeys().get(name);
         if (journey == null) {
-            return name + ": no such journey";
+            return name + ": the plan has no journey of this name";
         }
         try {
             return trouble(take(journey, vantage));

@@ -58,7 +58,7 @@ public final class PlanReader {
             }
             return read(file.toString(), TextFile.read(file), folderOf(file));
         } catch (IOException e) {
-            return unreadable(file, e + " (expected: a plan; headgate drill new writes one)");
+            return unreadable(file, "cannot read the plan: " + e + ". headgate drill new generates one.");
         }
     }
 
@@ -95,7 +95,7 @@ public final class PlanReader {
         String from = top.require("from", PlanValues::name);
         String to = top.require("to", PlanValues::name);
         if (from != null && from.equals(to)) {
-            top.conflict("to", to + " (expected: another site than from)");
+            top.conflict("to", to + " (expected: a site other than the one in from)");
         }
         Path configuration = top.read("configuration", value -> PlanValues.path(value, folder));
         Path authority = top.read(
@@ -209,7 +209,7 @@ public final class PlanReader {
             Duration patience = section.duration("patience", Duration.ofSeconds(30), PlanValues.TIME);
             StepCondition gate = reader.gate(section);
             return gate.isOpen()
-                    ? value.<RunGuard>wrong("journeys, lag or command, which say what has to hold")
+                    ? value.<RunGuard>wrong("at least one of journeys, lag and command")
                     : new RunGuard(gate, patience);
         });
     }

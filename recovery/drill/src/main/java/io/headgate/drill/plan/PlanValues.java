@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class PlanValues {
     static final DurationBounds TIME = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(3));
 
-    private static final String PROGRAM = "a program and its arguments: [ssh, west, date]";
+    private static final String PROGRAM = "a program and its arguments, such as [ssh, west, date]";
 
     private PlanValues() {}
 

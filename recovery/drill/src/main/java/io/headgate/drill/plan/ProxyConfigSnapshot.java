@@ -59,7 +59,7 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
                     folder == null ? Path.of("").toAbsolutePath() : folder,
                     0);
         } catch (IOException e) {
-            throw new ConfigRejectedException(List.of(e + " (expected: the front door's configuration)"));
+            throw new ConfigRejectedException(List.of("Cannot read the proxy's configuration: " + e));
         }
     }
 
@@ -68,7 +68,8 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
         ConfigRevision newest = editor.newest();
         if (newest.number() == 0) {
             throw new ConfigRejectedException(
-                    List.of("the store has no configuration (expected: one that nodes share, or"
+                    List.of("The store has no configuration. Apply a shared configuration, or set configuration: FILE"
+                            + " in the plan."
                             + " configuration: FILE in the plan)"));
         }
         YamlNode document = editor.document(newest, Set.of());

@@ -59,7 +59,7 @@ record SiteVariables(String source, String target, Map<String, SitePlan> sites) 
         if (value == null) {
             at.<Object>error(
                     Kind.UNKNOWN_NAME,
-                    site + " has no variable " + name + " (expected: sites." + site + ".variables." + name + ")");
+                    site + " has no variable " + name + ". Define sites." + site + ".variables." + name + ".");
             return name;
         }
         return value;

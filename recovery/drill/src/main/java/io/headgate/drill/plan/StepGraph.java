@@ -93,8 +93,8 @@ public final class StepGraph {
             if (place != null) {
                 place.refuseName(
                         Kind.CONFLICT,
-                        "it waits for itself: " + String.join(" after ", circle)
-                                + " (expected: steps that can be done one after the other)");
+                        "dependency cycle: " + String.join(" after ", circle)
+                                + ". Change after in one of these steps.");
             }
         }
     }
@@ -149,8 +149,9 @@ public final class StepGraph {
                                     other.action().equals(new StepAction.Fence(store)) && isBefore(other, step))) {
                 refuse(
                         step,
-                        "promotes " + store + " while the old site may take writes (expected: after a step with fence: "
-                                + store + ")");
+                        "promotes " + store
+                                + " while the source site may still accept writes. Put it after a step with fence: "
+                                + store + ".");
             }
         }
     }
@@ -158,7 +159,7 @@ public final class StepGraph {
     /** What a step changes; null: nobody can know. */
     public static @Nullable String target(RunbookStep step) {
         return switch (step.action()) {
-            case StepAction.Drain _, StepAction.Shift _ -> "where clients go";
+            case StepAction.Drain _, StepAction.Shift _ -> "client routing";
             case StepAction.Fence(var store) -> store;
             case StepAction.Promote(var store) -> store;
             case StepAction.Rejoin(var store) -> store;
@@ -179,7 +180,7 @@ public final class StepGraph {
                     refuse(
                             step,
                             "may run at the same time as " + other.name() + ", and both change " + target
-                                    + " (expected: after: " + other.name() + ")");
+                                    + ". Add after: " + other.name() + ".");
                     break;
                 }
             }

@@ -113,8 +113,7 @@ record StepReader(DeclaredNames steps, DeclaredNames journeys, DeclaredNames sto
             return Set.of();
         }
         if ("fence".equals(key) || "promote".equals(key)) {
-            section.conflict(
-                    "only", "beside " + key + " (expected: no limit, because every kind of run needs this step)");
+            section.conflict("only", "not allowed with " + key + ", because every kind of run needs this step");
         }
         if (value.isEmptyList()) {
             value.<Object>wrong("at least one of failover, disaster and failback");
@@ -131,7 +130,7 @@ record StepReader(DeclaredNames steps, DeclaredNames journeys, DeclaredNames sto
             return List.of();
         }
         if (!"command".equals(key) && !"http".equals(key)) {
-            section.conflict("rehearse", "beside " + key + " (expected: only beside command or http)");
+            section.conflict("rehearse", "not allowed with " + key + "; only command and http steps have this key");
             return List.of();
         }
         if (value.isWord("same") && "command".equals(key)) {
@@ -219,7 +218,7 @@ record StepReader(DeclaredNames steps, DeclaredNames journeys, DeclaredNames sto
                 return null;
             }
             if (percent <= before) {
-                return each.wrong("more than " + before + "%, as shares grow");
+                return each.wrong("more than " + before + "%, because each share must exceed the previous one");
             }
             shares.add(new StepAction.Shift(percent, before));
             before = percent;
@@ -232,7 +231,7 @@ record StepReader(DeclaredNames steps, DeclaredNames journeys, DeclaredNames sto
         boolean isOwn = "command".equals(key) || "http".equals(key);
         if (!isOwn) {
             if (key != null && section.has("undo")) {
-                section.conflict("undo", "beside " + key + " (expected: nothing, it is put back by itself)");
+                section.conflict("undo", "not allowed with " + key + ", which Headgate rolls back automatically");
             }
             return new StepRollback.Usual();
         }

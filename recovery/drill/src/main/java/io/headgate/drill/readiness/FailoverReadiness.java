@@ -72,7 +72,7 @@ public final class FailoverReadiness {
                             Severity.CRITICAL,
                             "stores." + each.getKey(),
                             why,
-                            "a data store that can be asked"));
+                            "check the data store's address and credentials in the plan"));
             }
         }
         undoCommands(plan, from.equals(plan.from()) ? RunKind.FAILOVER : RunKind.FAILBACK, from, found);
@@ -90,7 +90,7 @@ public final class FailoverReadiness {
                         Severity.CRITICAL,
                         "steps." + step.name(),
                         "the undo command " + command.getFirst() + " is not an executable file on this machine",
-                        "a command that a rollback can run, or undo: nothing"));
+                        "install the command on this machine, or set undo: nothing"));
             }
             if (step.action() instanceof StepAction.Fence(var name)
                     && plan.stores().get(name) instanceof DataStoreSpec.Commands commands
@@ -99,8 +99,8 @@ public final class FailoverReadiness {
                         "cannot-undo",
                         Severity.WARNING,
                         "steps." + step.name(),
-                        "a rollback cannot return the writes of " + name + " to " + from,
-                        "an unfence command for the store"));
+                        "a rollback cannot make " + name + " writable at " + from + " again",
+                        "add an unfence command to the store"));
             }
         }
     }
@@ -123,7 +123,7 @@ public final class FailoverReadiness {
                     Severity.CRITICAL,
                     "configuration",
                     String.join("; ", refused.reasons()),
-                    "the configuration that the front door serves"));
+                    "correct the proxy's configuration, or its path in the plan"));
             return;
         }
         List<NodeReport> nodes = plan.configuration() == null ? NodeReport.all(store) : null;
@@ -154,7 +154,7 @@ public final class FailoverReadiness {
                     Severity.NOTE,
                     "plans." + plan.name(),
                     last == null ? "no rehearsal has passed yet" : "the last rehearsal that passed was at " + last,
-                    "one within " + REHEARSED.toDays() + " days: headgate drill rehearse",
+                    "run headgate drill rehearse at least every " + REHEARSED.toDays() + " days",
                     "last",
                     last == null ? "never" : last));
         }

@@ -101,8 +101,8 @@ public final class ProxyReadiness {
                         "site-unknown",
                         Severity.CRITICAL,
                         "sites." + name,
-                        "the front door knows no such site",
-                        "one of its sites, " + known,
+                        "the site is not in the proxy's configuration",
+                        "use one of " + known,
                         "sites",
                         known);
             }
@@ -113,8 +113,8 @@ public final class ProxyReadiness {
                     "site-without-address",
                     Severity.CRITICAL,
                     "sites." + to,
-                    "DNS has no address to send clients to",
-                    "sites." + to + ".addresses");
+                    "the site has no address for DNS to return",
+                    "set sites." + to + ".addresses");
         }
         // Who goes back finds the site as the failover has left it.
         if (target != null && target.isDrained() && to.equals(plan.to())) {
@@ -122,8 +122,8 @@ public final class ProxyReadiness {
                     "site-drained",
                     Severity.CRITICAL,
                     "sites." + to,
-                    "it is drained: DNS sends nobody there while another site is up",
-                    "headgate undrain site " + to);
+                    "the site is drained, so DNS sends no clients there while another site is up",
+                    "run headgate undrain site " + to);
         }
     }
 
@@ -133,8 +133,8 @@ public final class ProxyReadiness {
                     "service-without-journey",
                     Severity.WARNING,
                     "services." + service.name(),
-                    "nothing says whether it works",
-                    "a journey through it, with a write");
+                    "the service has no synthetic check",
+                    "add a journey that includes a write");
         }
         for (String name : service.hosts()) {
             HostConfig host = door.hosts().stream()
@@ -146,8 +146,8 @@ public final class ProxyReadiness {
                         "host-unknown",
                         Severity.CRITICAL,
                         "hosts." + name,
-                        "the front door does not serve it",
-                        "one of its hosts");
+                        "the host is not in the proxy's configuration",
+                        "add the host to the configuration, or correct its name in the plan");
             } else {
                 answers(service, name, host.dns());
                 host.reachablePools().forEach(pool -> door.pool(pool).ifPresent(this::pool));
@@ -162,8 +162,8 @@ public final class ProxyReadiness {
                     "host-without-dns",
                     Severity.WARNING,
                     subject,
-                    "others answer for the name: clients go where they say",
-                    "dns with both sites, or a step that changes the name where it is kept");
+                    "Headgate does not serve DNS for this host, so it cannot move the host's clients",
+                    "add a dns section with both sites, or a step that updates the external DNS");
             return;
         }
         if (!dns.policy().sites().contains(to)) {
@@ -171,8 +171,8 @@ public final class ProxyReadiness {
                     "host-not-at-site",
                     Severity.CRITICAL,
                     subject,
-                    "it is not served at " + to,
-                    "sites: [" + from + ", " + to + "]",
+                    "the host's DNS policy does not include " + to,
+                    "set sites: [" + from + ", " + to + "]",
                     "sites",
                     dns.policy().sites());
         }
@@ -182,9 +182,8 @@ public final class ProxyReadiness {
                     "ttl-too-long",
                     dns.ttlSeconds() >= wanted ? Severity.CRITICAL : Severity.WARNING,
                     subject + ".ttl",
-                    "resolvers keep the old address for " + dns.ttlSeconds() + "s, and clients shall be served after "
-                            + wanted + "s",
-                    "at most " + Math.max(1, wanted / TTLS_IN_RECOVERY) + "s",
+                    "resolvers cache the old address for " + dns.ttlSeconds() + "s, and the RTO is " + wanted + "s",
+                    "lower the TTL to at most " + Math.max(1, wanted / TTLS_IN_RECOVERY) + "s",
                     "ttl",
                     dns.ttlSeconds(),
                     "rto",
@@ -204,8 +203,8 @@ public final class ProxyReadiness {
                     "pool-not-at-site",
                     Severity.CRITICAL,
                     subject,
-                    "all its endpoints are elsewhere: requests would go back to " + from,
-                    "endpoints at " + to,
+                    "the pool has no endpoints at " + to + ", so requests would go back to " + from,
+                    "add endpoints at " + to,
                     from,
                     here,
                     to,
@@ -215,8 +214,8 @@ public final class ProxyReadiness {
                     "pool-smaller",
                     Severity.WARNING,
                     subject,
-                    "it has " + there + " endpoints' weight at " + to + " and " + here + " at " + from,
-                    "as much at both, or scaling that adds what is missing",
+                    "the total endpoint weight is " + there + " at " + to + " and " + here + " at " + from,
+                    "add endpoints at " + to + ", or configure autoscaling",
                     from,
                     here,
                     to,
@@ -246,8 +245,8 @@ public final class ProxyReadiness {
                     "capacity-unknown",
                     Severity.NOTE,
                     subject,
-                    "nobody has said what it bears; there are " + peak + " connections a second at the peak",
-                    "a number that was measured",
+                    "the site's capacity is not set; the peak load is " + peak + " connections a second",
+                    "measure the site's capacity and set it",
                     "peak",
                     peak);
         } else if (capacity < peak * ROOM) {
@@ -255,8 +254,8 @@ public final class ProxyReadiness {
                     "capacity-too-small",
                     capacity < peak ? Severity.CRITICAL : Severity.WARNING,
                     subject,
-                    "it bears " + capacity + " connections a second, and there are " + peak + " at the peak",
-                    "at least " + Math.round(peak * ROOM),
+                    "the capacity is " + capacity + " connections a second, and the peak load is " + peak,
+                    "raise the capacity to at least " + Math.round(peak * ROOM),
                     "capacity",
                     capacity,
                     "peak",
@@ -283,10 +282,11 @@ public final class ProxyReadiness {
                     Severity.WARNING,
                     "hosts." + others.getFirst(),
                     others.size() == 1
-                            ? "its clients leave " + from + " too, and no service of the plan has it"
-                            : "its clients and those of " + (others.size() - 1) + " more hosts leave " + from
-                                    + " too, and no service of the plan has them",
-                    "services that name all hosts of the site",
+                            ? "the failover also moves this host's clients from " + from
+                                    + ", but no service of the plan lists it"
+                            : "the failover also moves the clients of this host and " + (others.size() - 1)
+                                    + " more from " + from + ", but no service of the plan lists them",
+                    "list every host of the site in a service",
                     "hosts",
                     others);
         }
@@ -303,9 +303,9 @@ public final class ProxyReadiness {
                     "limit-lower",
                     Severity.WARNING,
                     "limits." + lower.getFirst(),
-                    "each node keeps it by itself, and there are " + there + " nodes at " + to + " and " + here + " at "
+                    "the limit applies per node, and there are " + there + " nodes at " + to + " and " + here + " at "
                             + from,
-                    "scope: global, or as many nodes at both",
+                    "set scope: global, or run the same number of nodes at both sites",
                     "limits",
                     lower);
         }
@@ -319,8 +319,8 @@ public final class ProxyReadiness {
                     "no-node",
                     Severity.CRITICAL,
                     "sites." + to,
-                    "no node of the front door is there",
-                    "headgate nodes lists at least one at " + to,
+                    "no Headgate node is running at this site",
+                    "start a node at " + to + ", and check that headgate nodes lists it",
                     "nodes",
                     nodes.stream().map(NodeReport::node).toList());
         }
@@ -331,8 +331,8 @@ public final class ProxyReadiness {
                         "configuration-refused",
                         Severity.CRITICAL,
                         subject,
-                        "it refuses revision " + node.refused() + " and serves " + node.revision(),
-                        "that it takes what the others serve",
+                        "the node rejected revision " + node.refused() + " and serves " + node.revision(),
+                        "correct the problems that the node reports, or roll the revision back",
                         "problems",
                         node.problems());
             } else if (node.revision() < newest) {
@@ -340,8 +340,8 @@ public final class ProxyReadiness {
                         "configuration-stale",
                         Severity.CRITICAL,
                         subject,
-                        "it serves revision " + node.revision() + ", and the newest is " + newest,
-                        "the newest: headgate wait says when",
+                        "the node serves revision " + node.revision() + ", and the newest is " + newest,
+                        "wait for the node to apply it, with headgate wait",
                         "revision",
                         node.revision(),
                         "newest",
@@ -354,8 +354,8 @@ public final class ProxyReadiness {
                     "versions-differ",
                     Severity.WARNING,
                     "sites." + to,
-                    "its nodes are of different releases",
-                    "the same on all");
+                    "the site's nodes run different releases",
+                    "run the same release on all nodes");
         }
     }
 }

@@ -57,7 +57,7 @@ final class VersionCheck {
                     Severity.WARNING,
                     "versions." + name,
                     String.valueOf(unknown.getMessage()),
-                    "an answer from both sites"));
+                    "check that both sites report their version"));
             return;
         }
         if (!here.equals(there)) {
@@ -65,8 +65,8 @@ final class VersionCheck {
                     "version-other",
                     Severity.WARNING,
                     "versions." + name,
-                    "it is " + words(here) + " at " + from + " and " + words(there) + " at " + to,
-                    "the same at both",
+                    "the version is " + words(here) + " at " + from + " and " + words(there) + " at " + to,
+                    "deploy the same version at both sites",
                     from,
                     words(here),
                     to,
@@ -75,7 +75,7 @@ final class VersionCheck {
     }
 
     private static String words(SortedSet<String> versions) {
-        return versions.isEmpty() ? "nowhere" : String.join(" and ", versions);
+        return versions.isEmpty() ? "absent" : String.join(" and ", versions);
     }
 
     private void ask(VersionSource source, String site, SortedSet<String> versions)
@@ -90,7 +90,7 @@ final class VersionCheck {
             }
             case VersionSource.Endpoints asked -> {
                 PoolConfig pool = door.pool(asked.pool())
-                        .orElseThrow(() -> new IOException("the front door has no pool " + asked.pool()));
+                        .orElseThrow(() -> new IOException("the proxy's configuration has no pool " + asked.pool()));
                 for (EndpointConfig endpoint : pool.endpoints()) {
                     if (Objects.equals(endpoint.site(), site)) {
                         versions.add(ask(asked, (pool.tls() == null ? "http://" : "https://") + endpoint.address()));

@@ -132,7 +132,8 @@ public final class Rehearsal {
         List<ReadinessFinding> missing = Sandbox.missing();
         if (!missing.isEmpty()) {
             found.addAll(missing);
-            notes.add("Only the front door was rehearsed, without applications: this machine cannot isolate copies, and"
+            notes.add("Only the proxy was rehearsed. This machine cannot create a sandbox, and without one the"
+                    + " applications could reach production."
                     + " on other ports they would reach production.");
             rehearseDoor();
             return;
@@ -142,11 +143,11 @@ public final class Rehearsal {
         }
         Files.createDirectories(copies(folder)); // before the bubble is there, which shares it
         if (plan.journeys().isEmpty()) {
-            notes.add("The plan has no journey: copies were started, and nobody has tried what they do.");
+            notes.add("The plan has no synthetic check (journey), so the copies were started but not tested.");
         }
         long begin = System.nanoTime();
         try (Sandbox bubble = Sandbox.open(network.settings(folder))) {
-            told.accept("the bubble is open after " + (System.nanoTime() - begin) / 1_000_000 + " ms");
+            told.accept("the sandbox is ready after " + (System.nanoTime() - begin) / 1_000_000 + " ms");
             SequencedMap<String, DataStoreCopy> forks = new LinkedHashMap<>();
             try {
                 fork(bubble, forks);
@@ -190,13 +191,18 @@ public final class Rehearsal {
             });
             pairs.keySet()
                     .forEach(name -> notes.add("stores." + name + ": the steps ran against two copies with asynchronous"
-                            + " replication, without production's manager, guards, poolers and further standbys."));
+                            + " replication, without production's manager, fencing agents, poolers"
+                            + " and further standbys."));
             parts.addAll(new RunbookRehearsal(run, pairs, new StepSandbox(bubble, proxy), told).run());
             List<PartTime> failed = parts.stream()
                     .filter(part -> part.result().equals("failed"))
                     .toList();
             failed.forEach(part -> found.add(ProxyReadiness.finding(
-                    "step-failed", Severity.CRITICAL, "steps." + part.step(), part.words(), "a step that succeeds")));
+                    "step-failed",
+                    Severity.CRITICAL,
+                    "steps." + part.step(),
+                    part.words(),
+                    "correct the step, or what it depends on")));
             if (failed.isEmpty()) {
                 checks.addAll(RunAudit.of(run, plan.steps(), parts, /* isDone= */ true, pairs));
             }
@@ -209,7 +215,8 @@ public final class Rehearsal {
         try {
             return bubble.entrance(inside);
         } catch (IOException e) {
-            throw new IllegalStateException("the sandbox has no entrance to " + inside + ": " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    "cannot forward a port into the sandbox to " + inside + ": " + e.getMessage(), e);
         }
     }
 
@@ -258,8 +265,7 @@ public final class Rehearsal {
                 int port = PlanExecutor.port(journey);
                 InetSocketAddress entrance = alone.at(port);
                 if (entrance == null) {
-                    notes.add("journeys." + journey.name() + ": the front door has no listener for requests at port "
-                            + port + ".");
+                    notes.add("journeys." + journey.name() + ": the proxy has no HTTP listener on port " + port + ".");
                 } else {
                     judge(StandaloneProxy.upToPools(take(journey, entrance)));
                 }
@@ -270,7 +276,7 @@ public final class Rehearsal {
                     Severity.CRITICAL,
                     "configuration",
                     String.valueOf(e.getMessage()),
-                    "a front door that serves it, with files that this user can read"));
+                    "correct the configuration, and make its files readable by this user"));
         }
     }
 
@@ -279,8 +285,8 @@ public final class Rehearsal {
         for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
             try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
                 CopyEstimate estimate = data.estimate(plan.to(), folder);
-                told.accept("a copy of " + each.getKey() + " takes " + (estimate.bytes() >> 20) + " MiB of "
-                        + (estimate.freeBytes() >> 20) + " that are free, and about "
+                told.accept("a copy of " + each.getKey() + " needs " + (estimate.bytes() >> 20) + " MiB ("
+                        + (estimate.freeBytes() >> 20) + " MiB free) and takes about "
                         + DurationBounds.format(
                                 Duration.ofSeconds(estimate.expected().toSeconds())));
                 if (!estimate.fits()) {
@@ -289,9 +295,9 @@ public final class Rehearsal {
                             "no-room-for-copy",
                             Severity.CRITICAL,
                             "stores." + each.getKey(),
-                            "a copy takes " + (estimate.bytes() >> 20) + " MiB, and " + folder + " has "
-                                    + (estimate.freeBytes() >> 20) + " MiB left",
-                            "more room, another folder, or a snapshot command"));
+                            "a copy needs " + (estimate.bytes() >> 20) + " MiB, and " + folder + " has "
+                                    + (estimate.freeBytes() >> 20) + " MiB free",
+                            "free disk space, choose another --folder, or set a snapshot command"));
                 }
             } catch (DataStoreException e) {
                 hasRoom = false;
@@ -307,7 +313,7 @@ public final class Rehearsal {
                 Severity.CRITICAL,
                 "stores." + name,
                 String.valueOf(e.getMessage()),
-                "a data store that can be copied at the new site");
+                "check the data store at the target site, and its copies settings in the plan");
     }
 
     /** Where copies of data stores are. */
@@ -325,7 +331,7 @@ public final class Rehearsal {
                                 copies(folder), bubble.prefix(""), AddressText.of(place.getAddress()), place.getPort()),
                         progress -> {});
                 forks.put(each.getKey(), fork);
-                told.accept(each.getKey() + " is copied, and answers at " + fork.address());
+                told.accept(each.getKey() + " was copied; the copy listens on " + fork.address());
                 fork.differences().forEach(difference -> notes.add("stores." + each.getKey() + ": " + difference));
             } catch (DataStoreException e) {
                 found.add(notCopied(each.getKey(), e));
@@ -359,17 +365,17 @@ public final class Rehearsal {
     private void judge(JourneyResult result) {
         results.add(result);
         String journey = "journeys." + result.journey();
-        String words = result.passed() ? " works" : " is not whole";
+        String words = result.passed() ? " passed" : " is incomplete";
         for (HttpStepResult step : result.steps()) {
             String what = step.name() + ": " + String.join("; ", step.problems());
             if (step.outcome() == HttpStepResult.Outcome.FAILED) {
-                words = " fails";
+                words = " failed";
                 found.add(ProxyReadiness.finding(
                         "journey-failed",
                         Severity.CRITICAL,
                         journey,
                         what,
-                        "as in production",
+                        "correct the application at the target site, or the check",
                         "sent",
                         step.sent(),
                         "came",

@@ -101,7 +101,7 @@ final class RunbookRehearsal {
             case StepAction.Drain _, StepAction.Shift _ ->
                 run.plan().configuration() == null ? "" : "a plan with a configuration file cannot move clients";
             case StepAction.Command _, StepAction.Call _ ->
-                step.scope().rehearsal().isEmpty() ? "it has no rehearsal form (the key rehearse)" : "";
+                step.scope().rehearsal().isEmpty() ? "the step has no rehearse key" : "";
             case StepAction.Confirm _ -> "a rehearsal asks no questions";
             case StepAction.Wait _ -> "a rehearsal does not wait";
             case StepAction.Verify _ -> "";

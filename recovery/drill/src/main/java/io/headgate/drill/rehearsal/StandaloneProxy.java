@@ -119,7 +119,7 @@ final class StandaloneProxy implements AutoCloseable {
             trouble = "not ready after " + DurationBounds.format(STARTED) + ": " + found.take();
         }
         if (!trouble.isEmpty()) {
-            throw new IOException("it does not serve: " + trouble);
+            throw new IOException("the proxy did not start: " + trouble);
         }
     }
 
@@ -143,7 +143,7 @@ final class StandaloneProxy implements AutoCloseable {
         } catch (IOException e) {
             last.add(e.toString());
         }
-        found.add("it has ended: " + String.join(" / ", last));
+        found.add("the process exited: " + String.join(" / ", last));
     }
 
     private Map<String, Object> alone(String site, ProxyConfigSnapshot doors) throws IOException {
@@ -256,7 +256,7 @@ final class StandaloneProxy implements AutoCloseable {
                         step.address(),
                         step.sent(),
                         step.came(),
-                        List.of("it goes to pool " + pool + ", which was not started"),
+                        List.of("the request is routed to pool " + pool + ", which was not started"),
                         step.tookMillis());
     }
 

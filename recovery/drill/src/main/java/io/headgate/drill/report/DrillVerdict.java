@@ -137,7 +137,7 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
         String outcome = switch (run.kind()) {
             case "failover", "disaster", "failback" -> ": " + run.to() + " has taken over from " + run.from();
             case "practice" -> ": " + run.to() + " served a share of the clients, and they are back at " + run.from();
-            case "rejoin" -> ": the former primary follows again";
+            case "rejoin" -> ": the former primary is a standby again";
             default -> "";
         };
         List<String> reasons = new ArrayList<>();

@@ -68,7 +68,7 @@ public record DataStoreFailover(DataStore store, String old, String next) {
             done = store.fence(old, epoch);
         } catch (DataStoreException e) {
             if (isPresumedGone && e.kind() != DataStoreException.Kind.REFUSED) {
-                return new StepOutcome.Done(old + " is presumed gone and was not fenced: " + e.getMessage());
+                return new StepOutcome.Done(old + " is presumed lost and was not fenced: " + e.getMessage());
             }
             throw e;
         }
@@ -80,10 +80,10 @@ public record DataStoreFailover(DataStore store, String old, String next) {
             return new StepOutcome.Done(done.said());
         }
         return store.standing(old).role() == Role.STANDBY
-                ? new StepOutcome.Failed(
-                        done.said() + " (expected: the primary; headgate drill failback moves the other way)")
+                ? new StepOutcome.Failed(done.said()
+                        + ". The source site is not the primary; to move the other way, run headgate drill failback.")
                 : new StepOutcome.Failed(done.said() + ", so it may have writes that " + next
-                        + " lacks. Start it, or give it up with headgate drill disaster.");
+                        + " lacks. Start it, or abandon it with headgate drill disaster.");
     }
 
     /**
@@ -95,14 +95,14 @@ public record DataStoreFailover(DataStore store, String old, String next) {
         if (!facts.containsKey(fenced())
                 && store.standing(next).role() == Role.PRIMARY
                 && store.standing(old).role() == Role.STANDBY) {
-            return new StepOutcome.Done(next + " takes the writes, and " + old + " follows, as before");
+            return new StepOutcome.Done(next + " is still the primary, and " + old + " is still a standby");
         }
         ActionResult done;
         try {
             done = store.unfence(old, epoch);
         } catch (DataStoreException e) {
             if (isPresumedGone && e.kind() != DataStoreException.Kind.REFUSED) {
-                return new StepOutcome.TooLate(old + " is gone: " + e.getMessage());
+                return new StepOutcome.TooLate(old + " is lost: " + e.getMessage());
             }
             throw e;
         }
@@ -159,7 +159,7 @@ public record DataStoreFailover(DataStore store, String old, String next) {
         }
         store.fence(next, epoch + 1);
         if (since != null && isStillUnwritten(since)) {
-            return new StepOutcome.Done(next + " takes no writes, and had taken none");
+            return new StepOutcome.Done(next + " no longer accepts writes, and had taken none");
         }
         store.unfence(next, epoch + 1);
         return tooLate();
@@ -175,7 +175,7 @@ public record DataStoreFailover(DataStore store, String old, String next) {
     }
 
     private StepOutcome tooLate() {
-        return new StepOutcome.TooLate(store.name() + " has taken writes at " + next);
+        return new StepOutcome.TooLate(store.name() + " has already accepted writes at " + next);
     }
 
     /**
@@ -188,24 +188,24 @@ public record DataStoreFailover(DataStore store, String old, String next) {
         ReplicationStatus target = store.standing(next);
         ReplicationStatus source = store.standing(old);
         if (target.role() != Role.PRIMARY && source.role() != Role.PRIMARY) {
-            return new StepOutcome.Failed(
-                    "no site of " + store.name() + " takes writes (expected: " + old + " or " + next + ")");
+            return new StepOutcome.Failed("no site of " + store.name() + " accepts writes. Start the primary at " + old
+                    + " or " + next + ".");
         }
         if (target.role() != source.role()) {
             boolean isTarget = target.role() == Role.PRIMARY;
             return new StepOutcome.Done(
                     store.rejoin(isTarget ? old : next, isTarget ? next : old).said());
         }
-        String both = "both sites of " + store.name() + " take writes";
+        String both = "both sites of " + store.name() + " accept writes";
         String primary =
                 store.lastPromoted().filter(List.of(old, next)::contains).orElse(null);
         if (primary == null) {
-            return new StepOutcome.Failed(both + ". Stop the one whose writes are to be given up.");
+            return new StepOutcome.Failed(both + ". Stop the one whose writes you want to discard.");
         }
         String stale = primary.equals(next) ? old : next;
         if (!mayFence) {
             return new StepOutcome.Failed(both + ", and Headgate promoted " + primary
-                    + " last. headgate drill rejoin --force stops " + stale + " and gives up its writes.");
+                    + " last. headgate drill rejoin --force stops " + stale + " and discards its writes.");
         }
         store.fence(stale, epoch);
         return new StepOutcome.Done(store.rejoin(stale, primary).said());
@@ -230,7 +230,7 @@ public record DataStoreFailover(DataStore store, String old, String next) {
                 return null;
             }
         }
-        return store.name() + ": no site follows the one that takes writes (expected: a standby)";
+        return store.name() + ": no standby is replicating from the primary";
     }
 
     /** Returns whether the target site has taken writes since its promotion; false if it was not promoted. */

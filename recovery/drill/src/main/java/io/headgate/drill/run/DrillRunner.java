@@ -88,8 +88,8 @@ public final class DrillRunner {
 
         Busy(@Nullable String holder) {
             super((holder == null ? "another runner" : holder)
-                    + " carries out a drill (expected: nobody; wait for it, or end that process, which is missed after "
-                    + DurationBounds.format(LEASE) + ")");
+                    + " is already running a drill. Wait for it to finish, or stop that process and wait "
+                    + DurationBounds.format(LEASE) + " for its lease to expire.");
         }
     }
 
@@ -105,7 +105,7 @@ public final class DrillRunner {
         if (holder == null) {
             return;
         }
-        told.accept("waiting whether " + holder + " is still there");
+        told.accept("waiting for the lease of " + holder + " to expire");
         Thread waiting = Thread.ofVirtual().name("drill-turn").start(() -> {
             Attempt<Boolean> _ = Attempt.at(() -> {
                 LeaderLease.awaitEnd(store, TURN);
@@ -163,7 +163,7 @@ public final class DrillRunner {
             } catch (LeaderLease.LostException _) {
                 throw new Busy(LeaderLease.holder(store, TURN));
             } catch (Unavailable | AbortedException | RefusedException away) {
-                told.accept("the store does not answer, nothing new begins: " + away.getMessage());
+                told.accept("the store is unavailable, so no new step starts: " + away.getMessage());
                 TimeUnit.MILLISECONDS.sleep(STORE_PAUSE.toMillis());
             }
         }
@@ -269,7 +269,7 @@ public final class DrillRunner {
                         + (outcome instanceof StepOutcome.Failed ? " (failed)" : ""));
             }
             if (machine.isBack() != wasBack) {
-                told.accept((wasBack ? "forward again: " : "everything is put back: ") + machine.why());
+                told.accept((wasBack ? "rollback abandoned, continuing: " : "rolling back: ") + machine.why());
             }
         }
 
@@ -313,11 +313,11 @@ public final class DrillRunner {
                 case Attempt.Made<StepOutcome>(StepOutcome.Failed failed)
                 when isLate.get() ->
                     new StepOutcome.Failed(
-                            "not over after " + DurationBounds.format(allowed(order)) + ": " + failed.words());
+                            "timed out after " + DurationBounds.format(allowed(order)) + ": " + failed.words());
                 case Attempt.Made<StepOutcome>(var outcome) -> outcome;
                 case Attempt.Failed<StepOutcome>(var why) ->
                     new StepOutcome.Failed(
-                            isLate.get() ? "not over after " + DurationBounds.format(allowed(order)) : why);
+                            isLate.get() ? "timed out after " + DurationBounds.format(allowed(order)) : why);
             };
         }
 

@@ -61,7 +61,7 @@ public final class PlanCommandRunner {
             var end = new StringBuilder();
             Thread reader = Thread.ofVirtual().start(() -> read(process.getInputStream(), end));
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(command.getFirst() + ": not over after " + DurationBounds.format(limit));
+                throw new IOException(command.getFirst() + ": timed out after " + DurationBounds.format(limit));
             }
             int exitCode = process.exitValue();
             // What it has left in the background may hold the output open.

@@ -125,7 +125,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
             case StepAction.Shift(var percent, var _) -> shift(order, percent);
             case StepAction.Wait(var time) -> {
                 TimeUnit.MILLISECONDS.sleep(time.toMillis());
-                yield new StepOutcome.Done(DurationBounds.format(time) + " have passed");
+                yield new StepOutcome.Done("waited " + DurationBounds.format(time));
             }
             case StepAction.Fence(var name) -> fence(order, name);
             case StepAction.Promote(var name) ->
@@ -153,7 +153,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
             case StepAction.Fence(var name) ->
                 moves(run, name).unfence(order.epoch(), run.kind() == RunKind.DISASTER, order.facts());
             case StepAction.Promote(var name) -> moves(run, name).demote(order.epoch(), order.facts());
-            default -> new StepOutcome.Done("nothing to put back");
+            default -> new StepOutcome.Done("nothing to roll back");
         };
     }
 
@@ -200,12 +200,12 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         SiteDrain drain = drainOf(run.from());
         if (drain == null || !drain.over().equals(over)) {
             drain = SiteDrain.slowly(over);
-            change(order, run.from(), drain, "its clients leave within " + DurationBounds.format(over));
+            change(order, run.from(), drain, "draining " + run.from() + " over " + DurationBounds.format(over));
         }
         long left =
                 Duration.between(order.turn().time(), drain.since().plus(over)).toMillis();
         TimeUnit.MILLISECONDS.sleep(Math.max(0, left));
-        return new StepOutcome.Done(run.from() + "'s clients have left");
+        return new StepOutcome.Done(run.from() + " is drained");
     }
 
     private StepOutcome verify(DrillRun run, List<String> journeys) throws InterruptedException {
@@ -215,8 +215,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
                 return new StepOutcome.Failed(trouble);
             }
         }
-        return new StepOutcome.Done(
-                String.join(", ", journeys) + (journeys.size() == 1 ? " works at " : " work at ") + run.to());
+        return new StepOutcome.Done(String.join(", ", journeys) + " passed at " + run.to());
     }
 
     /** At the new site's own address: DNS may send clients elsewhere still. */
@@ -241,7 +240,7 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
     private StepOutcome call(HttpStep request) throws IOException, InterruptedException {
         var one = new Journey(request.name(), plan.secrets().keySet(), List.of(request));
         String trouble = JourneyRunner.trouble(new JourneyRunner(plan).take(one, plan.vantage()));
-        return trouble == null ? new StepOutcome.Done("answered as expected") : new StepOutcome.Failed(trouble);
+        return trouble == null ? new StepOutcome.Done("the response was as expected") : new StepOutcome.Failed(trouble);
     }
 
     private static StepOutcome command(StepTask order, List<String> words) throws IOException, InterruptedException {
@@ -276,10 +275,10 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         while (true) {
             for (OperatorSignal said : drills.said(run).values()) {
                 if (said.step().equals(step) && said.what().equals(OperatorSignal.YES)) {
-                    return new StepOutcome.Done(said.by() + " says yes");
+                    return new StepOutcome.Done(said.by() + " confirmed");
                 }
                 if (said.step().equals(step) && said.what().equals(OperatorSignal.NO)) {
-                    return new StepOutcome.Failed(said.by() + " says no");
+                    return new StepOutcome.Failed(said.by() + " declined");
                 }
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
@@ -299,11 +298,12 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
             } else if (now - since >= gate.lasting().toNanos()) {
                 return new StepOutcome.Done(
                         gate.lasting().isZero()
-                                ? "as it has to be"
-                                : "as it has to be, for " + DurationBounds.format(gate.lasting()));
+                                ? "the condition holds"
+                                : "the condition held for " + DurationBounds.format(gate.lasting()));
             }
             if (now - begin > allowed) {
-                return new StepOutcome.Failed(trouble == null ? "it held, but not for long enough" : trouble);
+                return new StepOutcome.Failed(
+                        trouble == null ? "the condition held, but not for long enough" : trouble);
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         }

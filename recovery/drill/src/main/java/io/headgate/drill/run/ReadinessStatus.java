@@ -25,26 +25,22 @@ public record ReadinessStatus(String plan, String checked, long critical, long w
             .labelled("plan", ReadinessStatus::plan)
             .with(
                     text("plan", "The name of the plan.", ReadinessStatus::plan, shown("PLAN")),
-                    text(
-                            "checked",
-                            "When its readiness was last looked at.",
-                            ReadinessStatus::checked,
-                            shown("CHECKED")),
+                    text("checked", "Time of the last readiness check.", ReadinessStatus::checked, shown("CHECKED")),
                     count(
                             "critical",
-                            "Findings for which a failover would fail or lose something.",
+                            "Number of critical findings, which would make a failover fail or lose data.",
                             ReadinessStatus::critical,
                             gauge("headgate_drill_critical_findings"),
                             shown("CRITICAL")),
                     count(
                             "warnings",
-                            "Findings that somebody would notice in a failover.",
+                            "Number of warnings, which would degrade the service in a failover.",
                             ReadinessStatus::warnings,
                             gauge("headgate_drill_warnings"),
                             shown("WARNINGS")),
                     text(
                             "worst",
-                            "The worst finding; empty if there is none.",
+                            "The most severe finding; empty if there is none.",
                             ReadinessStatus::worst,
                             shown("WORST")));
 
@@ -74,6 +70,6 @@ public record ReadinessStatus(String plan, String checked, long critical, long w
         if (wasCritical == now.critical > 0) {
             return null;
         }
-        return "plan " + now.plan + (wasCritical ? " could be carried out again" : " would fail now: " + now.worst);
+        return "plan " + now.plan + (wasCritical ? " is ready for a failover again" : " would fail now: " + now.worst);
     }
 }

@@ -87,8 +87,8 @@ public record RunJournalEntry(
             case "skipped" -> new Input.Skipped(step, words);
             case "tick" -> new Input.Tick();
             default ->
-                throw new IllegalStateException(
-                        "line " + number + " of the journal: " + what + " (expected: what this release writes)");
+                throw new IllegalStateException("line " + number + " of the journal has the unknown type " + what
+                        + ". Use the release that started this drill.");
         };
     }
 

@@ -167,7 +167,7 @@ public final class RunStateMachine {
             }
             case Input.Written(var store) -> {
                 if (promoted().contains(store)) {
-                    commit(store + " has taken a write at the new site");
+                    commit(store + " has accepted a write at the target site");
                 }
             }
             case Input.Tripped(var reason) -> turnBack(reason);
@@ -386,7 +386,7 @@ public final class RunStateMachine {
             course.hasActed = true;
             if (course.step.action() instanceof StepAction.Rejoin(var store)
                     && promoted().contains(store)) {
-                commit(store + " is given up at the old site");
+                commit(store + " has started to rejoin at the source site");
             }
         }
         effects.add(new Effect.Begin(course.step.name(), part, course.attempt));

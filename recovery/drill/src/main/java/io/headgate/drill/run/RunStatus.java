@@ -57,8 +57,8 @@ public record RunStatus(
                 .active()
                 .filter(run -> run.kind().equals(RunKind.REHEARSAL.word()))
                 .filter(_ -> LeaderLease.holder(store, DrillRunner.TURN) != null)
-                .map(run ->
-                        Map.of(run.to(), "site " + run.to() + " rehearses " + run.plan() + " (drill " + run.id() + ")"))
+                .map(run -> Map.of(
+                        run.to(), "site " + run.to() + " is rehearsing " + run.plan() + " (drill " + run.id() + ")"))
                 .orElse(Map.of());
     }
 

@@ -43,7 +43,7 @@ public record RunTimeline(List<PartTime> parts, List<Moment> turns) {
             List<Effect> effects = machine.step(entry.input(), entry.millis());
             switch (entry.input()) {
                 case Input.Taken(var runner, var _) ->
-                    turns.add(new Moment(entry.millis(), runner + " carries it out"));
+                    turns.add(new Moment(entry.millis(), runner + " started running the drill"));
                 case Input.Ended ended -> {
                     PartTime begun = open.remove(ended.step() + " " + ended.attempt());
                     if (begun != null) {
@@ -63,14 +63,15 @@ public record RunTimeline(List<PartTime> parts, List<Moment> turns) {
                     }
                 }
                 case Input.Skipped(var step, var by) ->
-                    turns.add(new Moment(entry.millis(), by + " says that " + step + " is done"));
+                    turns.add(new Moment(entry.millis(), by + " marked " + step + " as done"));
                 case Input.Written _, Input.Tripped _, Input.Stopped _, Input.Tick _ -> {}
             }
             if (machine.isBack() != wasBack) {
                 turns.add(new Moment(
-                        entry.millis(), (wasBack ? "forward again: " : "everything is put back: ") + machine.why()));
+                        entry.millis(),
+                        (wasBack ? "rollback abandoned, continuing: " : "rolling back: ") + machine.why()));
             } else if (machine.isCommitted() && !wasCommitted) {
-                turns.add(new Moment(entry.millis(), "from here on there is only forward"));
+                turns.add(new Moment(entry.millis(), "a rollback is no longer possible"));
             }
             for (Effect effect : effects) {
                 if (effect instanceof Effect.Begin(var step, var part, var attempt)) {

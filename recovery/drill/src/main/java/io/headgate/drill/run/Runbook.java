@@ -79,7 +79,7 @@ public final class Runbook {
                 .filter(store -> !isGuarded(plan.stores().get(store)))
                 .distinct()
                 .toList();
-        String question = "Is " + from + " down, so that nothing there takes writes any more? Writes to "
+        String question = "Is " + from + " down, so that nothing there accepts writes any more? Writes to "
                 + String.join(" and ", stores)
                 + " that it has not replicated are lost, and so are any later ones there.";
         return stores.isEmpty()
@@ -138,7 +138,7 @@ public final class Runbook {
     private static List<RunbookStep> practice(DrillPlan plan) {
         PracticeSchedule practice = plan.practice();
         if (practice == null) {
-            throw new IllegalArgumentException(plan.name() + ": no practice (expected: practice: { share: 5%, ... })");
+            throw new IllegalArgumentException(plan.name() + ": the plan has no practice section");
         }
         List<String> journeys = plan.services().stream()
                 .flatMap(service -> service.journeys().stream())

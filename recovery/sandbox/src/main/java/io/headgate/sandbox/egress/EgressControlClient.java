@@ -31,7 +31,7 @@ public record EgressControlClient(Path door) {
         try {
             channel = SocketChannel.open(UnixDomainSocketAddress.of(door));
         } catch (IOException e) {
-            throw new IOException("the bubble of " + door + " has ended (expected: one that is open)", e);
+            throw new IOException("cannot connect to " + door + ": the sandbox is no longer running", e);
         }
         try {
             var out = new DataOutputStream(Channels.newOutputStream(channel));
@@ -62,7 +62,7 @@ public record EgressControlClient(Path door) {
             return channel;
         }
         channel.close();
-        throw new IOException(inside + " does not accept connections in the bubble");
+        throw new IOException(inside + " does not accept connections in the sandbox");
     }
 
     private static String host(InetSocketAddress address) {

@@ -108,7 +108,7 @@ final class EgressControlServer {
         } catch (IllegalArgumentException _) {
             SandboxNameTable.Found found = names.find(host.toLowerCase(Locale.ROOT));
             if (!found.known() || found.addresses().isEmpty()) {
-                throw new IOException(host + " has no address in the bubble");
+                throw new IOException(host + " has no address in the sandbox");
             }
             return new InetSocketAddress(found.addresses().getFirst(), port);
         }

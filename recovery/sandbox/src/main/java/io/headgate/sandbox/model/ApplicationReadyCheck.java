@@ -19,7 +19,8 @@ public sealed interface ApplicationReadyCheck {
     record Answers(URI uri) implements ApplicationReadyCheck {
         public Answers {
             if (!"http".equals(uri.getScheme()) || uri.getHost() == null) {
-                throw new IllegalArgumentException(uri + " (expected: http://HOST:PORT/PATH; a command for others)");
+                throw new IllegalArgumentException(
+                        uri + " (expected: http://HOST:PORT/PATH). For other protocols, use a command.");
             }
         }
     }

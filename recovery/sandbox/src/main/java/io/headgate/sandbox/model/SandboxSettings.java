@@ -41,7 +41,7 @@ public record SandboxSettings(
     private static void check(String place, InetAddress address) {
         if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
             throw new IllegalArgumentException(
-                    place + ": " + AddressText.of(address) + " (expected: an address that one machine has)");
+                    place + ": " + AddressText.of(address) + " (expected: a unicast address)");
         }
     }
 

@@ -18,10 +18,11 @@ public record StubResponse(String host, String path, int status, String contentT
             throw new IllegalArgumentException("status: " + status + " (expected: 200..599)");
         }
         if (!path.startsWith("/")) {
-            throw new IllegalArgumentException("path: " + path + " (expected: /...)");
+            throw new IllegalArgumentException("path: " + path + " (expected: a path that starts with /)");
         }
         if (contentType.chars().anyMatch(Character::isISOControl)) {
-            throw new IllegalArgumentException("contentType: more than a line (expected: such as text/plain)");
+            throw new IllegalArgumentException(
+                    "content-type: contains a control character (expected: a media type such as text/plain)");
         }
     }
 

@@ -38,7 +38,7 @@ public record UnixAccount(String name, int uid, int gid, String home) {
         return read(Files.readAllLines(PASSWD)).stream()
                 .filter(account -> account.name.equals(name))
                 .findFirst()
-                .orElseThrow(() -> new IOException("user: " + name + " (expected: one of " + PASSWD + ")"));
+                .orElseThrow(() -> new IOException("user: " + name + " (expected: a user in " + PASSWD + ")"));
     }
 
     private static List<UnixAccount> read(List<String> lines) {
