@@ -13,8 +13,8 @@ final class AdminTrial implements SizeTrial {
     @Override
     public List<SizeScenario> rows() {
         return List.of(
-                SizeScenario.of("status", "hosts, an answer of /status", Work.LINEAR, Work.LINEAR),
-                SizeScenario.of("metrics", "hosts, an answer of /metrics", Work.LINEAR, Work.LINEAR));
+                SizeScenario.of("status", "hosts, a response of /status", Work.LINEAR, Work.LINEAR),
+                SizeScenario.of("metrics", "hosts, a response of /metrics", Work.LINEAR, Work.LINEAR));
     }
 
     @Override

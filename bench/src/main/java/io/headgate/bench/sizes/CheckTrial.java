@@ -79,7 +79,7 @@ record CheckTrial(SizeScenario row, List<Integer> sizes, int exitCode, Content c
                                 + "  maps:\n    m:\n      networks:\n",
                         number -> "        \"" + network(number) + "\": [east, west]\n"),
                 new CheckTrial(
-                        SizeScenario.linear("check-mistakes", "mistakes in a file"),
+                        SizeScenario.linear("check-mistakes", "errors in a file"),
                         TEN_THOUSANDS,
                         1,
                         content(

@@ -36,11 +36,11 @@ record IdleConnectionsTrial(SizeScenario row, List<Integer> sizes, Client client
     static List<SizeTrial> all() {
         return List.of(
                 new IdleConnectionsTrial(
-                        SizeScenario.linear("silent-connections", "connections without an octet, for 3 s"),
+                        SizeScenario.linear("silent-connections", "connections without a byte, for 3 s"),
                         List.of(1, 100, 1_000, 10_000),
                         Client.SILENT),
                 new IdleConnectionsTrial(
-                        SizeScenario.linear("slow-heads", "connections with an octet a second, for 3 s"),
+                        SizeScenario.linear("slow-heads", "connections with a byte a second, for 3 s"),
                         List.of(1, 100, 1_000, 10_000),
                         Client.SLOW),
                 new IdleConnectionsTrial(

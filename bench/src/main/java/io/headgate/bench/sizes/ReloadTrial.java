@@ -45,7 +45,7 @@ final class ReloadTrial implements SizeTrial {
                 for (int change = 1; change <= size; change++) {
                     write(folder, ports, change);
                     ExternalCommand.output("kill", "-HUP", Long.toString(node.pid()));
-                    node.awaitWords("revision " + (change + 1) + " is in force");
+                    node.awaitWords("revision " + (change + 1) + " is active");
                 }
             });
             return List.of(new SizeCost(

@@ -46,7 +46,7 @@ record RequestTrial(SizeScenario row, List<Integer> sizes, Growing growing) impl
                 new RequestTrial(
                         SizeScenario.of(
                                 "request-connections",
-                                "connections that ask in turn, 1,000 requests",
+                                "connections used in turn, 1,000 requests",
                                 Work.CONSTANT,
                                 Work.LINEAR),
                         List.of(1, 100, 3_000, 9_000),
@@ -54,13 +54,13 @@ record RequestTrial(SizeScenario row, List<Integer> sizes, Growing growing) impl
                 new RequestTrial(
                         SizeScenario.of(
                                 "request-listeners",
-                                "listeners that are asked in turn, 1,000 requests",
+                                "listeners used in turn, 1,000 requests",
                                 Work.CONSTANT,
                                 Work.LINEAR),
                         List.of(1, 4, 40, 400),
                         Growing.LISTENERS),
                 new RequestTrial(
-                        SizeScenario.linear("request-octets", "octets in a request's head, 1,000 requests"),
+                        SizeScenario.linear("request-octets", "bytes in a request head, 1,000 requests"),
                         List.of(1, 200, 2_000, 8_000),
                         Growing.OCTETS),
                 new RequestTrial(

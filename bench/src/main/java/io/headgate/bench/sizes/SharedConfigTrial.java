@@ -32,7 +32,7 @@ final class SharedConfigTrial implements SizeTrial {
                 SizeScenario.linear("history", "shared hosts, headgate history"),
                 SizeScenario.of(
                         "changes",
-                        "shared hosts, a change of one of them: the node that takes it over, and the store",
+                        "shared hosts, a change of one of them: the node that reloads it, and the store",
                         Work.LINEAR,
                         Work.LINEAR,
                         new SizeMetric("KiB in the store", 1, Work.CONSTANT)));

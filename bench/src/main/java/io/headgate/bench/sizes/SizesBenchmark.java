@@ -77,7 +77,7 @@ public final class SizesBenchmark {
         return """
                 bench/sizes [--quick] [--rows ROW,ROW...] [--markdown] [--headgate-args ARGS] [--folder DIR] [--out DIR]
 
-                Measures Headgate with little and with much of everything that users bring, each in a process of its
+                Measures how Headgate scales with the size of each kind of input. Each size runs in a process of its
                 own: time on the CPU and the greatest resident memory. Some 10 minutes on two cores, or 4 with --quick,
                 which leaves the largest size out.
 
@@ -89,7 +89,7 @@ public final class SizesBenchmark {
                 Exit code 0: nothing grows faster than its work; 1: something does, or could not be measured; 2: bad
                 usage.
 
-                row                 what the sizes count, and what is done with it
+                row                 unit of size, and the operation measured
                 %s
                 """.formatted(
                         SizeSeries.TOLERANCE,

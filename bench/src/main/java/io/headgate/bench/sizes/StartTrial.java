@@ -18,11 +18,11 @@ record StartTrial(SizeScenario row, List<Integer> sizes, Content content) implem
     static List<SizeTrial> all() {
         return List.of(
                 new StartTrial(
-                        SizeScenario.linear("run-hosts", "hosts, until the first answer"),
+                        SizeScenario.linear("run-hosts", "hosts, until the first response"),
                         List.of(1, 1_000, 10_000, 100_000),
                         (size, _) -> hosts(size)),
                 new StartTrial(
-                        SizeScenario.linear("run-certificates", "certificates of a listener, until the first answer"),
+                        SizeScenario.linear("run-certificates", "certificates of a listener, until the first response"),
                         List.of(1, 100, 1_000, 3_000),
                         StartTrial::certificates));
     }

@@ -43,8 +43,8 @@ record StoreTrial(List<SizeScenario> rows, List<Integer> sizes, Question questio
         return List.of(
                 new StoreTrial(
                         List.of(
-                                SizeScenario.linear("store-puts", "keys of 100 octets, to put each"),
-                                SizeScenario.linear("store-list", "keys of 100 octets, to list them all")),
+                                SizeScenario.linear("store-puts", "keys of 100 bytes, to put each"),
+                                SizeScenario.linear("store-list", "keys of 100 bytes, to list them all")),
                         List.of(1, 1_000, 10_000, 100_000),
                         StoreTrial::keys),
                 new StoreTrial(

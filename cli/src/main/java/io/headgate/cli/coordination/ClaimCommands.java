@@ -33,10 +33,10 @@ abstract class ClaimCommands implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FILE",
-            description = "Claims about a design; docs/internals/coordination.md has the keys.")
+            description = "YAML file of claims; see docs/reference/coordination.md.")
     private Path file = Path.of("");
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "CLAIM", description = "Look at this one only.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "CLAIM", description = "Analyse only this claim.")
     private @Nullable String only;
 
     @Override
@@ -51,7 +51,7 @@ abstract class ClaimCommands implements Callable<Integer> {
                 }
             }
         } catch (IOException e) {
-            return CommandError.say(spec, file + ": cannot be read: " + e + " (expected: a file of claims)");
+            return CommandError.say(spec, file + ": cannot be read: " + e);
         }
         if (claims.isEmpty()) {
             return CommandError.say(spec, file + ": no claims (expected: at least one)");
@@ -83,16 +83,16 @@ abstract class ClaimCommands implements Callable<Integer> {
     /** {@code headgate coordination check}. */
     @Command(
             name = "check",
-            description = "Say for each claim whether it needs coordination. Exit code 1 if a claim expects otherwise.",
+            description = "Check whether each claim needs coordination. Exits with 1 on an unexpected result.",
             mixinStandardHelpOptions = true)
     static final class Check extends ClaimCommands {
         @Option(
                 names = {"-o", "--output"},
                 paramLabel = "FORMAT",
-                description = "text or json: an object for each claim.")
+                description = "Output format: text, or json with one object per claim.")
         private CheckCommand.Output output = CheckCommand.Output.TEXT;
 
-        @Option(names = "--search", description = "Search also where it is known that nothing will be found.")
+        @Option(names = "--search", description = "Also search claims that are proved coordination-free.")
         private boolean searchesAlways;
 
         @Override
@@ -147,10 +147,10 @@ abstract class ClaimCommands implements Callable<Integer> {
     /** {@code headgate coordination explain}. */
     @Command(
             name = "explain",
-            description = "Show the smallest history that needs coordination: who did what, and who knew what.",
+            description = "Show the smallest history that proves that a claim needs coordination.",
             mixinStandardHelpOptions = true)
     static final class Explain extends ClaimCommands {
-        @Option(names = "--svg", paramLabel = "DIR", description = "Also draw each history there, as CLAIM.svg.")
+        @Option(names = "--svg", paramLabel = "DIR", description = "Also write each history to DIR/CLAIM.svg.")
         private @Nullable Path pictures;
 
         @Override
@@ -180,7 +180,7 @@ abstract class ClaimCommands implements Callable<Integer> {
     /** {@code headgate coordination frontier}. */
     @Command(
             name = "frontier",
-            description = "Say which is the strictest promise for each claim's piece that needs no coordination.",
+            description = "Find the strongest coordination-free guarantee for each claim.",
             mixinStandardHelpOptions = true)
     static final class Frontier extends ClaimCommands {
         @Override

@@ -71,7 +71,7 @@ record ClaimFinding(CoordinationClaim claim, List<CoordinationVerdict<?, ?>> ver
         for (int i = 0; i < verdicts.size(); i++) {
             if (verdicts.get(i) instanceof CoordinationVerdict.Needed<?, ?>(var witness, var _)) {
                 String operations =
-                        said.isEmpty() ? enough(witness.size()) + " to see it" : String.valueOf(witness.size());
+                        said.isEmpty() ? enough(witness.size()) + " to show it" : String.valueOf(witness.size());
                 said.add(operations
                         + (verdicts.size() == 1
                                 ? ""
@@ -100,9 +100,9 @@ record ClaimFinding(CoordinationClaim claim, List<CoordinationVerdict<?, ?>> ver
             return "";
         }
         String what = stricter.get().promise() == claim.promise()
-                ? "without that help"
+                ? "without that mechanism"
                 : "as " + stricter.get().promise().word();
-        return "; " + what + " it would need some, which " + witness.size()
+        return "; " + what + " it would need coordination, as " + witness.size()
                 + (witness.size() == 1 ? " operation shows" : " operations show");
     }
 
@@ -128,7 +128,7 @@ record ClaimFinding(CoordinationClaim claim, List<CoordinationVerdict<?, ?>> ver
         free.removeAll(enough.getFirst());
         String others =
                 enough.stream().skip(1).map(set -> ", or " + listed(set)).collect(Collectors.joining());
-        return Optional.of("Enough to order, as far as was looked: " + listed(enough.getFirst()) + " (free: "
+        return Optional.of("Within the search bounds, it is enough to order: " + listed(enough.getFirst()) + " (free: "
                 + String.join(", ", free) + ")" + others + ".");
     }
 

@@ -129,7 +129,7 @@ record CoordinationClaim(
             section.conflict("size", piece.word() + " has no size");
         }
         if (section.has("with")) {
-            section.conflict("ordered", "beside with (expected: one of the two)");
+            section.conflict("ordered", "cannot be combined with the key with");
         }
         List<NamedGuarantee> promises = found == null ? List.of(NamedGuarantee.values()) : piece.promises();
         return new CoordinationClaim(

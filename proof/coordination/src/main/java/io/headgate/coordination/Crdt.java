@@ -35,7 +35,7 @@ public record Crdt<S, V>(
                 merged.andThen(Set::of),
                 isIn,
                 isAlikeForAll,
-                Optional.of("whatever is merged into a state, that state is part of the result"));
+                Optional.of("the result of a merge includes the previous state"));
     }
 
     public Specification<ObjectCall, V> exact() {

@@ -5,19 +5,19 @@ package io.headgate.coordination;
  * refers to them.
  */
 public enum NamedGuarantee {
-    LINEARIZABLE("linearizable", "one order for all, which is also that of time"),
-    SEQUENTIAL("sequential", "one order for all"),
-    CAUSAL("causal", "an order of all that the process knew"),
-    SESSION("session", "an order of some of what the process knew, and of all that it did itself"),
-    EVENTUAL("eventual", "an order of some of what the process knew"),
-    STRICT_SERIALIZABLE("strict-serializable", "one order of all transactions, which is also that of time"),
-    SERIALIZABLE("serializable", "one order of all transactions"),
-    SNAPSHOT_ISOLATION("snapshot-isolation", "a snapshot to read from, and no two who write one key at once"),
-    READ_COMMITTED("read-committed", "nothing is read that was given up"),
-    READ_UNCOMMITTED("read-uncommitted", "what is read was written by somebody"),
-    EXACT("exact", "what was told stays so"),
-    AT_LEAST("at-least", "what was told only grows"),
-    ITS_OWN("its-own", "what it is for");
+    LINEARIZABLE("linearizable", "a total order that respects real time"),
+    SEQUENTIAL("sequential", "a total order"),
+    CAUSAL("causal", "an order of all operations that the process knew of"),
+    SESSION("session", "an order of some known operations, including all of its own"),
+    EVENTUAL("eventual", "an order of some operations that the process knew of"),
+    STRICT_SERIALIZABLE("strict-serializable", "a serial order of transactions that respects real time"),
+    SERIALIZABLE("serializable", "a serial order of transactions"),
+    SNAPSHOT_ISOLATION("snapshot-isolation", "snapshot reads, and no concurrent writes to one key"),
+    READ_COMMITTED("read-committed", "no reads of aborted writes"),
+    READ_UNCOMMITTED("read-uncommitted", "every value read was written by some transaction"),
+    EXACT("exact", "a returned value stays true"),
+    AT_LEAST("at-least", "a returned value is a lower bound"),
+    ITS_OWN("its-own", "its own invariant");
 
     private final String word;
     private final String meaning;

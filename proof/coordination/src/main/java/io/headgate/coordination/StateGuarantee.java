@@ -43,7 +43,8 @@ public record StateGuarantee<S, O>(SequentialObject<S, O> object, String promise
     public Optional<String> freeByConstruction() {
         ReachableStates<S, O> states = ReachableStates.of(object);
         return states.areFinal() && states.isAlways(kept, operations())
-                ? Optional.of("in none of its " + states.all().size() + " states an operation takes back what was told")
+                ? Optional.of("in none of its " + states.all().size()
+                        + " states does an operation invalidate a returned value")
                 : Optional.empty();
     }
 }

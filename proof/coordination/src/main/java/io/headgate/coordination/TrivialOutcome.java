@@ -10,8 +10,7 @@ public enum TrivialOutcome {
     EXPLAINED;
 
     /** Why a specification is free by construction. */
-    static final String BY_OWN_VIEW =
-            "an answer depends on nothing but what its process knew, and that does not change";
+    static final String BY_OWN_VIEW = "a result depends only on what its process knew at the time";
 
     static Set<TrivialOutcome> when(boolean holds) {
         return holds ? Set.of(EXPLAINED) : Set.of();

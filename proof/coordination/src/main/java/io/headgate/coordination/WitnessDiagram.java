@@ -64,7 +64,7 @@ public final class WitnessDiagram {
                 said.add(i + 1 + " began after the end of " + listed(late) + " without knowing it");
             }
         }
-        return said.isEmpty() ? "Nobody knew of another's operations." : String.join("; ", said) + ".";
+        return said.isEmpty() ? "No process knew of another's operations." : String.join("; ", said) + ".";
     }
 
     private static List<Integer> numbers(long set) {
@@ -83,7 +83,7 @@ public final class WitnessDiagram {
         if (witness.outcome() instanceof TrivialOutcome) {
             return IntStream.range(0, history.size())
                             .filter(this::isKnownToNobodyElse)
-                            .mapToObj(i -> process(history.event(i).process()) + " was right with " + named(i))
+                            .mapToObj(i -> process(history.event(i).process()) + " was locally correct in " + named(i))
                             .collect(Collectors.joining(", "))
                     + "; together they contradict one another.";
         }
@@ -91,7 +91,7 @@ public final class WitnessDiagram {
                 ? "In the beginning"
                 : "After " + named(numbers(witness.told()).getLast());
         String since = numbers(witness.since()).stream().map(this::named).collect(Collectors.joining(" and "));
-        return before + " it was right to say " + witness.outcome() + "; " + since + " contradicts that.";
+        return before + " a valid outcome was " + witness.outcome() + "; " + since + " contradicts that.";
     }
 
     private boolean isKnownToNobodyElse(int number) {

@@ -186,6 +186,6 @@ class ClassificationTest {
         var promise = new StateGuarantee<>(StandardObjects.set(1, /* removes= */ false), "is exact", Set::equals);
         var broken = (CoordinationVerdict.Needed<ObjectCall, Set<String>>) CoordinationSearch.of(promise, BOUNDS);
         assertThat(new WitnessDiagram(broken.witness()).sentence())
-                .isEqualTo("In the beginning it was right to say []; 1 (add a) contradicts that.");
+                .isEqualTo("In the beginning a valid outcome was []; 1 (add a) contradicts that.");
     }
 }

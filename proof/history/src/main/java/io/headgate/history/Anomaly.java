@@ -68,7 +68,7 @@ public sealed interface Anomaly permits Anomaly.Observation, Cycle {
     record UnwrittenRead(Transaction reader, String key, long value) implements Observation {
         @Override
         public String title() {
-            return "read of what nobody wrote";
+            return "read of an unwritten value";
         }
 
         @Override
@@ -146,7 +146,7 @@ public sealed interface Anomaly permits Anomaly.Observation, Cycle {
 
         @Override
         public String toString() {
-            return "%s saw key %s as %s, but %s saw it as %s: these cannot both be."
+            return "%s saw key %s as %s, but %s saw it as %s: these orders conflict."
                     .formatted(one.name(), key, seenByOne, other.name(), seenByOther);
         }
     }
@@ -203,7 +203,7 @@ public sealed interface Anomaly permits Anomaly.Observation, Cycle {
 
         @Override
         public String toString() {
-            return "%s and %s both read %s of key %s and both wrote it: whichever was later did not see the other's write."
+            return "%s and %s both read %s of key %s and both wrote it: the later one missed the other's write."
                     .formatted(one.name(), other.name(), seen == null ? "nothing" : seen, key);
         }
     }

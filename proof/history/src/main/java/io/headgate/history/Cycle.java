@@ -171,7 +171,7 @@ public record Cycle(List<Dependency> dependencies) implements Anomaly {
     private String conclusion() {
         return switch (shape()) {
             case G0, G1C ->
-                "So %s would have to be over before it began."
+                "So %s would have to finish before it began."
                         .formatted(dependencies.getFirst().from().name());
             case G_SINGLE, G_NONADJACENT -> "With snapshots that would mean: " + snapshotCircle() + ".";
             case G2_ITEM ->

@@ -47,15 +47,15 @@ final class LinearizabilityWitness<S, I, R> {
 
     private String explanation() {
         return """
-        The history is not linearizable: no order of its %d operations explains every answer.
+        The history is not linearizable: no order of its %d operations explains every result.
 
         %s
 
-        It cannot go on: one of these would have to be next, but
+        One of these operations must come next, but none fits:
 
         %s
         %s
-        Who ran at that time:
+        Concurrent operations:
 
         %s""".formatted(calls.size(), orderText(), stuckText(), unknownText(), drawing());
     }
@@ -81,13 +81,13 @@ final class LinearizabilityWitness<S, I, R> {
                 .map(step -> step.result().toString())
                 .distinct()
                 .collect(Collectors.joining(" or "));
-        return results.isEmpty() ? "it cannot be asked here" : "here the answer is " + results;
+        return results.isEmpty() ? "it is not allowed in this state" : "here it would return " + results;
     }
 
     private String unknownText() {
         return others.isEmpty()
                 ? ""
-                : "\nWhat may have taken effect or not does not help, in any place: %s.\n"
+                : "\nNo placement of the operations with unknown outcomes helps: %s.\n"
                         .formatted(others.stream()
                                 .limit(TOLD)
                                 .map(operation -> operation.input().toString())

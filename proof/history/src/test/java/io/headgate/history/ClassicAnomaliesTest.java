@@ -78,7 +78,7 @@ class ClassicAnomaliesTest {
                    T1  process 1  10..20  committed: read x as absent, write x = 1
                    T2  process 2  10..20  committed: read x as absent, write x = 2
 
-                   T1 and T2 both read nothing of key x and both wrote it: whichever was later did not see the other's write.
+                   T1 and T2 both read nothing of key x and both wrote it: the later one missed the other's write.
                    Allowed by: READ_COMMITTED.""");
     }
 
@@ -250,7 +250,7 @@ class ClassicAnomaliesTest {
                    T1 before T2: T1 appended 1 to key x, and T2 appended 2 after that (ww).
                    T2 before T1: T2 appended 2 to key y, and T1 appended 1 after that (ww).
 
-                   So T1 would have to be over before it began.
+                   So T1 would have to finish before it began.
                    No level allows this.""");
     }
 
@@ -269,7 +269,7 @@ class ClassicAnomaliesTest {
                    T1 before T2: T1 wrote 1 to key x, which T2 read (wr).
                    T2 before T1: T2 wrote 2 to key y, which T1 read (wr).
 
-                   So T1 would have to be over before it began.
+                   So T1 would have to finish before it began.
                    No level allows this.""");
     }
 
@@ -287,7 +287,7 @@ class ClassicAnomaliesTest {
                    T3  process 3  20..29  committed: read x as [1, 2]
                    T4  process 4  20..29  committed: read x as [2]
 
-                   T3 saw key x as [1, 2], but T4 saw it as [2]: these cannot both be.
+                   T3 saw key x as [1, 2], but T4 saw it as [2]: these orders conflict.
                    No level allows this.""");
     }
 
@@ -326,7 +326,7 @@ class ClassicAnomaliesTest {
         assertThat(witness(Level.READ_COMMITTED, writer, reader)).isEqualTo("""
                 The history is not READ_COMMITTED.
 
-                1. read of what nobody wrote
+                1. read of an unwritten value
 
                    T2  process 2  0..9  committed: read x as [1, 1, 5]
 

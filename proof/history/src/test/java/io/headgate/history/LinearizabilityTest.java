@@ -47,7 +47,7 @@ class LinearizabilityTest {
     void aReadThatGoesBackInTimeIsToldWithItsPlace() {
         var history = List.of(write(1, 0, 1, 9), read(2, 1, 1, 2), read(3, 3, 0, 5));
         assertThat(REGISTER.check(history).toString()).isEqualTo("""
-                The history is not linearizable: no order of its 3 operations explains every answer.
+                The history is not linearizable: no order of its 3 operations explains every result.
 
                 The longest order found explains 2 of them. It ends with
 
@@ -56,11 +56,11 @@ class LinearizabilityTest {
 
                 and leaves the state 1.
 
-                It cannot go on: one of these would have to be next, but
+                One of these operations must come next, but none fits:
 
-                   process 3  3..5  read -> 0: here the answer is 1
+                   process 3  3..5  read -> 0: here it would return 1
 
-                Who ran at that time:
+                Concurrent operations:
 
                 process 1  |-write 1 -> ok---------------|
                 process 2    |-read -> 1-|
@@ -75,7 +75,7 @@ class LinearizabilityTest {
                 Operation.<Request<Integer>, Answer<Integer>>unknown(3, new Write<>(7), 2),
                 read(4, 20, 2, 22));
         assertThat(REGISTER.check(history).toString()).isEqualTo("""
-                The history is not linearizable: no order of its 4 operations explains every answer.
+                The history is not linearizable: no order of its 4 operations explains every result.
 
                 The longest order found explains 1 of them. It ends with
 
@@ -83,13 +83,13 @@ class LinearizabilityTest {
 
                 and leaves the state 1.
 
-                It cannot go on: one of these would have to be next, but
+                One of these operations must come next, but none fits:
 
-                   process 2  5..15  set 2 if 0 -> set: here the answer is not set
+                   process 2  5..15  set 2 if 0 -> set: here it would return not set
 
-                What may have taken effect or not does not help, in any place: write 7.
+                No placement of the operations with unknown outcomes helps: write 7.
 
-                Who ran at that time:
+                Concurrent operations:
 
                 process 1  |-set 1 if 0 -> set-|
                 process 2      |-set 2 if 0 -> set-|
@@ -207,7 +207,7 @@ class LinearizabilityTest {
         var stale = keyed("a", returned(2, new Read<Integer>(), 2, new Value<Integer>(null), 3));
         assertThat(map.checkPerKey(List.of(one, other)).isLinearizable()).isTrue();
         assertThat(map.checkPerKey(List.of(other, one, stale)).toString()).isEqualTo("""
-                The history is not linearizable: no order of its 2 operations explains every answer.
+                The history is not linearizable: no order of its 2 operations explains every result.
 
                 The longest order found explains 1 of them. It ends with
 
@@ -215,11 +215,11 @@ class LinearizabilityTest {
 
                 and leaves the state 1.
 
-                It cannot go on: one of these would have to be next, but
+                One of these operations must come next, but none fits:
 
-                   process 2  2..3  a: read -> absent: here the answer is 1
+                   process 2  2..3  a: read -> absent: here it would return 1
 
-                Who ran at that time:
+                Concurrent operations:
 
                 process 1  |-a: write 1 -> ok-|
                 process 2                       |-a: read -> absent-|""");

@@ -155,7 +155,7 @@ final class DirectoryFailureDatabase implements FailureDatabase {
     private void tell(Exception unusable) {
         if (!told) {
             told = true;
-            System.err.println("Failing test cases are not kept in " + root.toAbsolutePath() + ": " + unusable);
+            System.err.println("Cannot save failing test cases in " + root.toAbsolutePath() + ": " + unusable);
         }
     }
 }

@@ -34,8 +34,7 @@ final class ExampleValues {
     void checkFit(TrialOutcome outcome) {
         String problem = switch (outcome) {
             case TrialOutcome.Invalid(String why) -> "rejected: " + why;
-            case TrialOutcome.Overrun _ ->
-                "the body chooses by other means than its own draws, as a state machine does";
+            case TrialOutcome.Overrun _ -> "the test makes choices outside its own draws, as a state machine does";
             case TrialOutcome.Valid() ->
                 used < values.size() ? "the body draws only " + used + " of " + values.size() + " values" : "";
             case TrialOutcome.Interesting _ -> "";

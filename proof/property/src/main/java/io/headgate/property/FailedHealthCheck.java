@@ -5,6 +5,6 @@ public final class FailedHealthCheck extends AssertionError {
     private static final long serialVersionUID = 1;
 
     FailedHealthCheck(HealthCheck check, String message) {
-        super(check + ": " + message + " (suppressHealthCheck = " + check + " says that this is meant)");
+        super(check + ": " + message + " (suppressHealthCheck = " + check + " disables this check)");
     }
 }

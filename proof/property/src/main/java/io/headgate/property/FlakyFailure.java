@@ -10,7 +10,7 @@ public final class FlakyFailure extends AssertionError {
     FlakyFailure(Failure failure) {
         super(
                 "flaky: " + failure.origin() + "; when the same test case was run again " + failure.replayed()
-                        + " (expected: a body that depends on nothing but what it draws)",
+                        + ". The test must depend only on the values that it draws.",
                 failure.thrown());
     }
 }

@@ -34,7 +34,7 @@ record FloatRange(
 
     private static void checkBound(String name, @Nullable Double bound) {
         if (bound != null && bound.isNaN()) {
-            throw new IllegalArgumentException(name + ": NaN (expected: a number; allowNan says whether NaN is drawn)");
+            throw new IllegalArgumentException(name + ": NaN (expected: a number; use allowNan to generate NaN)");
         }
     }
 

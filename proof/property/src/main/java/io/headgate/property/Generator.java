@@ -77,7 +77,7 @@ public abstract class Generator<T> {
                     }
                 }
                 throw new StopTest(
-                        new TrialOutcome.Invalid("a filter refused " + FILTER_ATTEMPTS + " values in a row"));
+                        new TrialOutcome.Invalid("a filter rejected " + FILTER_ATTEMPTS + " values in a row"));
             }
         };
     }

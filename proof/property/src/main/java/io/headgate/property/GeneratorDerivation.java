@@ -80,8 +80,7 @@ final class GeneratorDerivation {
             return scalar;
         }
         if (height(type, new HashSet<>()) >= ENDLESS) {
-            throw new IllegalArgumentException(
-                    "type: " + type + " (expected: one whose values can end; every one of these holds another)");
+            throw new IllegalArgumentException("type: " + type + " (expected: a type with a non-recursive case)");
         }
         Generator<?> before = found.get(type);
         if (before != null) {

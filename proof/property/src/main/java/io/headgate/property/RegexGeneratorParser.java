@@ -48,7 +48,7 @@ final class RegexGeneratorParser {
         RegexGeneratorNode root = reader.root();
         for (RegexGeneratorNode.Anchor anchor : root.misplacedAnchors()) {
             throw reader.refused(
-                    anchor.construct() + " inside of the text", anchor.index(), "at its begin or its end only");
+                    anchor.construct() + " inside of the text", anchor.index(), "only at the start or the end");
         }
         Generator<String> texts = root.generator();
         return reader.mayMiss ? texts.filter(text -> pattern.matcher(text).matches()) : texts;

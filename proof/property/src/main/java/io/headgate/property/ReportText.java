@@ -37,7 +37,7 @@ final class ReportText {
         return draws(failure, INDENT) + failure.origin() + message(failure.thrown()) + "\n"
                 + (failure.flaky() ? "Flaky: when the same test case was run again " + failure.replayed() + "\n" : "")
                 + failure.reproduction()
-                        .map(reproduction -> "Again: " + reproduce(reproduction) + "\n")
+                        .map(reproduction -> "Reproduce with: " + reproduce(reproduction) + "\n")
                         .orElse("");
     }
 
@@ -54,7 +54,7 @@ final class ReportText {
     static String reproduce(String reproduction) {
         return reproduction.length() <= LONGEST_REPRODUCTION
                 ? "@Reproduce(\"" + reproduction + "\")"
-                : "by the seed, because the test case would be a text of " + reproduction.length() + " characters";
+                : "the seed, because the encoded test case has " + reproduction.length() + " characters";
     }
 
     private static String message(Throwable thrown) {
@@ -83,11 +83,11 @@ final class ReportText {
             text.append("; there are no others");
         }
         if (statistics.shrinkCalls() > 0) {
-            text.append("; made small in ").append(statistics.shrinkCalls()).append(" more");
+            text.append("; shrunk in ").append(statistics.shrinkCalls()).append(" more");
         }
         text.append('.');
         seed.ifPresent(number ->
-                text.append(" All of it again: seed = ").append(number).append('L'));
+                text.append(" Repeat the run with seed = ").append(number).append('L'));
         return text.append('\n').toString();
     }
 

@@ -107,7 +107,7 @@ public final class StateMachine {
      */
     public StateMachine rule(String name, BooleanSupplier precondition, Consumer<TestCase> action) {
         if (rules.stream().anyMatch(rule -> rule.name.equals(name))) {
-            throw new IllegalArgumentException("rule " + name + " of " + this.name + ": there are two of this name");
+            throw new IllegalArgumentException("rule " + name + " of " + this.name + ": duplicate rule name");
         }
         rules.add(new Action(name, precondition, action));
         return this;

@@ -63,7 +63,7 @@ class ExplicitExamplesTest {
                 .hasMessageStartingWith("example [false]: rejected: an assumption did not hold");
         assertThatThrownBy(() -> Hegel.test(
                         tc -> StateMachine.named("m").rule("r", _ -> {}).run(tc), SETTINGS.example()))
-                .hasMessageStartingWith("example []: the body chooses by other means than its own draws");
+                .hasMessageStartingWith("example []: the test makes choices outside its own draws");
     }
 
     @Test

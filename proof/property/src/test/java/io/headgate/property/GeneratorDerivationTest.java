@@ -204,7 +204,7 @@ class GeneratorDerivationTest {
     void aRecordThatHoldsItselfWithoutAnEndIsRefused() {
         assertThatThrownBy(() -> forType(Endless.class))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("Endless (expected: one whose values can end");
+                .hasMessageContaining("Endless (expected: a type with a non-recursive case");
     }
 
     @Test

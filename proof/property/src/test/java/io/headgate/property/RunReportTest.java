@@ -49,9 +49,9 @@ class RunReportTest {
                             with 2 of them
                             and 0
                         java.lang.IllegalStateException at RunReportTest.java:%d: not the same
-                        Again: @Reproduce("%s")
+                        Reproduce with: @Reproduce("%s")
 
-                        Found in %d test cases; made small in %d more. All of it again: seed = 42L
+                        Found in %d test cases; shrunk in %d more. Repeat the run with seed = 42L
                         """.formatted(
                         line,
                         failure.reproduction().orElseThrow(),
@@ -133,7 +133,7 @@ class RunReportTest {
         Statistics statistics = new Statistics(3, 1, 2, 0, 0, true, Map.of("yes", 1, "no", 2, "any", 3));
         assertThat(new RunReport("p", OptionalLong.of(42), statistics, List.of()).text())
                 .isEqualTo("""
-                        p holds in 6 test cases, 1 of them rejected, 2 of them too large; there are no others. All of it again: seed = 42L
+                        p holds in 6 test cases, 1 of them rejected, 2 of them too large; there are no others. Repeat the run with seed = 42L
                         100.0%  any
                          66.7%  no
                          33.3%  yes

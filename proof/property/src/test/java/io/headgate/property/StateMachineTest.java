@@ -328,7 +328,7 @@ class StateMachineTest {
         assertThatThrownBy(() -> StateMachine.of(new NoBoolean()))
                 .hasMessageContaining("condition() (expected: a precondition that returns a boolean)");
         assertThatThrownBy(() -> StateMachine.of(new TwoOfOneName()))
-                .hasMessage("rule rule of machine: there are two of this name");
+                .hasMessage("rule rule of machine: duplicate rule name");
         assertThatThrownBy(() -> StateMachine.named("m").steps(0)).hasMessage("steps: 0 (expected: 1 or more)");
     }
 

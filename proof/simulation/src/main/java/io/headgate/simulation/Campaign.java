@@ -158,7 +158,7 @@ public final class Campaign {
         ledger.failures().forEach((origin, found) -> out.println("failed: " + origin + ", kept in " + file(found)));
         Throwable thrown = broken.get();
         if (thrown != null) {
-            out.println("the campaign broke off: " + thrown);
+            out.println("the campaign aborted: " + thrown);
         }
         return ledger.failures().isEmpty() && thrown == null ? 0 : 1;
     }

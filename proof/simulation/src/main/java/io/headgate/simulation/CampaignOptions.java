@@ -32,13 +32,13 @@ record CampaignOptions(
             usage: campaign SCENARIO [options]
               SCENARIO          a public class with a public constructor without parameters that implements
                                 io.headgate.simulation.Scenario
-              --seconds N       stop after so long; 60 unless --seeds is given
-              --seeds N         stop after so many seeds; each is one run
-              --first-seed N    begin there instead of at a seed made of the time
-              --threads N       so many runs at once; by default one per core
-              --out FOLDER      where failures are kept, a file each; by default target/campaign
-              --replay WHAT     only run one seed, or what is kept in such a file, and tell it
-            exit code: 0 nothing failed, 1 something did, 2 bad usage""";
+              --seconds N       stop after N seconds (default: 60, or no limit with --seeds)
+              --seeds N         stop after N seeds, with one run each
+              --first-seed N    first seed (default: derived from the time)
+              --threads N       concurrent runs (default: one per core)
+              --out DIR         directory for failure files (default: target/campaign)
+              --replay WHAT     run one seed or failure file, and print its trace
+            exit code: 0 if all runs passed, 1 if a run failed, 2 for bad usage""";
 
     /** Says what is wrong with the arguments. */
     static final class BadUsage extends RuntimeException {

@@ -29,7 +29,7 @@ final class ClientDriver<M, O, R> extends HostEnvironment<M> implements ClientEn
         final long invokedNanos;
         final long invokedOrder;
         final boolean isDemanded;
-        Outcome<R> outcome = new Outcome.Unknown<>("under way when the run ended");
+        Outcome<R> outcome = new Outcome.Unknown<>("in flight when the run ended");
         long endedNanos = Long.MAX_VALUE;
         long endedOrder = Long.MAX_VALUE;
 
@@ -143,7 +143,7 @@ final class ClientDriver<M, O, R> extends HostEnvironment<M> implements ClientEn
         Open<O, R> ended = current;
         if (ended == null) {
             throw new IllegalStateException(
-                    "client " + host.number + " ends with " + outcome + " (expected: an operation under way)");
+                    "client " + host.number + " ends with " + outcome + " (expected: an operation in flight)");
         }
         current = null;
         ended.outcome = outcome;

@@ -84,7 +84,7 @@ final class CampaignTest {
     void aCampaignWhoseWorkersEndTooSoonIsNoSuccess() {
         assertThat(campaign(TooMuch.class.getName(), "--seeds", "5", "--first-seed", "1"))
                 .isOne();
-        assertThat(printed()).contains("the campaign broke off: java.lang.OutOfMemoryError: on purpose");
+        assertThat(printed()).contains("the campaign aborted: java.lang.OutOfMemoryError: on purpose");
     }
 
     @Test

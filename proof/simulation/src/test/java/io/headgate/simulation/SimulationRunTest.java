@@ -256,7 +256,7 @@ final class SimulationRunTest {
                         new Call<>(
                                 2,
                                 "never",
-                                new Outcome.Unknown<>("under way when the run ended"),
+                                new Outcome.Unknown<>("in flight when the run ended"),
                                 50 * MILLI,
                                 Long.MAX_VALUE,
                                 6,

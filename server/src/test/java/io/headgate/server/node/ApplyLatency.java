@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "bench/apply",
-        description = "Change one route again and again, and measure when all nodes answer by it.",
+        description = "Change a route repeatedly, and measure the time until all nodes serve it.",
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 final class ApplyLatency implements Callable<Integer> {

@@ -39,7 +39,7 @@ class ClaimCommandsTest {
         assertThat(out.toString().lines())
                 .anyMatch(line -> line.startsWith("user-names: needs coordination: 2 operations"))
                 .anyMatch(line -> line.startsWith("likes: nothing found"))
-                .contains("seats: needs coordination: 2 operations are enough to see it with size 1, 3 with size 2")
+                .contains("seats: needs coordination: 2 operations are enough to show it with size 1, 3 with size 2")
                 .anyMatch(line -> line.startsWith("seats-by-site: needs none"));
     }
 
@@ -57,7 +57,7 @@ class ClaimCommandsTest {
     void aWitnessForOnePlaceDecidesForMany() throws Exception {
         String claims = file("claims: { seats: { piece: seats, size: 100, operations: 2, expect: coordination } }");
         assertThat(run("coordination", "check", claims)).isZero();
-        assertThat(out.toString()).contains("needs coordination: 2 operations are enough to see it with size 1");
+        assertThat(out.toString()).contains("needs coordination: 2 operations are enough to show it with size 1");
     }
 
     @Test
@@ -120,7 +120,7 @@ class ClaimCommandsTest {
                 .contains("delete targt, did you mean delete target?")
                 .contains("claims.e.size: account has no size")
                 .contains("claims.f.with: shares")
-                .contains("claims.g.ordered: beside with (expected: one of the two)");
+                .contains("claims.g.ordered: cannot be combined with the key with");
         assertThat(run("coordination", "check", folder.resolve("none.yaml").toString()))
                 .isEqualTo(1);
         assertThat(out.toString()).contains("none.yaml: cannot be read");

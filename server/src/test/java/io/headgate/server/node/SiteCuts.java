@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "bench/sites",
-        description = "Cut a site off again and again, and see what its clients and the others notice.",
+        description = "Disconnect a site repeatedly, and measure the effect on clients.",
         mixinStandardHelpOptions = true,
         showDefaultValues = true)
 final class SiteCuts implements Callable<Integer> {
