@@ -143,7 +143,7 @@ class CoordinationTableTest {
         try (LiveCommand node =
                 LiveCommand.start("run", file.toString(), "--workers", "1", "--data", folder.toString())) {
             node.await("ready:");
-            return node.said().contains("revision 7 is in force");
+            return node.said().contains("revision 7 is active");
         }
     }
 
@@ -212,7 +212,6 @@ class CoordinationTableTest {
 
     @Test
     void theDocumentHasTheTable() throws Exception {
-        assertThat(Files.readString(Path.of("../docs/reference/partitions.md")))
-                .contains(CoordinationCommand.table());
+        assertThat(Files.readString(Path.of("../docs/reference/partitions.md"))).contains(CoordinationCommand.table());
     }
 }

@@ -79,7 +79,7 @@ class NodeConfigWatcherTest {
     }
 
     private void isGone(LiveCommand node, String token, String left) throws Exception {
-        node.await("admin: tokens that are known now: " + left + "\n");
+        node.await("admin: accepted admin tokens: " + left + "\n");
         assertThat(ask(token)).isEqualTo(401);
     }
 
@@ -110,7 +110,7 @@ class NodeConfigWatcherTest {
         write(edge.replace("edge-1", "edge-2"), "d");
         isGone(node, "c", "d (read)");
         assertThat(ask("d")).isEqualTo(200);
-        node.await("node.yaml node.name: the node goes on as it was started (expected: a restart, to change that)");
+        node.await("node.yaml: changes to node.name take effect only after a restart");
     }
 
     private void apply(RunningStore store, String more) throws IOException {
@@ -134,9 +134,9 @@ class NodeConfigWatcherTest {
 
         write(witness, "b");
         isGone(node, "a", "b (read)");
-        node.await("applied: revision 2 is in force");
+        node.await("applied: revision 2 is active");
         write(witness + "\npools: {}", "a", "b");
-        node.await("node.yaml: not applied; revision 2 stays in force");
+        node.await("node.yaml: not applied; revision 2 remains active");
         assertThat(ask("a")).isEqualTo(401);
         assertThat(ask("b")).isEqualTo(200);
     }

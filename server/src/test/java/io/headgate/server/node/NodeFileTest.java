@@ -49,8 +49,8 @@ class NodeFileTest {
                 "node: { name: a }, store: { endpoints: [] } | store.endpoints: an empty list (expected: at least one endpoint)",
                 "node: { name: a }, store: { endpoints: ['a'] } | store.endpoints[0]: a (expected: HOST:PORT",
                 "node: { name: a }, store: { endpoints: ['a:0'] } | store.endpoints[0]: a:0 (expected: HOST:PORT",
-                "node: { name: a }, store: { endpoints: ['a:1'], ca: no.pem } | no.pem (expected: a PEM file that can be read)",
-                "node: { name: a }, store: { endpoints: ['a:1'], key: node.yaml } | store.key: alone (expected: cert beside it",
+                "node: { name: a }, store: { endpoints: ['a:1'], ca: no.pem } | no.pem. Check that the PEM file exists",
+                "node: { name: a }, store: { endpoints: ['a:1'], key: node.yaml } | store.key: requires cert. Set both",
                 "node: { name: a }, store: { endpoints: ['a:1'] }, admin: { bind: '127.0.0.1:1', tokens: { a: {} } } | admin.tokens.a.role: missing",
                 "store: {}, member: { watch-progress-notify-interval: 1ms } | interval: 1ms (expected: 100ms",
                 "node: { nam: a }, store: { endpoints: ['a:1'] } | node.nam: unknown key, did you mean name?",
@@ -71,20 +71,20 @@ class NodeFileTest {
         NodeFile node = ((NodeFile.Result.Valid)
                         read("node: { name: a" + rest.formatted("shared")).orElseThrow())
                 .node();
-        assertThat(node.summary()).endsWith(", its files in " + shared);
+        assertThat(node.summary()).endsWith(", files allowed in " + shared);
         assertThat(warnings("node: { name: a" + rest.formatted("[shared, " + shared + "]")))
                 .isEmpty();
         assertThat(warnings("node: { name: a" + rest.formatted("gone")))
                 .singleElement()
                 .asString()
-                .contains("node.files: warning: " + folder.resolve("gone") + " (expected: a folder that is there)");
+                .contains("node.files: warning: directory " + folder.resolve("gone") + " does not exist");
         assertThat(warnings("node: { name: a" + rest.formatted("[shared, .]")))
                 .singleElement()
                 .asString()
-                .contains("node.files[1]: warning: " + folder + " has this very file in it");
+                .contains("node.files[1]: warning: " + folder + " contains this node file");
         assertThat(read("node: { name: a" + rest.formatted("[]")).orElseThrow())
                 .asString()
-                .contains("node.files: an empty list (expected: at least one folder)");
+                .contains("node.files: an empty list (expected: at least one directory)");
     }
 
     /** The store's answers have the configuration in them, and the nodes' secret. */
@@ -95,12 +95,12 @@ class NodeFileTest {
                 "endpoints: ['127.0.0.1:1', 'localhost:1', '[::1]:1'] |",
                 "endpoints: ['10.0.0.1:1'], ca: node.yaml |",
                 "endpoints: ['https://10.0.0.1:1', '10.0.0.2:1'] |",
-                "endpoints: ['127.0.0.1:1', '10.0.0.1:1'] | store.endpoints: warning: 10.0.0.1:1 is asked in plain text",
-                "endpoints: ['http://store.example:1'] | store.endpoints: warning: store.example:1 is asked in plain text",
+                "endpoints: ['127.0.0.1:1', '10.0.0.1:1'] | store.endpoints: warning: the connection to 10.0.0.1:1 is not encrypted",
+                "endpoints: ['http://store.example:1'] | store.endpoints: warning: the connection to store.example:1 is not encrypted",
             })
     void aStoreOnAnotherMachineIsAskedByTls(String store, @Nullable String warning) throws IOException {
         assertThat(warnings("node: { name: a }\nstore: { " + store + " }"))
-                .filteredOn(each -> each.contains("plain text"))
+                .filteredOn(each -> each.contains("not encrypted"))
                 .hasSize(warning == null ? 0 : 1)
                 .allSatisfy(each -> assertThat(each).contains(warning));
     }

@@ -145,14 +145,14 @@ class NodeRolesTest {
         assertThat(get(webPort(1), "/")).isEqualTo("second");
 
         east.close();
-        west.await("cannot be used");
+        west.await("is unavailable");
         assertThat(get(webPort(1), "/")).isEqualTo("second");
 
         LiveCommand back = start(0);
         back.await("ready:");
         assertThat(apply(1, "third")).returns(0, Run::exitCode);
         // Who has just come back may not be listed yet, and then nobody waits for it.
-        back.await("revision 3 is in force");
+        back.await("revision 3 is active");
         assertThat(get(webPort(0), "/")).isEqualTo("third");
     }
 }

@@ -131,7 +131,7 @@ class SharedConfigurationRunTest {
         assertThat(west.get()).isEqualTo("first");
 
         Run changed = run("apply", front("second").toString());
-        assertThat(changed.err()).contains("east-1 serves it", "west-1 serves it");
+        assertThat(changed.err()).contains("east-1 serves this revision", "west-1 serves this revision");
         assertThat(changed.out()).contains("routes[0].respond.body: \"first\" -> \"second\"");
         assertThat(east.get()).isEqualTo("second");
         assertThat(west.get()).isEqualTo("second");
@@ -140,7 +140,7 @@ class SharedConfigurationRunTest {
         assertThat(west.get()).isEqualTo("first");
         assertThat(run("history").out().lines().toList())
                 .hasSize(4)
-                .anySatisfy(line -> assertThat(line).contains("as revision 1"))
+                .anySatisfy(line -> assertThat(line).contains("rollback to revision 1"))
                 .last()
                 .asString()
                 .contains("to begin with");
@@ -166,7 +166,7 @@ class SharedConfigurationRunTest {
                 node: { name: again, site: west }
                 store: { endpoints: ["%s"] }
                 """.formatted(endpoint)), 0);
-        again.command().await("cannot be used");
+        again.command().await("is unavailable");
         assertThat(again.command().said()).doesNotContain("ready:");
 
         // Ends and starts where there is no store: it has kept what it served.
@@ -177,7 +177,7 @@ class SharedConfigurationRunTest {
         Edge restarted = start("west-1", folder.resolve("west-1.yaml"), port);
         restarted.command().await("ready:");
         assertThat(restarted.get()).isEqualTo("first");
-        restarted.command().await("cannot be used");
+        restarted.command().await("is unavailable");
     }
 
     @Test
@@ -193,22 +193,24 @@ class SharedConfigurationRunTest {
                 () -> run("nodes").out(),
                 () -> run("nodes").out().lines().anyMatch(line -> line.matches("west-1 +west +1 .*")));
         assertThat(run("nodes", "remove", "west-1").err())
-                .isEqualTo("west-1 is there (expected: a node that is lost or stopped)\n");
+                .isEqualTo("node west-1 is still running. Only lost or stopped nodes can be removed.\n");
 
         west.command().close();
         assertThat(run("nodes").out().lines())
-                .anySatisfy(line -> assertThat(line)
-                        .matches("west-1 +west +1 .* stopped since 20[^ ]+Z [(]headgate nodes remove west-1, .*"));
+                .anySatisfy(
+                        line -> assertThat(line)
+                                .matches(
+                                        "west-1 +west +1 .* stopped since 20[^ ]+Z [(]if permanent, run headgate nodes remove west-1[)]"));
         assertThat(run("nodes", "-o", "json").out()).contains("\"state\" : \"stopped\"");
         Run applied = run("apply", front("second").toString());
-        assertThat(applied.err()).as("nobody waits for it").isEqualTo("east-1 serves it\n");
+        assertThat(applied.err()).as("nobody waits for it").isEqualTo("east-1 serves this revision\n");
 
         Edge again = start("west-1", folder.resolve("west-1.yaml"), west.port());
         again.command().await("ready:");
         Await.until(() -> run("nodes").out(), () -> !run("nodes").out().contains("stopped"));
         again.command().close();
         assertThat(run("nodes", "remove", "wets-1").err()).contains("no node wets-1, did you mean west-1?");
-        assertThat(run("nodes", "remove", "west-1").out()).startsWith("west-1, stopped since 20");
+        assertThat(run("nodes", "remove", "west-1").out()).startsWith("removed west-1 (stopped since 20");
         assertThat(run("nodes").out()).contains("east-1").doesNotContain("west-1");
     }
 
@@ -261,7 +263,7 @@ class SharedConfigurationRunTest {
         mine.command().await("ready:");
         Await.until(
                 () -> run("nodes").out(),
-                () -> run("wait", "1", "--for", "1s").err().contains("mine serves it"));
+                () -> run("wait", "1", "--for", "1s").err().contains("mine serves this revision"));
         assertThat(run("nodes", "-o", "json").out())
                 .containsSubsequence("\"mine\"", "\"revision\" : 1", "\"taken\"", "\"revision\" : 7");
     }
@@ -317,7 +319,7 @@ class SharedConfigurationRunTest {
         assertThat(edge.get()).isEqualTo("good");
         assertThat(run("nodes").out()).contains("refuses 2: ");
         store.ok("put", "/headgate/config/head", "nonsense");
-        edge.command().await("the configuration in the store is damaged");
+        edge.command().await("the configuration in the store is corrupt");
         assertThat(edge.get()).isEqualTo("good");
     }
 
@@ -341,8 +343,10 @@ class SharedConfigurationRunTest {
         Run applied = run("apply", log.toString());
         assertThat(applied.exitCode()).isEqualTo(1);
         assertThat(applied.err())
-                .contains("bound stays at revision 1: revision 2 of pools/api:1:")
-                .contains("pools.api.tls.ca: " + folder.resolve("other.pem") + " (expected: a file in " + shared);
+                .contains("bound rejected the change and stays at revision 1: revision 2 of pools/api:1:")
+                .contains("pools.api.tls.ca: " + folder.resolve("other.pem")
+                        + " is outside the directories that node.files allows on this node (expected: a file in "
+                        + shared);
         assertThat(edge.get()).isEqualTo("first");
         assertThat(folder.resolve("own.log")).exists();
     }
@@ -362,13 +366,13 @@ class SharedConfigurationRunTest {
         byte[] authority = Files.readAllBytes(certs.resolve("ca.pem"));
         assertThat(RunningStore.headgate("certs", "issue", certs.toString(), "CA", "ca.example")
                         .err())
-                .contains("is the authority's own certificate (expected: another name)");
+                .contains("is the CA's own certificate. Choose another name.");
         assertThat(certs.resolve("ca.pem")).hasBinaryContent(authority);
         assertThat(RunningStore.headgate("certs", "issue", certs.toString(), "n2", "a.example,dns:b.example")
                         .err())
                 .contains("a.example,dns:b.example (expected: a DNS name or an IP address)");
         assertThat(RunningStore.headgate("certs", "init", certs.toString()).err())
-                .contains("has an authority already");
+                .contains("already contains a CA");
         endpoint = "127.0.0.1:" + FreePorts.next();
         LiveCommand store = LiveCommand.start(
                 "store",

@@ -51,19 +51,19 @@ class DnsCommandTest {
     @Test
     void anAnswerIsExplainedAlikeByANodeAndByItsFile(@TempDir Path folder) throws Exception {
         String explained = """
-                shop.example.com for 198.51.100.7: policy nearest, ttl 20s, the same for all of 198.51.100.0/24
+                shop.example.com for 198.51.100.7: policy nearest, ttl 20s, scope 198.51.100.0/24
 
                 SITE  STATE    A %%  AAAA %%  ADDRESSES                WHY
-                west  drained    0       0  198.51.100.10            the configuration drains it; %s
+                west  drained    0       0  198.51.100.10            drained in the configuration; %s
                 east  up       100     100  192.0.2.10 2001:db8::10  %<s
                 """;
         assertThat(Run.of("dns", "explain", "www.example.com", "198.51.100.7", "-f", file(folder)))
-                .isEqualTo(new Run(0, explained.formatted("not looked at yet"), ""));
+                .isEqualTo(new Run(0, explained.formatted("not evaluated yet"), ""));
         try (var node = new RunningNode()) {
             node.apply(FRONT, RunningNode.ANY_PORT);
             String admin = "127.0.0.1:" + node.adminAddress().getPort();
             assertThat(Run.of("dns", "explain", "www.example.com", "198.51.100.7", "--admin", admin))
-                    .isEqualTo(new Run(0, explained.formatted("every pool has an endpoint that is alive"), ""));
+                    .isEqualTo(new Run(0, explained.formatted("every pool has a live endpoint"), ""));
             Run json = Run.of("dns", "explain", "api.example.com", "2001:db8::1", "--admin", admin, "-o", "json");
             var explanation = Json.read(json.out().getBytes(UTF_8), DnsExplainer.Explanation.class);
             assertThat(explanation.network()).isEqualTo("::/0");
@@ -85,12 +85,12 @@ class DnsCommandTest {
                 """).toString();
         assertThat(Run.of("dns", "explain", "shop.example.com", "192.0.2.1", "-f", front))
                 .isEqualTo(new Run(0, """
-                        shop.example.com for 192.0.2.1: policy weighted, ttl 30s, the same for all of 0.0.0.0/0
-                        no site that has an address for A is up: answered as if all were that are not drained
+                        shop.example.com for 192.0.2.1: policy weighted, ttl 30s, scope 0.0.0.0/0
+                        no site that has an address for A is up: responding as if all undrained sites were up
 
                         SITE  STATE    A %  AAAA %  ADDRESSES     WHY
-                        old   drained  100       0  192.0.2.10    the configuration drains it; not looked at yet
-                        new   up         0     100  2001:db8::66  not looked at yet
+                        old   drained  100       0  192.0.2.10    drained in the configuration; not evaluated yet
+                        new   up         0     100  2001:db8::66  not evaluated yet
                         """, ""));
         assertThat(Run.of("dns", "map", "-f", front).out()).isEqualTo("""
                 HOST              NETWORK  ANSWERED             ORDER
@@ -102,7 +102,7 @@ class DnsCommandTest {
     void whatIsAnsweredWhenNoSiteIsUpIsSaid(@TempDir Path folder) throws Exception {
         assertThat(Run.of("dns", "explain", "old.example.com", "192.0.2.1", "-f", file(folder))
                         .out())
-                .contains("no site is up: answered with an error\n");
+                .contains("no site is up: responding with an error\n");
     }
 
     @Test
@@ -136,8 +136,9 @@ class DnsCommandTest {
 
     @Test
     void whatCannotBeExplainedIsSaidWithWhatCan(@TempDir Path folder) throws Exception {
-        String expected = "mail.example.com: not answered by site (expected: one of shop.example.com, api.example.com,"
-                + " old.example.com)\n";
+        String expected =
+                "mail.example.com is not a host with a DNS policy (expected: one of shop.example.com, api.example.com,"
+                        + " old.example.com)\n";
         assertThat(Run.of("dns", "explain", "mail.example.com", "192.0.2.1", "-f", file(folder)))
                 .isEqualTo(new Run(1, "", expected));
         assertThat(Run.of("dns", "explain", "shop.example.com", "me", "-f", file(folder))

@@ -153,9 +153,9 @@ class DnsMapTest {
 
         assertThat(run(0, "dns", "solve", front, "world", "--measured", east, west))
                 .containsPattern("^2 networks, 3[67][.][0-9] connections/s, mean round trip 8.5 ms; ")
-                .contains("; 50.0% of them move now, 0.0% later")
+                .contains("; 50.0% of the demand moves now, 0.0% later")
                 .containsPattern("10.0.0.0/24 +west +east +50.0 +12.0 +nearest, 12 ms")
-                .contains("not written (expected: --write to put it into " + folder.resolve("world.map") + ")");
+                .contains("dry run. Use --write to save the map to " + folder.resolve("world.map"));
         assertThat(folder.resolve("world.map")).hasContent(before);
         assertThat(Json.read(
                                 run(0, "dns", "solve", front, "world", "-o", "json", "--measured", east, west)
@@ -190,33 +190,34 @@ class DnsMapTest {
                         "--measured",
                         folder.resolve("e1.txt").toString(),
                         folder.resolve("w1.txt").toString()))
-                .contains("1 network moves, 50.0% of the demand; mean round trip 42.5 ms now, 8.5 ms then")
+                .contains("1 network moves, 50.0% of the demand; mean round trip 42.5 ms before, 8.5 ms after")
                 .containsPattern("10.0.0.0/24 +west +east +50.0 +80.0 +12.0");
-        assertThat(run(0, "dns", "diff", now.toString(), now.toString())).isEqualTo("shop.example.com: nobody moves\n");
+        assertThat(run(0, "dns", "diff", now.toString(), now.toString()))
+                .isEqualTo("shop.example.com: no networks move\n");
     }
 
     @Test
     void whatIsMissingForAMapIsNamed(@TempDir Path folder) throws IOException {
         Path front = front(folder);
         assertThat(run(2, "run", front.toString(), "--round-trips", "e1.txt"))
-                .contains("--round-trips without --site (expected: both, ");
+                .contains("--round-trips requires --site");
         assertThat(run(1, "dns", "solve", front.toString(), "world"))
-                .isEqualTo(
-                        "no clients are known (expected: --measured with reports of the last 15 minutes from east, west)\n");
+                .isEqualTo("no client measurements found. Pass --measured with reports from the last 15"
+                        + " minutes for east, west.\n");
         Path few = Files.writeString(
                 folder.resolve("few.txt"),
                 "headgate-round-trips 1 east-1 east " + Instant.now().getEpochSecond()
                         + "\n10.1.0.0/16 4.00 9000 63.9\n10.1.0.0/24 4.00 9000 63.9\n");
         assertThat(run(1, "dns", "solve", front.toString(), "world", "--measured", few.toString()))
-                .isEqualTo("too few connections were measured (expected: at least 8 from one network; a node measures"
-                        + " some of them only)\n");
+                .isEqualTo("too few connections were measured. A network needs at least 8 samples, and nodes"
+                        + " sample only some connections.\n");
         assertThat(run(2, "dns", "solve", front.toString(), "word"))
-                .contains("no dns.maps.word.file (expected: a map with a file of its own)");
+                .contains("dns.maps.word.file is not set. Set it to the file");
         assertThat(run(2, "dns", "solve", front.toString(), "world", "--down", "north"))
                 .contains("--down: north (expected: one of east, west)");
         Files.writeString(front, Files.readString(front).replace(", capacity: 100", ""));
         assertThat(run(2, "dns", "solve", front.toString(), "world"))
-                .contains("no sites.east.capacity (expected: new connections a second)");
+                .contains("sites.east.capacity is not set. Set it to the site's capacity");
         Files.writeString(folder.resolve("e1.txt"), "hello");
         assertThat(run(
                         1,

@@ -185,7 +185,7 @@ class DnsRunTest {
 
         int port = west.getAddress().getPort();
         west.stop(0);
-        waitFor("site: host shop.example.com, site west: down: pool shop: of 1 endpoint 1 unhealthy");
+        waitFor("site: host shop.example.com, site west: down: pool shop: 1 endpoint, 1 unhealthy");
         assertThat(browse("198.51.100.0/24")).isEqualTo(EAST + " east");
 
         west = backend("west", port);
@@ -198,7 +198,7 @@ class DnsRunTest {
         assertThat(dig("+short", "db.example.com")).containsExactly(WEST);
 
         west.stop(0);
-        waitFor("site: host db.example.com, site west: down: pool db: of 1 endpoint 1 unhealthy");
+        waitFor("site: host db.example.com, site west: down: pool db: 1 endpoint, 1 unhealthy");
         assertThat(dig("+short", "db.example.com")).containsExactly(EAST);
     }
 
@@ -213,13 +213,13 @@ class DnsRunTest {
         assertThat(dig("other.test")).anyMatch(line -> line.contains("status: REFUSED"));
 
         write("5s", ", new: { TXT: \"now here\" }");
-        waitFor("revision 2 is in force");
+        waitFor("revision 2 is active");
         assertThat(dig("+short", "new.example.com", "TXT")).containsExactly("\"now here\"");
         assertThat(dig("shop.example.com")).contains("shop.example.com.\t5\tIN\tA\t" + EAST);
         assertThat(dig("+short", "example.com", "SOA")).doesNotContain(serial);
 
         write("never", "");
-        waitFor("revision 2 stays in force");
+        waitFor("revision 2 remains active");
         assertThat(dig("+short", "new.example.com", "TXT")).containsExactly("\"now here\"");
     }
 }

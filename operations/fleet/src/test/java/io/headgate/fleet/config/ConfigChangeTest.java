@@ -139,7 +139,7 @@ class ConfigChangeTest {
         assertThatThrownBy(() -> change(new ConfigChange.Quota("per-key", "7/w", null)))
                 .hasMessageContaining("7/w (expected: a rate such as");
         assertThatThrownBy(() -> change(new ConfigChange.Quota("per-kee", "7/s", null)))
-                .hasMessage("limit per-kee (expected: one of per-key)");
+                .hasMessage("limit per-kee not found (expected: one of per-key)");
     }
 
     @Test
@@ -162,10 +162,11 @@ class ConfigChangeTest {
     void whatIsNotThereIsNamedBesideWhatIs() {
         write("{ east: [\"127.0.0.1:1\"] }");
         assertThatThrownBy(() -> change(new ConfigChange.Drain("north", null)))
-                .hasMessage("site north (expected: one of east, west)");
+                .hasMessage("site north not found (expected: one of east, west)");
         assertThatThrownBy(() -> change(new ConfigChange.Endpoints("web", null, List.of(address(1)))))
-                .hasMessage("pool web (expected: one of api)");
+                .hasMessage("pool web not found (expected: one of api)");
         assertThatThrownBy(() -> change(new ConfigChange.Endpoints("api", null, List.of(address(1)))))
-                .hasMessage("endpoints of pool api (expected: the name of a site, as it has endpoints by site)");
+                .hasMessage("cannot set the endpoints of pool api: the pool lists its endpoints by site."
+                        + " Specify a site.");
     }
 }

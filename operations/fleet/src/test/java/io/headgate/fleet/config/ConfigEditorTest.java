@@ -126,7 +126,7 @@ class ConfigEditorTest {
         apply(pool("api", 5));
         apply(pool("web", 6));
         assertThatThrownBy(() -> editor.apply(wish(pool("api", 7), 1L), SIGNATURE))
-                .hasMessageContaining("pools/api: changed at revision 2, after revision 1");
+                .hasMessageContaining("pools/api: changed at revision 2, after base revision 1");
         // Nobody else has touched this one.
         assertThat(editor.apply(wish("sites: { east: { capacity: 5 } }", 1L), SIGNATURE)
                         .after()
@@ -272,7 +272,7 @@ class ConfigEditorTest {
                 .extracting(ConfigProblem::toString)
                 .anySatisfy(warning -> assertThat(warning)
                         .contains("front.yaml:1:")
-                        .contains("it stays drained")
+                        .contains("the site stays drained")
                         .contains("headgate undrain site east"));
         assertThat(ConfigDiff.text(
                         apply("sites: { east: { capacity: 5, drain: false } }").diffs()))
@@ -342,7 +342,7 @@ class ConfigEditorTest {
         assertThat(back.after().number()).isEqualTo(last + 1);
         assertThat(ports()).containsExactly(Long.toString(oldest));
         assertThatThrownBy(() -> editor.rollback(1, /* force= */ false, SIGNATURE))
-                .hasMessageContaining("headgate history lists them");
+                .hasMessageContaining("run headgate history to list them");
     }
 
     /** More than a transaction of etcd's takes. */

@@ -268,7 +268,7 @@ class ConfigRepositoryTest {
         String text =
                 store.get(ConfigStoreKeys.revision(1)).orElseThrow().value().text();
         store.put(ConfigStoreKeys.revision(1), Bytes.of(text.replace("\"layout\":2", "\"layout\":3")));
-        assertThatThrownBy(shared::newest).hasMessageContaining("layout 3 (expected: 2; it takes a newer release");
+        assertThatThrownBy(shared::newest).hasMessageContaining("layout 3 (expected: 2). Upgrade to a newer release");
     }
 
     @Test

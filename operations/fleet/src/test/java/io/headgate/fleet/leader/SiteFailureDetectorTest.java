@@ -92,7 +92,7 @@ class SiteFailureDetectorTest {
             assertThat(loop.step(up, west, now)).isEmpty();
         }
         assertThat(loop.step(up, west, SiteFailureDetector.LOST_NANOS))
-                .containsExactly(new Decision("east", true, "lost: nothing has been heard of e1 for 20 s"));
+                .containsExactly(new Decision("east", true, "lost: no report from e1 for 20 s"));
         assertThat(loop.step(up, Map.of(), SiteFailureDetector.LOST_NANOS))
                 .as("nobody could take over")
                 .isEmpty();
@@ -102,7 +102,7 @@ class SiteFailureDetectorTest {
             assertThat(loop.step(drained, both, now)).isEmpty();
         }
         assertThat(loop.step(drained, both, back + SiteFailureDetector.BACK_NANOS))
-                .containsExactly(new Decision("east", false, "e1 back for 60 s"));
+                .containsExactly(new Decision("east", false, "recovered: e1 reporting for 60 s"));
         List<Site> byAPerson = List.of(new Site("east", true, false), new Site("west", false, false));
         assertThat(loop.step(byAPerson, both, back + SiteFailureDetector.BACK_NANOS))
                 .isEmpty();
@@ -178,7 +178,7 @@ class SiteFailureDetectorTest {
             ConfigRevision newest = shared.newest();
             assertThat(newest.number()).isEqualTo(2);
             assertThat(newest.author()).isEqualTo("loop:sites@w1");
-            assertThat(newest.message()).isEqualTo("site east lost: nothing has been heard of e1 for 20 s");
+            assertThat(newest.message()).isEqualTo("site east lost: no report from e1 for 20 s");
         }
     }
 }

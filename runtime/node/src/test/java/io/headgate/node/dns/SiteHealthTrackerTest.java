@@ -70,7 +70,7 @@ class SiteHealthTrackerTest {
                 .containsExactly(new Effect.Publish(down()));
         assertThat(verdict(100, "east/1", EndpointHealth.UNHEALTHY)).containsExactly(new Effect.WakeAt(103));
         assertThat(watch.step(new Input.Tick(), 102)).containsExactly(new Effect.WakeAt(103));
-        String why = "pool api: of 1 endpoint 1 unhealthy";
+        String why = "pool api: 1 endpoint, 1 unhealthy";
         assertThat(watch.step(new Input.Tick(), 103))
                 .containsExactly(new Effect.Publish(down("east")), new Effect.Changed(SHOP, "east", false, why));
         assertThat(verdict(200, "east/1", EndpointHealth.HEALTHY)).containsExactly(new Effect.WakeAt(210));
@@ -136,7 +136,7 @@ class SiteHealthTrackerTest {
         assertThat(watch.step(new Input.Tick(), 13))
                 .containsExactly(
                         new Effect.Publish(down("east")),
-                        new Effect.Changed(SHOP, "east", false, "none of the site's nodes answers"));
+                        new Effect.Changed(SHOP, "east", false, "no node at the site responds"));
         assertThat(watch.step(new Input.Deserted(Set.of()), 20)).containsExactly(new Effect.WakeAt(30));
     }
 

@@ -163,7 +163,7 @@ class FleetRoundTripsTest {
     void whatIsNoReportIsRefusedWithItsLine() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RoundTripReport.parse("hello"))
-                .withMessage("line 1: (expected: headgate-round-trips 1 NODE SITE SECONDS)");
+                .withMessage("line 1: invalid header (expected: headgate-round-trips 1 NODE SITE SECONDS)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RoundTripReport.parse("headgate-round-trips 1 n east 5\n192.0.2.0/24 1 1\n"))
                 .withMessage("line 2: 3 fields (expected: 4)");

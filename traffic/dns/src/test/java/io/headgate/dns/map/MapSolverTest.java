@@ -215,7 +215,7 @@ class MapSolverTest {
                 .containsExactly(
                         "nearest, 10 ms",
                         "north is nearer by 17 ms but down; east is nearer by 12 ms but at 71%",
-                        "west is nearer by 3.0 ms but not worth a move",
+                        "west is nearer by 3.0 ms but the gain is too small",
                         "nearest, 70 ms");
         assertThat(plan.movedDemand()).isEqualTo(60);
         assertThat(plan.sites()).extracting(MapPlan.SiteLoad::unborneIfLost).containsExactly(32.0, 32.0, 0.0);

@@ -137,7 +137,7 @@ class DnsServerTest {
                         DnsTcpLimits.DEFAULT,
                         DnsSnapshot.of(ZoneSet.of(List.of(ZONE)), SiteStates.ALL_UP)))
                 .hasMessageContaining("0.0.0.0")
-                .hasMessageContaining("responses leave from the address that was asked");
+                .hasMessageContaining("responses must come from the queried address");
     }
 
     @Test
@@ -152,7 +152,7 @@ class DnsServerTest {
                             List.of(free, wanted), before.responder(), before.tcp(), before.snapshot())))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("127.0.0.2:" + taken.getLocalPort())
-                    .hasMessageContaining("free for UDP and TCP");
+                    .hasMessageContaining("free for both UDP and TCP");
 
             assertThat(dns.server.localAddresses()).hasSize(1);
             assertThat(firstAddress(dns.udp(RunningDnsServer.query(1, "www.example.test", Type.A))))

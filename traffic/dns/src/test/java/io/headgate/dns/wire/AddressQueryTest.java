@@ -70,7 +70,7 @@ class AddressQueryTest {
         try {
             assertThat(QUESTION.read(Arrays.copyOf(message, length), length)).isInstanceOf(Answer.Addresses.class);
         } catch (IOException refused) {
-            assertThat(refused).hasMessageContaining("an answer that breaks off after " + length + " octets");
+            assertThat(refused).hasMessageContaining("the DNS response is truncated after " + length + " octets");
         }
     }
 

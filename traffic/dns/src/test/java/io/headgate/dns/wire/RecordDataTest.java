@@ -85,7 +85,7 @@ class RecordDataTest {
                     A     | 1.2.3.1000                  | A address: 1.2.3.1000 (expected: an IPv4 address)
                     A     | 1.2.3.x                     | A address: 1.2.3.x (expected: an IPv4 address)
                     A     | 01.2.3.4                    | A address: 01.2.3.4 (expected: an IPv4 address)
-                    A     | 1.2.3.4 5                   | A 5 (expected: nothing behind the data)
+                    A     | 1.2.3.4 5                   | A unexpected 5 after the record data
                     AAAA  | 1::2::3                     | AAAA address: 1::2::3 (expected: an IPv6 address)
                     AAAA  | 1:2:3:4:5:6:7               | AAAA address: 1:2:3:4:5:6:7 (expected: an IPv6 address)
                     AAAA  | 1:2:3:4:5:6:7:8::           | AAAA address: 1:2:3:4:5:6:7:8:: (expected: an IPv6 address)
@@ -94,30 +94,29 @@ class RecordDataTest {
                     AAAA  | ::12345                     | AAAA address: ::12345 (expected: an IPv6 address)
                     MX    | 65536 a.                    | MX preference: 65536 (expected: 0..65535)
                     MX    | -1 a.                       | MX preference: -1 (expected: 0..65535)
-                    MX    | 1                           | MX data ends (expected: exchange)
+                    MX    | 1                           | MX record data is incomplete (expected: exchange)
                     MX    | 1 a..b                      | MX exchange: name: a..b (expected: labels of 1..63 octets)
                     SRV   | 1 2 70000 a.                | SRV port: 70000 (expected: 0..65535)
-                    TXT   | "open                       | TXT data: "open (expected: a closing quote)
+                    TXT   | "open                       | TXT data: missing closing quote in "open
                     TXT   | a\\300                      | TXT string: a\\300 \
-                    (expected: \\DDD up to \\255, or \\ before a character that is no digit)
+                    (expected: \\DDD up to \\255, or \\ before a non-digit)
                     CAA   | 256 issue x                 | CAA flags: 256 (expected: 0..255)
                     CAA   | 0 is-sue x                  | CAA tag: is-sue \
                     (expected: 1..15 lower-case letters and digits)
                     HTTPS | 0 a. port=1                 | HTTPS parameters: 1 (expected: none with priority 0)
-                    HTTPS | 1 a. port=1 port=2          | HTTPS parameter: key3 (expected: ascending keys, each once)
-                    HTTPS | 1 a. mandatory=alpn         | HTTPS parameter: mandatory \
-                    (expected: other keys that are there, each once)
-                    HTTPS | 1 a. no-default-alpn        | HTTPS parameter: no-default-alpn (expected: alpn beside it)
-                    SVCB  | 1                           | SVCB data ends (expected: target)
+                    HTTPS | 1 a. port=1 port=2          | HTTPS parameter: key3 (expected: unique keys in ascending order)
+                    HTTPS | 1 a. mandatory=alpn         | HTTPS parameter: mandatory must list other parameters of this record, each once
+                    HTTPS | 1 a. no-default-alpn        | HTTPS parameter: no-default-alpn requires alpn
+                    SVCB  | 1                           | SVCB record data is incomplete (expected: target)
                     DS    | 1 13 2 0                    | DS digest: an odd number of digits \
                     (expected: two hexadecimal digits for each octet)
-                    TLSA  | 3 1 1                       | TLSA data ends (expected: certificate data)
+                    TLSA  | 3 1 1                       | TLSA record data is incomplete (expected: certificate data)
                     SSHFP | 4 2 xy                      | SSHFP fingerprint: xy (expected: hexadecimal digits)
-                    A     | \\# 3 c00002               | A address: not in these octets \
-                    (expected: data as messages have them, names whole)
-                    MX    | \\# 3 00 0a c0             | MX exchange: not in these octets \
-                    (expected: data as messages have them, names whole)
-                    CNAME | \\# 2 0000                 | CNAME 1 octets (expected: nothing behind the data)
+                    A     | \\# 3 c00002               | A address: missing or malformed \
+                    (expected: wire format with uncompressed names)
+                    MX    | \\# 3 00 0a c0             | MX exchange: missing or malformed \
+                    (expected: wire format with uncompressed names)
+                    CNAME | \\# 2 0000                 | CNAME 1 unexpected octets after the record data
                     SOA   | a. b. 4294967296 1 1 1 1    | SOA serial: 4294967296 (expected: 0..4294967295)
                     """)
     void whatIsNoDataIsRefusedWithItsPlace(DnsRecordType type, String text, String message) {

@@ -218,7 +218,8 @@ public class ZoneFileTest {
 
         assertThat(problems(Map.of("zone", "www A 192.0.2.1\n" + HEAD)))
                 .containsExactly(
-                        "zone:1:7 no time to live (expected: $TTL 1h in a line before the first record, or a time in this one)");
+                        "zone:1:7 the record has no TTL. Give it one, or add a line such as $TTL 1h before the first"
+                                + " record.");
     }
 
     @Test
@@ -247,12 +248,12 @@ public class ZoneFileTest {
         assertThat(problems(files))
                 .containsExactly(
                         "more:3:6 MX preference: mail (expected: 0..65535)",
-                        "zone:5:10 gone cannot be read: java.io.FileNotFoundException: gone (expected: a zone file)",
+                        "zone:5:10 cannot read zone file gone: java.io.FileNotFoundException: gone",
                         "zone:6:5 A address: 192.0.2 (expected: an IPv4 address)",
-                        "round:1:10 zone includes itself (expected: no circle of files)");
+                        "round:1:10 zone includes itself. Remove the $INCLUDE cycle.");
         assertThat(problems(Map.of("zone", HEAD + "$INCLUDE more\nb CNAME c\n", "more", "\nb A 192.0.2.1\n")))
                 .containsExactly(
-                        "zone:5:1 b.example.test. CNAME: with other data (expected: one CNAME and nothing else)");
+                        "zone:5:1 b.example.test. CNAME: a name with a CNAME record cannot have other records");
     }
 
     @Test
@@ -288,12 +289,13 @@ public class ZoneFileTest {
                 """);
         assertThat(shown(read.warnings()))
                 .containsExactly(
-                        "zone:5:1 www.other.net.: outside the zone, left out (expected: a name at or below example.test.)",
-                        "zone:1:1 records of DNSSEC are left out: {DNSKEY=1, RRSIG=1} (expected: no DS record of this zone"
-                                + " at its parent, as it is not signed here)",
-                        "zone:6:1 www.example.test. A ttl: 60 (expected: 3600, as of the other records; RFC 2181, section 5.2)",
-                        "zone:10:1 ns.sub.example.test. TXT: delegated (expected: only A and AAAA at and below a delegation,"
-                                + " and DS at it)");
+                        "zone:5:1 www.other.net.: outside the zone, ignored (expected: a name at or below example.test.)",
+                        "zone:1:1 DNSSEC records ignored: {DNSKEY=1, RRSIG=1}. Headgate does not sign zones, so remove"
+                                + " this zone's DS record from its parent.",
+                        "zone:6:1 www.example.test. A ttl: 60 (expected: 3600, like the other records of this name"
+                                + " and type; RFC 2181, section 5.2)",
+                        "zone:10:1 ns.sub.example.test. TXT: hidden by a delegation (expected: only A and AAAA"
+                                + " at or below a delegation, and DS at it)");
         assertThat(answers(read, "www.example.test.", Type.A)).containsExactly("3600 192.0.2.1", "3600 192.0.2.3");
     }
 
@@ -325,19 +327,18 @@ public class ZoneFileTest {
                 e TXT "a" b"c
                 """)))
                 .containsExactly(
-                        "zone:1:3 a blank (expected: the record's name, as there is none before it that could be meant)",
+                        "zone:1:3 the first record has no owner name. Start the line with a name or @.",
                         "zone:5:3 class: CH (expected: IN)",
                         "zone:7:7 A address: 192.0.2.x (expected: an IPv4 address)",
                         "zone:8:34 LOC location: 52 22 23.000 N 4 53 32.000 E (expected: latitude, longitude and"
                                 + " altitude, such as 48 8 14.5 N 11 34 31 E 519m)",
-                        "zone:9:3 type: ALIAS (expected: A and AAAA records, or a CNAME record, in place of a"
-                                + " provider's alias)",
-                        "zone:10:12 \"c (expected: a closing quote)");
-        assertThat(problems(Map.of("zone", HEAD + "a TXT ( b\nc\n")))
-                .containsExactly("zone:4:7 ( (expected: a closing parenthesis)");
+                        "zone:9:3 type: ALIAS (expected: A, AAAA or CNAME; provider-specific aliases are not"
+                                + " supported)",
+                        "zone:10:12 missing closing quote in \"c");
+        assertThat(problems(Map.of("zone", HEAD + "a TXT ( b\nc\n"))).containsExactly("zone:4:7 unclosed parenthesis");
         assertThat(problems(Map.of("zone", "a 60 A 192.0.2.1\n")))
                 .containsExactly(
-                        ":0:0 example.test. NS: none (expected: one or more)",
+                        ":0:0 example.test. NS: missing. The zone needs at least one NS record.",
                         ":0:0 example.test. SOA: 0 records (expected: one, at example.test.)");
     }
 
@@ -355,9 +356,9 @@ public class ZoneFileTest {
                         "zone:4:3 WKS record is not served: this type is supported only in the generic form"
                                 + " (expected: \\# NUMBER-OF-OCTETS HEXADECIMAL-DIGITS)",
                         "zone:6:1 www.old.example.test. A: hidden by the DNAME record of old.example.test."
-                                + " (expected: no names below it)",
-                        "zone:8:1 deep.sub.example.test. NS: delegated (expected: only A and AAAA at and below a"
-                                + " delegation, and DS at it)");
+                                + ". A DNAME owner cannot have names below it.",
+                        "zone:8:1 deep.sub.example.test. NS: hidden by a delegation (expected: only A and AAAA"
+                                + " at or below a delegation, and DS at it)");
         assertThat(ResponderFixture.plain(read.zone())
                         .ask("sub.example.test.", Type.A)
                         .getSection(Section.ADDITIONAL))
@@ -386,8 +387,7 @@ public class ZoneFileTest {
         assertThat(problems(files, TestZones.record("www.example.test. 60 TXT x")))
                 .isEmpty();
         assertThat(problems(files, TestZones.record("WWW.example.test. 60 A 192.0.2.2")))
-                .containsExactly(
-                        ":0:0 www.example.test. A: in the zone's file and in the configuration (expected: all of"
-                                + " them in one of the two)");
+                .containsExactly(":0:0 www.example.test. A: defined in both the zone file and the configuration."
+                        + " Keep them in one place.");
     }
 }

@@ -123,27 +123,27 @@ class ZoneLinterTest {
                         "far.example.test. 60 CNAME www.other.net.",
                         "child.example.test. 60 NS ns.child.")))
                 .containsExactlyInAnyOrder(
-                        "*.w.example.test. CNAME ENDLESS: home.w.example.test. leads back to *.w.example.test."
-                                + " (expected: a name with records of its own in the end)",
-                        "a.example.test. CNAME ENDLESS: b.example.test. leads back to a.example.test."
-                                + " (expected: a name with records of its own in the end)",
-                        "b.example.test. CNAME ENDLESS: a.example.test. leads back to b.example.test."
-                                + " (expected: a name with records of its own in the end)",
-                        "any.example.test. CNAME WHOLE: home.w. is taken for a whole name, as it has a dot"
-                                + " (expected: home.w.example.test. if that is meant, or home.w. with its last dot)",
-                        "buy.example.test. CNAME WHOLE: shop.eu. is taken for a whole name, as it has a dot"
-                                + " (expected: shop.eu.example.test. if that is meant, or shop.eu. with its last dot)",
-                        "child.example.test. NS WHOLE: ns.child. is taken for a whole name, as it has a dot"
-                                + " (expected: ns.child.example.test. if that is meant, or ns.child. with its last dot)",
-                        "lost.example.test. CNAME MISSING: gone.example.test. is not there"
-                                + " (expected: a name with records)",
-                        "mail.example.test. MX MISSING: text.example.test. has no address in the zone"
-                                + " (expected: an A or AAAA record)",
-                        "sub.example.test. NS WITHOUT_GLUE: ns.sub.example.test. has no address here, where resolvers"
-                                + " need it to find sub.example.test."
-                                + " (expected: an A or AAAA record of ns.sub.example.test.)",
-                        "web.example.test. HTTPS MISSING: web.example.test. has no address in the zone"
-                                + " (expected: an A or AAAA record)");
+                        "*.w.example.test. CNAME ENDLESS: CNAME loop: home.w.example.test. leads back to *.w.example.test.",
+                        "a.example.test. CNAME ENDLESS: CNAME loop: b.example.test. leads back to a.example.test.",
+                        "b.example.test. CNAME ENDLESS: CNAME loop: a.example.test. leads back to b.example.test.",
+                        "any.example.test. CNAME WHOLE: home.w. contains a dot, so it is treated as fully"
+                                + " qualified. Write home.w.example.test. for the name in this zone,"
+                                + " or home.w. with the trailing dot to confirm.",
+                        "buy.example.test. CNAME WHOLE: shop.eu. contains a dot, so it is treated as fully"
+                                + " qualified. Write shop.eu.example.test. for the name in this zone,"
+                                + " or shop.eu. with the trailing dot to confirm.",
+                        "child.example.test. NS WHOLE: ns.child. contains a dot, so it is treated as fully"
+                                + " qualified. Write ns.child.example.test. for the name in this zone,"
+                                + " or ns.child. with the trailing dot to confirm.",
+                        "lost.example.test. CNAME MISSING: gone.example.test. does not exist."
+                                + " Add records for it, or correct the name.",
+                        "mail.example.test. MX MISSING: text.example.test. has no address in the zone."
+                                + " Add an A or AAAA record.",
+                        "sub.example.test. NS WITHOUT_GLUE: ns.sub.example.test. has no glue record, which"
+                                + " resolvers need to reach sub.example.test.."
+                                + " Add an A or AAAA record for ns.sub.example.test.",
+                        "web.example.test. HTTPS MISSING: web.example.test. has no address in the zone."
+                                + " Add an A or AAAA record.");
     }
 
     @Test
@@ -164,8 +164,8 @@ class ZoneLinterTest {
         records.add(TestZones.record("www.other.test. 60 A 192.0.2.1"));
         assertThat(found(shop)).as("nothing is known of other.test.").isEmpty();
         assertThat(found(shop, Zone.of(apex, records, List.of())))
-                .containsExactly("b.example.test. CNAME MISSING: gone.other.test. is not there"
-                        + " (expected: a name with records)");
+                .containsExactly("b.example.test. CNAME MISSING: gone.other.test. does not exist."
+                        + " Add records for it, or correct the name.");
     }
 
     @Test
@@ -175,7 +175,7 @@ class ZoneLinterTest {
         Arrays.setAll(lines, i -> "n" + i + ".example.test. 60 CNAME n" + (i + 1) + ".example.test.");
         lines[aliases] = "n" + aliases + ".example.test. 60 A 192.0.2.1";
         assertThat(found(TestZones.zone(lines)))
-                .containsExactly("n0.example.test. CNAME ENDLESS: more than 16 aliases follow one another"
-                        + " (expected: fewer, as resolvers give up)");
+                .containsExactly("n0.example.test. CNAME ENDLESS: the CNAME chain is longer than 16 aliases."
+                        + " Shorten it, or resolvers will give up.");
     }
 }

@@ -155,16 +155,19 @@ class ZoneTest {
                         e -> assertThat(e.problems())
                                 .extracting(InvalidZoneException.Problem::message)
                                 .containsExactlyInAnyOrder(
-                                        "other.test. A: outside (expected: a name at or below example.test.)",
-                                        "a.example.test. CNAME: with other data (expected: one CNAME and nothing else)",
+                                        "other.test. A: outside the zone (expected: a name at or below example.test.)",
+                                        "a.example.test. CNAME: a name with a CNAME record cannot have other records",
                                         "b.example.test. SOA: 1 records (expected: one, at example.test.)",
-                                        "*.c.example.test. NS: a wildcard (expected: no wildcard that delegates)",
-                                        "d.example.test. TXT: delegated (expected: only A and AAAA at and below a delegation, and DS at it)",
-                                        "x.d.example.test. MX: delegated (expected: only A and AAAA at and below a delegation, and DS at it)",
-                                        "e.example.test. TXT ttl: 61 (expected: 60, as of the other records; RFC 2181, section 5.2)",
-                                        "e.example.test. TXT: twice (expected: each record once)"));
+                                        "*.c.example.test. NS: a wildcard name cannot be delegated",
+                                        "d.example.test. TXT: hidden by a delegation (expected: only A and AAAA"
+                                                + " at or below a delegation, and DS at it)",
+                                        "x.d.example.test. MX: hidden by a delegation (expected: only A and AAAA"
+                                                + " at or below a delegation, and DS at it)",
+                                        "e.example.test. TXT ttl: 61 (expected: 60, like the other records of this name"
+                                                + " and type; RFC 2181, section 5.2)",
+                                        "e.example.test. TXT: duplicate record"));
         assertThatThrownBy(() -> Zone.of(DnsName.parse("a.test"), List.of(), List.of()))
-                .hasMessageContaining("a.test. NS: none")
+                .hasMessageContaining("a.test. NS: missing")
                 .hasMessageContaining("a.test. SOA: 0 records");
     }
 
