@@ -239,7 +239,7 @@ class SharedConfigurationRunTest {
         west.command().close();
         east.command().await("health checks are shared by east-1\n");
         Edge twin = start("twin", folder.resolve("east-1.yaml"), east.port());
-        twin.command().await("node.gossip: 127.0.0.1:");
+        twin.command().await("node.gossip: cannot bind 127.0.0.1:");
     }
 
     /**
@@ -279,7 +279,7 @@ class SharedConfigurationRunTest {
                                 .formatted(FreePorts.next()));
         Run applied = run("apply", front.toString());
         assertThat(applied.exitCode()).as(applied.toString()).isZero();
-        assertThat(applied.err()).contains("com.zone is not here (expected: a file of every node");
+        assertThat(applied.err()).contains("com.zone was not found on this machine. It must exist on every node");
 
         zone(7, "");
         Edge edge = edge("edge-1", "east");

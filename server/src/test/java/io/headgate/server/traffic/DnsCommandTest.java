@@ -86,7 +86,7 @@ class DnsCommandTest {
         assertThat(Run.of("dns", "explain", "shop.example.com", "192.0.2.1", "-f", front))
                 .isEqualTo(new Run(0, """
                         shop.example.com for 192.0.2.1: policy weighted, ttl 30s, scope 0.0.0.0/0
-                        no site that has an address for A is up: responding as if all undrained sites were up
+                        no site with an A address is up: responding as if all undrained sites were up
 
                         SITE  STATE    A %  AAAA %  ADDRESSES     WHY
                         old   drained  100       0  192.0.2.10    drained in the configuration; not evaluated yet
@@ -131,7 +131,7 @@ class DnsCommandTest {
         DnsReports.Networks networks = DnsReports.networks(answers, "", 3);
         assertThat(networks.networks()).hasSize(3);
         assertThat(networks.more()).isEqualTo(1);
-        assertThat(DnsMapCommand.render(networks)).endsWith("and 1 more: --file FILE\n");
+        assertThat(DnsMapCommand.render(networks)).endsWith("and 1 more (use --file FILE to list all)\n");
     }
 
     @Test

@@ -146,7 +146,7 @@ class ConfigEditorTest {
               a.example: { dns: { sites: [east] }, routes: [{ respond: { status: 200 } }] }
             """);
         assertThatThrownBy(() -> apply("sites: { east: { addresses: [\"192.0.2.1\"], drain: true } }"))
-                .hasMessageContaining("host a.example: every site that it is at is drained, east: DNS has nowhere");
+                .hasMessageContaining("host a.example: all its sites are drained (east): DNS has nowhere");
     }
 
     @Test

@@ -123,7 +123,8 @@ class ZoneLinterTest {
                         "far.example.test. 60 CNAME www.other.net.",
                         "child.example.test. 60 NS ns.child.")))
                 .containsExactlyInAnyOrder(
-                        "*.w.example.test. CNAME ENDLESS: CNAME loop: home.w.example.test. leads back to *.w.example.test.",
+                        "*.w.example.test. CNAME ENDLESS: CNAME loop: home.w.example.test."
+                                + " leads back to *.w.example.test.",
                         "a.example.test. CNAME ENDLESS: CNAME loop: b.example.test. leads back to a.example.test.",
                         "b.example.test. CNAME ENDLESS: CNAME loop: a.example.test. leads back to b.example.test.",
                         "any.example.test. CNAME WHOLE: home.w. contains a dot, so it is treated as fully"
