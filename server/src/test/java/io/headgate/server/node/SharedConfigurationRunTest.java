@@ -197,10 +197,9 @@ class SharedConfigurationRunTest {
 
         west.command().close();
         assertThat(run("nodes").out().lines())
-                .anySatisfy(
-                        line -> assertThat(line)
-                                .matches(
-                                        "west-1 +west +1 .* stopped since 20[^ ]+Z [(]if permanent, run headgate nodes remove west-1[)]"));
+                .anySatisfy(line -> assertThat(line)
+                        .matches("west-1 +west +1 .* stopped since 20[^ ]+Z"
+                                + " [(]if permanent, run headgate nodes remove west-1[)]"));
         assertThat(run("nodes", "-o", "json").out()).contains("\"state\" : \"stopped\"");
         Run applied = run("apply", front("second").toString());
         assertThat(applied.err()).as("nobody waits for it").isEqualTo("east-1 serves this revision\n");
@@ -317,7 +316,7 @@ class SharedConfigurationRunTest {
         store.ok("put", "/headgate/config/head", "2");
         edge.command().await("not an object of a configuration");
         assertThat(edge.get()).isEqualTo("good");
-        assertThat(run("nodes").out()).contains("refuses 2: ");
+        assertThat(run("nodes").out()).contains("rejected revision 2: ");
         store.ok("put", "/headgate/config/head", "nonsense");
         edge.command().await("the configuration in the store is corrupt");
         assertThat(edge.get()).isEqualTo("good");

@@ -184,7 +184,7 @@ class FleetSecretsTest {
         assertThat(known.missing(List.of(one, two))).containsExactly("one", "three");
         assertThat(known.step(List.of(one, two), Instant.EPOCH)).isEqualTo(known);
         assertThat(known.step(List.of(), Instant.EPOCH).summary())
-                .isEqualTo("secret 2 is used, 1 accepted until 1970-01-01T10:00:00Z");
+                .isEqualTo("secret 2 is active, 1 accepted until 1970-01-01T10:00:00Z");
     }
 
     @Test

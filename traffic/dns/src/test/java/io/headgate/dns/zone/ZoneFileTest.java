@@ -289,7 +289,8 @@ public class ZoneFileTest {
                 """);
         assertThat(shown(read.warnings()))
                 .containsExactly(
-                        "zone:5:1 www.other.net.: outside the zone, ignored (expected: a name at or below example.test.)",
+                        "zone:5:1 www.other.net.: outside the zone, ignored"
+                                + " (expected: a name at or below example.test.)",
                         "zone:1:1 DNSSEC records ignored: {DNSKEY=1, RRSIG=1}. Headgate does not sign zones, so remove"
                                 + " this zone's DS record from its parent.",
                         "zone:6:1 www.example.test. A ttl: 60 (expected: 3600, like the other records of this name"

@@ -75,7 +75,8 @@ class ZoneTest {
         assertThat(text(asked, "a.b.example.test.")).contains("child");
         assertThat(text(asked, "c.example.test.")).contains("parent");
         assertThat(asked.ask("x.test.", Type.TXT).getRcode()).isEqualTo(Rcode.REFUSED);
-        assertThatThrownBy(() -> ZoneSet.of(List.of(child, child))).hasMessageContaining("zone B.example.test.: twice");
+        assertThatThrownBy(() -> ZoneSet.of(List.of(child, child)))
+                .hasMessageContaining("zone B.example.test.: defined twice");
     }
 
     private static String text(ResponderFixture asked, String name) {
