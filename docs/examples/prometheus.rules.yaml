@@ -1,5 +1,5 @@
-# Alerts for a bad night, for Prometheus 2.x and 3.x:  rule_files: [prometheus.rules.yaml]
-# Scrape nodes and members alike as job headgate, or change the name in the first rule.
+# Alerting rules for Prometheus 2.x and 3.x. Load them with:  rule_files: [prometheus.rules.yaml]
+# Scrape nodes and store members as job "headgate", or change the job name in the first rule.
 groups:
   - name: headgate
     rules:
@@ -8,83 +8,83 @@ groups:
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          do: "headgate nodes lists who is lost and since when"
+          summary: "{{ $labels.instance }} is down"
+          do: "Run headgate nodes to see which nodes are lost and since when."
       - alert: HeadgateNotReady
         expr: headgate_ready == 0
         for: 5m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} runs and takes no requests"
-          do: "headgate status says why"
+          summary: "{{ $labels.instance }} is running but not ready"
+          do: "Run headgate status for the reason."
 
-      # A site that somebody has drained is no outage.
+      # A drained site is not an outage.
       - alert: HeadgateSiteDown
         expr: headgate_dns_site_up == 0 unless headgate_dns_site_drained == 1
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} sends nobody to {{ $labels.host }} at {{ $labels.site }}"
-          do: "headgate dns explain {{ $labels.host }} ADDRESS says why"
+          summary: "{{ $labels.instance }} reports {{ $labels.host }} down at site {{ $labels.site }}"
+          do: "Run headgate dns explain {{ $labels.host }} ADDRESS for the reason."
       - alert: HeadgateDrainForgotten
         expr: max by (job, site) (headgate_dns_site_drained) == 1
         for: 1d
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.site }} is drained for a day"
-          do: "headgate why site {{ $labels.site }} says who did it; headgate undrain site {{ $labels.site }}"
+          summary: "Site {{ $labels.site }} has been drained for a day"
+          do: "Check headgate why site {{ $labels.site }}, then run headgate undrain site {{ $labels.site }}."
       - alert: HeadgateTooFewEndpoints
         expr: max by (job, pool) (headgate_pool_panic_workers) > 0
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "so few endpoints of {{ $labels.pool }} are healthy that all of them are used"
-          do: "headgate status lists them"
+          summary: "Pool {{ $labels.pool }} has too few healthy endpoints and is in panic mode"
+          do: "Run headgate status to list the endpoints."
 
-      # A node that refuses its file serves what it had, and does not start again with it.
+      # The node keeps serving the previous configuration, but cannot restart with the rejected file.
       - alert: HeadgateConfigurationRefused
         expr: headgate_config_refused == 1
         for: 1m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} refuses its configuration and serves the one before"
-          do: "headgate status has the reasons"
+          summary: "{{ $labels.instance }} rejected its configuration and serves the previous one"
+          do: "Run headgate status for the errors."
       - alert: HeadgateNodeBehind
         expr: headgate_config_revision < headgate_config_newest_revision
         for: 5m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} does not serve the newest revision"
-          do: "headgate nodes says what keeps it"
+          summary: "{{ $labels.instance }} does not serve the latest revision"
+          do: "Run headgate nodes for the reason."
 
       - alert: HeadgateCertificateEnds
         expr: headgate_certificate_end_timestamp_seconds - time() < 14 * 86400
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.file }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          do: "write the new one into the same file: it is taken over"
+          summary: "{{ $labels.file }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          do: "Replace the certificate file. Headgate reloads it automatically."
       - alert: HeadgateCertificateEndsNow
         expr: headgate_certificate_end_timestamp_seconds - time() < 2 * 86400
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.file }} on {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          do: "write the new one into the same file: it is taken over"
+          summary: "{{ $labels.file }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          do: "Replace the certificate file. Headgate reloads it automatically."
 
-      # Nodes serve on without the store; nobody can change anything.
+      # Nodes keep serving without the store, but receive no configuration changes.
       - alert: HeadgateStoreOutOfReach
         expr: headgate_config_store_up == 0
         for: 2m
         labels: { severity: ticket }
         annotations:
-          summary: "{{ $labels.instance }} does not reach the store of its configuration"
-          do: "headgate store status, with all endpoints"
+          summary: "{{ $labels.instance }} cannot reach the configuration store"
+          do: "Run headgate store status with all endpoints."
       - alert: HeadgateStoreWithoutLeader
         expr: headgate_store_has_leader == 0
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "the member on {{ $labels.instance }} knows no leader: nothing can be written there"
-          do: "headgate store status, with all endpoints, says how many members answer"
+          summary: "Store member {{ $labels.instance }} has no leader and cannot accept writes"
+          do: "Run headgate store status with all endpoints to see which members respond."
       - alert: HeadgateMemberBehind
         expr: >-
           headgate_store_applied_slot
@@ -92,19 +92,19 @@ groups:
         for: 5m
         labels: { severity: ticket }
         annotations:
-          summary: "the member on {{ $labels.instance }} lags: if another one is lost, writes may wait for it"
-          do: "look at its disk, its network and headgate_store_disk_sync_seconds"
+          summary: "Store member {{ $labels.instance }} is lagging; writes may stall if another member fails"
+          do: "Check its disk, its network and headgate_store_disk_sync_seconds."
       - alert: HeadgateStoreFillsUp
         expr: headgate_store_bytes > 0.8 * headgate_store_quota_bytes
         for: 10m
         labels: { severity: ticket }
         annotations:
-          summary: "the store on {{ $labels.instance }} has {{ $value | humanize1024 }}B, over 80% of its quota"
-          do: "headgate store compact, or a larger heap"
+          summary: "The store on {{ $labels.instance }} uses {{ $value | humanize1024 }}B, over 80% of its quota"
+          do: "Run headgate store compact, or increase the heap size."
       - alert: HeadgateMemberInTrouble
         expr: headgate_store_errors > 0 or headgate_store_alarms > 0
         for: 1m
         labels: { severity: page }
         annotations:
-          summary: "something is wrong with the member on {{ $labels.instance }}"
-          do: "headgate store status says it in words"
+          summary: "Store member {{ $labels.instance }} reports errors or alarms"
+          do: "Run headgate store status for details."
