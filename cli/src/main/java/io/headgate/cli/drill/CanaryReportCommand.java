@@ -50,8 +50,7 @@ final class CanaryReportCommand implements Callable<Integer> {
     @Option(
             names = "--site",
             paramLabel = "ADDRESS=SITE",
-            description = "Maps an address to its site. Repeatable. Not needed if the canary ran with --site-header."
-                    + " sites.")
+            description = "Maps an address to its site. Repeatable. Not needed if the canary ran with --site-header.")
     private Map<String, String> sites = new LinkedHashMap<>();
 
     @Option(

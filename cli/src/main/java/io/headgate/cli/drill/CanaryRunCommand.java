@@ -47,8 +47,6 @@ import picocli.CommandLine.Spec;
             "Each probe PUTs a new id to URL/ID and GETs it back. One client queries DNS for every probe, and"
                     + " another caches the address for its TTL. On exit, the canary reports which acknowledged"
                     + " writes were lost."
-                    + " that keeps the address for its time to live. Whoever ends it with Ctrl-C is told which of the"
-                    + " writes are gone."
         },
         mixinStandardHelpOptions = true)
 final class CanaryRunCommand implements Callable<Integer> {
@@ -118,14 +116,13 @@ final class CanaryRunCommand implements Callable<Integer> {
             names = "--name-server",
             paramLabel = "ADDRESS",
             description =
-                    "A name server to query, as ADDRESS or ADDRESS:PORT (default: the system resolver). Repeatable."
-                            + " again.")
+                    "A name server to query, as ADDRESS or ADDRESS:PORT (default: the system resolver). Repeatable.")
     private List<String> nameServers = List.of();
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "The CA that signed the service's certificate (default: the system's CAs)." + " given.")
+            description = "The CA that signed the service's certificate (default: the system's CAs).")
     private Path authority = TrustedCas.SYSTEM;
 
     @Option(

@@ -15,7 +15,6 @@ import picocli.CommandLine.Spec;
             "Validate a drill plan without contacting anything.",
             "Finds dependency cycles, commands without an undo, undefined names, promotions without a fence, and"
                     + " concurrent steps that change the same thing."
-                    + " that may run at once and change the same."
         },
         mixinStandardHelpOptions = true)
 final class DrillCheckCommand implements Callable<Integer> {

@@ -43,8 +43,7 @@ final class DrillEnterCommand implements Callable<Integer> {
                 return CommandError.say(
                         spec,
                         "Found " + opened.size() + " running rehearsals in " + folder
-                                + ", but need exactly one. Pass the --folder that the rehearsal uses."
-                                + " another has its copies)");
+                                + ", but need exactly one. Pass the --folder that the rehearsal uses.");
             }
             var words = new ArrayList<>(opened.values().iterator().next());
             words.addAll(command);

@@ -57,8 +57,7 @@ final class DrillGuardCommand implements Callable<Integer> {
             Guarded guarded = spec instanceof DataStoreSpec.Postgres postgres ? guarded(postgres) : null;
             return guarded == null
                     ? client.failed("The plan has no guarded PostgreSQL server for " + name + " at " + site
-                            + ". Check both names, and set guard (such as guard: 10s) in the data store."
-                            + " guard: 10s in its store)")
+                            + ". Check both names, and set guard (such as guard: 10s) in the data store.")
                     : client.withStore(store -> guard(guarded, store));
         });
     }

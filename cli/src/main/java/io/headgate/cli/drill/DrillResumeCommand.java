@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
             "Continue an unfinished drill after the process that ran it has died.",
             "Works from any machine that reaches the store and has the plan's files and programs. If the plan names"
                     + " a configuration file, resume on the original machine and pass PLAN."
-                    + " names a configuration, the drill is one of this machine, and PLAN has to be given."
         },
         mixinStandardHelpOptions = true)
 final class DrillResumeCommand implements Callable<Integer> {

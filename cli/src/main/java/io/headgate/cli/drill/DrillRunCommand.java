@@ -25,7 +25,7 @@ final class DrillRunCommand implements Callable<Integer> {
 
     @Option(
             names = "--force",
-            description = "Start despite critical findings or a blackout." + " For disaster: abandon an unfinished run."
+            description = "Start despite critical findings or a blackout. For disaster: abandon an unfinished run."
                     + " For rejoin: stop a former primary that is running again.")
     private boolean isForced;
 
@@ -68,8 +68,7 @@ final class DrillRunCommand implements Callable<Integer> {
                         "practice",
                         RunKind.PRACTICE,
                         "Run a partial failover: move the share of clients set in the plan's practice, then"
-                                + " move them back."
-                                + " themselves."));
+                                + " move them back."));
     }
 
     private static CommandLine named(String name, RunKind kind, String description) {

@@ -119,7 +119,6 @@ final class DrillSignalCommand implements Callable<Integer> {
                 ? "Cannot skip " + step + " (state: " + its.state()
                         + "). Only a step in progress can be skipped, and not one that decides which site"
                         + " accepts writes."
-                        + " writes)"
                 : null;
     }
 }

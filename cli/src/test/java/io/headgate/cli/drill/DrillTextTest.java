@@ -45,11 +45,11 @@ class DrillTextTest {
     @Test
     void aRehearsalListsEachStepAsRunOrNotRun() {
         List<PartTime> parts = List.of(
-                new PartTime("jobs", "act", 1, 0, 0L, "not-run", "no rehearsal form"),
+                new PartTime("jobs", "act", 1, 0, 0L, "not-run", "no rehearse key"),
                 new PartTime("promote", "act", 1, 0, 20L, "done", ""));
 
         assertThat(text("rehearsal", "passed", parts))
-                .containsPattern("jobs +not run +- +no rehearsal form")
+                .containsPattern("jobs +not run +- +no rehearse key")
                 .containsPattern("promote +run, done +20ms");
     }
 }

@@ -158,8 +158,7 @@ public final class DrillCoordinator {
         if (id < 0) {
             throw new ConfigRejectedException(List.of("drill " + -id
                     + " has not finished, and only one drill can run at a time. Continue it with headgate drill"
-                    + " resume, or roll it back with headgate drill stop."
-                    + " resume goes on with it, headgate drill stop puts everything back)"));
+                    + " resume, or roll it back with headgate drill stop."));
         }
         RunRecord begun = drills.run(id).orElseThrow();
         return kind == RunKind.REHEARSAL ? rehearse(begun, its, file) : carryOut(begun, its, file, found);
@@ -181,7 +180,7 @@ public final class DrillCoordinator {
                                 + ", was ended to make way for this run"));
         drills.active().ifPresent(active -> {
             throw new ConfigRejectedException(List.of("drill " + active.id() + ", a " + active.kind()
-                    + ", has not finished. If it cannot finish," + " add --force to abandon it."));
+                    + ", has not finished. If it cannot finish, add --force to abandon it."));
         });
     }
 
@@ -266,8 +265,7 @@ public final class DrillCoordinator {
                 .orElseThrow(() -> new ConfigRejectedException(List.of("There is no unfinished drill to resume.")));
         if (run.kind().equals(RunKind.REHEARSAL.word())) {
             throw new ConfigRejectedException(List.of("drill " + run.id()
-                    + " is a rehearsal, which cannot be resumed. Run headgate drill rehearse again."
-                    + " to begin anew)"));
+                    + " is a rehearsal, which cannot be resumed. Run headgate drill rehearse again."));
         }
         DrillRunner.awaitTurn(around.store(), around.told());
         Path file = Path.of(run.file());

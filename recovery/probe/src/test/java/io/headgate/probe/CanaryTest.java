@@ -103,7 +103,7 @@ class CanaryTest {
                 assertThat(measured.stalePercent()).isIn(null, 0.0);
                 assertThat(measured.outages())
                         .extracting(FailoverMeasurement.Outage::problem)
-                        .allMatch(problem -> problem.contains("expected: an answer within 3000 ms"));
+                        .allMatch(problem -> problem.contains("expected: a response within 3000 ms"));
                 assertThat(second.requests).anyMatch(request -> request.contains("\r\nHost: shop.example.com:"));
             }
         }
@@ -119,7 +119,7 @@ class CanaryTest {
             try (var canary = Canary.start(probing, VantagePoint.ofMachine().with(at), file)) {
                 await(file, log -> served(log, "asking", "east") >= 2);
                 assertThatThrownBy(() -> Canary.start(probing, VantagePoint.ofMachine(), file))
-                        .hasMessageContaining("another canary writes it");
+                        .hasMessageContaining("another canary is writing to this log");
                 assertThat(canary.failure()).isNull();
             }
             int before = CanaryLog.read(file).probes().size();
@@ -194,7 +194,7 @@ class CanaryTest {
         assertThatThrownBy(() -> Canary.start(probing(80, Duration.ofSeconds(1)), VantagePoint.ofMachine(), file))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("notes:1: ")
-                .hasMessageContaining("expected: a canary's log of version 1");
+                .hasMessageContaining("expected: a canary log of version 1");
         assertThat(file).hasContent("buy milk\nand bread\n");
     }
 }

@@ -124,12 +124,12 @@ class JourneyTest {
         HTTP/1.1 200 OK~~ok                                                   | ''
         HTTP/1.1 103 Early Hints~~HTTP/1.1 200 OK~Content-Length: 2~~ok        | ''
         HTTP/1.1 200 OK~Transfer-Encoding: chunked~~1~o~1;x=y~k~0~A: b~~       | ''
-        HTTP/1.1 200 OK~Transfer-Encoding: chunked~~1~o~                       | ended within its chunks, after 1 bytes
-        HTTP/1.1 200 OK~Transfer-Encoding: chunked~~ok~                        | chunks that are none
+        HTTP/1.1 200 OK~Transfer-Encoding: chunked~~1~o~                       | was cut off after 1 bytes
+        HTTP/1.1 200 OK~Transfer-Encoding: chunked~~ok~                        | invalid chunked encoding
         HTTP/1.1 200 OK~Content-Length: 9~~ok                                 | ended after 2 of 9 bytes
-        HTTP/1.1 200 OK~Content-Length: 2                                     | ended after 34 bytes
-        SSH-2.0~                                                              | no HTTP
-        HTTP/1.1 302 Found~Location: /login~Content-Length: 0~~               | "ok" in it
+        HTTP/1.1 200 OK~Content-Length: 2                                     | closed after 34 bytes
+        SSH-2.0~                                                              | invalid HTTP response
+        HTTP/1.1 302 Found~Location: /login~Content-Length: 0~~               | a body that contains "ok"
         HTTP/1.1 500 Oops~Content-Length: 2~~ok                               | status 500, ok (expected: 200..399)
         """)
     void anAnswerIsReadWholeOrItIsSaidWhatIsWrong(String answer, String problem) throws Exception {
@@ -150,11 +150,11 @@ class JourneyTest {
                 var endless = server(_ -> "HTTP/1.1 200 OK\r\n\r\n" + "x".repeat(2 << 20))) {
             assertThat(only(HttpStep.of("wait", "GET", silent.url()).within(Duration.ofMillis(50)))
                             .problems())
-                    .containsExactly("no whole answer in time (expected: an answer within 50 ms)");
+                    .containsExactly("timed out before the response was complete (expected: a response within 50 ms)");
             assertThat(only(HttpStep.of("read", "GET", endless.url()))
                             .problems()
                             .getFirst())
-                    .startsWith("an answer of more than 1048576 bytes");
+                    .startsWith("the response body exceeds 1048576 bytes");
         }
     }
 
@@ -173,11 +173,11 @@ class JourneyTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        http://${host}/            | url: "http://${host}/" (expected: http:// or https:// and a host
+        http://${host}/            | url: "http://${host}/" (expected: http:// or https://, a host
         ftp://a.example/           | url:
         http://u:p@a.example/      | url:
         http://a.example/ b        | url:
-        http://a.example/${nobody} | step "go": ${nobody} (expected: a value that an earlier step takes
+        http://a.example/${nobody} | step "go": ${nobody} is not defined (expected: a secret, or a value from
         """)
     void aStepThatCannotWorkIsRefusedBeforeAnybodyIsAsked(String url, String why) {
         assertThatThrownBy(() -> new Journey("one", Set.of(), List.of(HttpStep.of("go", "GET", url))))
@@ -188,7 +188,8 @@ class JourneyTest {
     @Test
     void fieldsDoNotFrameTheRequest() {
         HttpStep step = HttpStep.of("go", "GET", "http://a.example/");
-        assertThatThrownBy(() -> step.with("Content-Length", "3")).hasMessageContaining("fields: \"Content-Length\"");
-        assertThatThrownBy(() -> step.with("A", "b\r\nC: d")).hasMessageContaining("fields.A: a control character");
+        assertThatThrownBy(() -> step.with("Content-Length", "3")).hasMessageContaining("headers: \"Content-Length\"");
+        assertThatThrownBy(() -> step.with("A", "b\r\nC: d"))
+                .hasMessageContaining("headers.A: the value contains a control character");
     }
 }

@@ -32,7 +32,7 @@ class PinnedNamesTest {
         assertThat(PinnedNames.in(hosts, settings))
                 .extracting(ReadinessFinding::message)
                 .containsExactly(
-                        "/etc/hosts:3 binds db.example.com to 10.1.0.6",
-                        "/etc/hosts:5 binds old-db to 10.0.3.4, an address of east");
+                        "/etc/hosts:3 pins db.example.com to 10.1.0.6",
+                        "/etc/hosts:5 pins old-db to 10.0.3.4, an address of east");
     }
 }

@@ -101,7 +101,7 @@ class SandboxOwnerTest {
                 start(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"), readableClassPath(), 1);
         String said = new BufferedReader(new InputStreamReader(owner.getInputStream(), UTF_8)).readLine();
         String errors = Files.readString(folder.resolve("errors"));
-        assumeFalse(errors.contains("may not make namespaces"), errors);
+        assumeFalse(errors.contains("not allowed to create namespaces"), errors);
 
         assertThat(said).as(errors).matches(".*/bubble-\\d+-1 65534 \\{}10.1.0.5 +db.example ?");
         owner.getOutputStream().close();

@@ -66,8 +66,8 @@ class ProxyRehearsalTest {
         assertThat(said).as(Files.readString(folder.resolve("errors"))).startsWith("{");
         JsonNode report = new JsonMapper().readTree(said);
         assertThat(report.path("notes").toString())
-                .contains("Only the front door was rehearsed")
-                .contains("buy: order: it goes to pool shop");
+                .contains("Only the proxy was rehearsed")
+                .contains("buy: order: the request is routed to pool shop");
         assertThat(report.path("journeys").values().stream()
                         .map(journey -> Map.entry(
                                 journey.path("journey").asString(""),

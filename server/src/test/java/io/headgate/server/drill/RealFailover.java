@@ -17,7 +17,7 @@ final class RealFailover {
     /** A canary and a customer see the same end of a service at most a probe apart. */
     private static final double PROBE_SECONDS = 1;
 
-    private static final String LAST = ", the last of ";
+    private static final String LAST = ", with the last commit at ";
 
     private final Findings findings = new Findings();
 

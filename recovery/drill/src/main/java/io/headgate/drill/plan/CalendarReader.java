@@ -82,7 +82,7 @@ final class CalendarReader {
         try {
             return text == null ? null : parser.apply(text);
         } catch (DateTimeException _) {
-            return value.wrong("such as " + example);
+            return value.wrong("a value such as " + example);
         }
     }
 }

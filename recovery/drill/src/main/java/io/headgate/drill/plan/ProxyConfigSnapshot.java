@@ -69,8 +69,7 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
         if (newest.number() == 0) {
             throw new ConfigRejectedException(
                     List.of("The store has no configuration. Apply a shared configuration, or set configuration: FILE"
-                            + " in the plan."
-                            + " configuration: FILE in the plan)"));
+                            + " in the plan."));
         }
         YamlNode document = editor.document(newest, Set.of());
         return new ProxyConfigSnapshot(

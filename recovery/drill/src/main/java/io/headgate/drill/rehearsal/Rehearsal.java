@@ -133,8 +133,7 @@ public final class Rehearsal {
         if (!missing.isEmpty()) {
             found.addAll(missing);
             notes.add("Only the proxy was rehearsed. This machine cannot create a sandbox, and without one the"
-                    + " applications could reach production."
-                    + " on other ports they would reach production.");
+                    + " applications could reach production.");
             rehearseDoor();
             return;
         }

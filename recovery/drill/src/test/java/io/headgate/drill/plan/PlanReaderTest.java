@@ -65,16 +65,16 @@ final class PlanReaderTest {
     @Test
     void whatCannotWorkIsToldBeforeAnythingBegins() {
         Map<String, String> wrong = new LinkedHashMap<>();
-        wrong.put("a: { wait: 1s, after: b }\nb: { wait: 1s }", "it waits for itself: a after b after a");
+        wrong.put("a: { wait: 1s, after: b }\nb: { wait: 1s }", "dependency cycle: a after b after a");
         wrong.put("a: { command: [rm, x] }", "plan.yaml:6:6 steps.a.undo: missing");
-        wrong.put("a: { promote: orders }", "promotes orders while the old site may take writes");
+        wrong.put("a: { promote: orders }", "promotes orders while the source site may still accept writes");
         wrong.put("a: { fence: order }", "no data store order, did you mean orders?");
         wrong.put("a: { wait: 0s }", "steps.a.wait: 0s (expected: 1s..72h)");
         wrong.put("a: { wait: 1s, fence: orders }", "only one of");
-        wrong.put("a: { shift: 5% }\nb: { drain: 10m, after: [] }", "both change where clients go");
-        wrong.put("a: { shift: [5%, 5%] }", "more than 5%, as shares grow");
+        wrong.put("a: { shift: 5% }\nb: { drain: 10m, after: [] }", "both change client routing");
+        wrong.put("a: { shift: [5%, 5%] }", "more than 5%, because each share must exceed");
         wrong.put("a: { verify: [look], after: [z] }", "no step z");
-        wrong.put("a: { fence: orders, undo: [x] }", "it is put back by itself");
+        wrong.put("a: { fence: orders, undo: [x] }", "Headgate rolls back automatically");
         wrong.forEach((steps, message) -> assertThat(problems(steps))
                 .as(steps)
                 .anySatisfy(problem -> assertThat(problem).contains(message).contains("(expected: ")));

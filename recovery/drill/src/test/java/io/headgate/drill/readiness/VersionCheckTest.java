@@ -73,10 +73,12 @@ class VersionCheckTest {
 
     @Test
     void anotherVersionIsFoundHoweverItIsTold() throws InterruptedException {
-        String message = "it is 2.1 at east and 2.0 at west";
+        String message = "the version is 2.1 at east and 2.0 at west";
         isOther("{ pool: shop, path: /version, take: { json: /version } }", message);
         isOther("{ pool: shop, path: /version, take: { header: server, after: shop/ } }", message);
-        isOther("{ command: [sh, -c, 'echo of $HEADGATE_SITE'] }", "it is of east at east and of west at west");
+        isOther(
+                "{ command: [sh, -c, 'echo of $HEADGATE_SITE'] }",
+                "the version is of east at east and of west at west");
         assertThat(found("{ pool: shop, path: /version, take: { json: /api } }"))
                 .isEmpty();
         assertThat(found("{ command: [echo, '15'] }")).isEmpty();

@@ -35,7 +35,7 @@ class StandaloneProxyTest {
             ProxyConfigSnapshot doors = ProxyConfigSnapshot.read(file, store, folder);
             assertThatThrownBy(() -> StandaloneProxy.start("east", doors, own, List.of("sh", "-c", program)))
                     .isInstanceOf(IOException.class)
-                    .hasMessage("it does not serve: it has ended: " + lastWords);
+                    .hasMessage("the proxy did not start: the process exited: " + lastWords);
         }
         assertThat(own).isEmptyDirectory();
     }

@@ -43,7 +43,7 @@ class DrillPageTest {
     @Test
     void aRehearsalListsStepsAsRunOrNotAndMarksNotesAsAboutTheCopy() {
         assertThat(visibleText(SampleReports.dependentRehearsal()))
-                .contains("stop-jobs not run - it has no rehearsal form", "promote run, done 1.2s")
+                .contains("stop-jobs not run - the step has no rehearse key", "promote run, done 1.2s")
                 .contains("About that copy, not production: it has one member, in memory; it speaks plain text.");
     }
 

@@ -147,9 +147,9 @@ class DrillVerdictTest {
         assertThat(kept(rolledBack(stayed(outage(0, 11_000L))))).isEqualTo(Kept.NO);
         assertThat(DrillVerdict.of(rolledBack(stayed(outage(4_000, null)))).next())
                 .startsWith("Restore the service");
-        assertThat(DrillVerdict.of(rolledBack(new ServiceReport("shop", 1, 1, null, "it has no canary")))
+        assertThat(DrillVerdict.of(rolledBack(new ServiceReport("shop", 1, 1, null, "the service has no canary")))
                         .clients())
-                .containsExactly("The effect on clients of shop was not measured: it has no canary.");
+                .containsExactly("The effect on clients of shop was not measured: the service has no canary.");
     }
 
     @Test

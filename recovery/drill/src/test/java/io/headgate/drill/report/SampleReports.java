@@ -73,7 +73,7 @@ final class SampleReports {
     }
 
     static DrillReport report(RunRecord run, List<PartTime> parts, ServiceReport service, DataStoreCheck... checks) {
-        List<Moment> turns = List.of(new Moment(BEGUN.toEpochMilli() + 3_260, "ann@ops/12 carries it out"));
+        List<Moment> turns = List.of(new Moment(BEGUN.toEpochMilli() + 3_260, "ann@ops/12 started running the drill"));
         return new DrillReport(run, parts, turns, List.of(service), List.of(), List.of(), List.of(), List.of(checks));
     }
 
@@ -119,7 +119,7 @@ final class SampleReports {
         return new DrillReport(
                 run("rehearsal", ending, ""),
                 List.of(
-                        part("stop-jobs", "act", 5_000, 5_000, "not-run", "it has no rehearsal form"),
+                        part("stop-jobs", "act", 5_000, 5_000, "not-run", "the step has no rehearse key"),
                         part("promote", "act", 5_000, 6_200, "done", "west accepts writes")),
                 List.of(),
                 List.of(),

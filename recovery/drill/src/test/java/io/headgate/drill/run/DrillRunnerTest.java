@@ -163,7 +163,7 @@ final class DrillRunnerTest {
             DrillRunner.inTurn(store, "first", InstantSource.system(), turn -> {
                 long id = drills.begin(turn, wanted, PLAN);
                 assertThat(RunStatus.rehearsed(store))
-                        .isEqualTo(Map.of("west", "site west rehearses shop (drill " + id + ")"));
+                        .isEqualTo(Map.of("west", "site west is rehearsing shop (drill " + id + ")"));
                 return id;
             });
             assertThat(drills.active()).as("its process has died").isPresent();
@@ -207,7 +207,7 @@ final class DrillRunnerTest {
             DrillRunner.awaitTurn(store, words -> fail("nobody has it: " + words));
             boolean isOver = DrillRunner.inTurn(store, "before", InstantSource.system(), turn -> {
                 DrillRunner.awaitTurn(store, words -> {
-                    assertThat(words).isEqualTo("waiting whether before is still there");
+                    assertThat(words).isEqualTo("waiting for the lease of before to expire");
                     Thread _ = Thread.ofVirtual().start(turn::giveBack);
                 });
                 return !turn.isHeld();

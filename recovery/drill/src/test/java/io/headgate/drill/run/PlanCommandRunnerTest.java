@@ -13,6 +13,6 @@ class PlanCommandRunnerTest {
     void aProgramThatHangsIsEnded() {
         assertThatThrownBy(() -> PlanCommandRunner.run(List.of("sleep", "1d"), Map.of(), Duration.ofMillis(100)))
                 .isInstanceOf(IOException.class)
-                .hasMessage("sleep: not over after 100ms");
+                .hasMessage("sleep: timed out after 100ms");
     }
 }

@@ -36,11 +36,10 @@ class InvalidSandboxSettingsTest {
     @Test
     void valuesAreRefusedWhereTheyAreGiven() {
         assertRefused(
-                () -> settings(Path.of("/tmp"), "0.0.0.0"),
-                "names.a.example: 0.0.0.0 (expected: an address that one machine has)");
+                () -> settings(Path.of("/tmp"), "0.0.0.0"), "names.a.example: 0.0.0.0 (expected: a unicast address)");
         assertRefused(
                 () -> new ApplicationReadyCheck.Answers(URI.create("https://a.example/")),
-                "https://a.example/ (expected: http://HOST:PORT/PATH; a command for others)");
+                "https://a.example/ (expected: http://HOST:PORT/PATH). For other protocols, use a command.");
         assertRefused(() -> new StubResponse("*", "/", 99, "text/plain", ""), "status: 99 (expected: 200..599)");
         assertRefused(
                 () -> new ApplicationSpec(
@@ -69,7 +68,7 @@ class InvalidSandboxSettingsTest {
         Path bad = folder.resolve("a,b");
         assertRefused(
                 () -> Sandbox.open(settings(bad, "10.1.0.1")).close(),
-                "folder: " + bad + " (expected: a path of at most 80 characters, without blanks, quotes, ',', ':' and"
+                "folder: " + bad + " (expected: a path of at most 80 characters, without spaces, quotes, ',', ':' and"
                         + " '\\')");
         assertThat(bad).doesNotExist();
     }
