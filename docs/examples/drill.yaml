@@ -1,5 +1,5 @@
 # One plan for failover, disaster and failback: the shop moves from east to west, and back.
-# Try it without touching anything: headgate drill rehearse drill.yaml
+# Rehearse it without changing production: headgate drill rehearse drill.yaml
 from: east
 to: west
 
@@ -7,14 +7,14 @@ services:
   shop:
     hosts: [shop.example.com]
     journeys: [buy]
-    rto: 5m # clients are served again after this at the latest
-    rpo: 10s # a disaster loses the writes of this time at most; a planned failover loses none
-    peak: 400 # new connections a second that west has to bear
-    canary: https://shop.example.com/canary # written to and read from outside, once a second
+    rto: 5m # recovery time objective
+    rpo: 10s # recovery point objective for a disaster; a planned failover loses no writes
+    peak: 400 # new connections per second that west must handle
+    canary: https://shop.example.com/canary # written and read once a second to measure RTO and RPO
 
-secrets: { password: drill.password } # files, whose content no report shows
+secrets: { password: drill.password } # files; reports hide their content
 
-journeys:
+journeys: # synthetic checks
   buy:
     - name: log in
       post: https://shop.example.com/login
@@ -45,12 +45,12 @@ stores:
           databases: [shop]
           run-by: [ssh, postgres@10.2.1.30]
 
-versions: # what has to be the same at both sites
+versions: # must be the same at both sites
   shop: { pool: shop, path: /version, take: { json: /version } }
   schema: { command: [/usr/local/bin/schema-version] }
 
-# One after the other, unless `after` says otherwise. If one fails everything is put back, until the new primary has
-# taken its first write; from then on there is only forward.
+# Steps run in order, unless they set `after`. A failure rolls the run back until the new primary has accepted its
+# first write. After that, a failed step is retried.
 steps:
   ask:
     confirm: Is the shop's team there?
@@ -76,14 +76,14 @@ steps:
   rejoin:
     rejoin: orders
 
-guards: # looked at all through a run; if one does not hold for longer, everything is put back
+guards: # monitored throughout a run; one that fails for longer than `patience` rolls the run back
   - { command: [/usr/local/bin/no-alarm], patience: 2m }
 
 sites:
   east: { variables: { jobs: 10.0.1.10 }, networks: [10.0.0.0/16] }
   west: { variables: { jobs: 10.1.1.10 }, networks: [10.1.0.0/16], names: { orders.db.internal: 10.1.1.20 } }
 
-# Only for the rehearsal: what runs at west, and what it finds there.
+# For rehearsals only: the applications at west, and the responses to their external requests.
 rehearse-steps: true
 applications:
   shop:
