@@ -251,7 +251,7 @@ class ReleasedDataTest {
                 LiveCommand.start("run", file.toString(), "--workers", "1", "--data", data.toString())) {
             node.await("ready:");
             assertThat(node.said())
-                    .contains("revision " + said().path("history").size() + " is in force");
+                    .contains("revision " + said().path("history").size() + " is active");
             assertThat(get(port)).isEqualTo("as it is");
         }
         String secret = LocalConfigCopy.in(data).orElseThrow().secret();

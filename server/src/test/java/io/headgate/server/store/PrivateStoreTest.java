@@ -82,7 +82,7 @@ class PrivateStoreTest {
             assertThat(log.of("PrivateFiles"))
                     .singleElement()
                     .asString()
-                    .startsWith(store() + " was rwxr-xr-x: other users of this machine could look into it");
+                    .startsWith(store() + " was rwxr-xr-x: other users could access it");
         }
     }
 
