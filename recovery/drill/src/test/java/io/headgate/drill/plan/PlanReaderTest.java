@@ -61,23 +61,28 @@ final class PlanReaderTest {
         assertThat(plan.steps().get(2).after()).containsExactly("move 100%");
     }
 
-    /** Each with its place, what is there, and what would be accepted. */
+    /** Each with its place, what is there, and how to correct it. */
     @Test
     void whatCannotWorkIsToldBeforeAnythingBegins() {
         Map<String, String> wrong = new LinkedHashMap<>();
-        wrong.put("a: { wait: 1s, after: b }\nb: { wait: 1s }", "dependency cycle: a after b after a");
-        wrong.put("a: { command: [rm, x] }", "plan.yaml:6:6 steps.a.undo: missing");
-        wrong.put("a: { promote: orders }", "promotes orders while the source site may still accept writes");
-        wrong.put("a: { fence: order }", "unknown data store order, did you mean orders?");
+        wrong.put(
+                "a: { wait: 1s, after: b }\nb: { wait: 1s }",
+                "dependency cycle: a after b after a. Change after in one of these steps.");
+        wrong.put("a: { command: [rm, x] }", "plan.yaml:6:6 steps.a.undo: required key is missing");
+        wrong.put(
+                "a: { promote: orders }",
+                "promotes orders while the source site may still accept writes."
+                        + " Put it after a step with fence: orders.");
+        wrong.put("a: { fence: order }", "unknown data store order, did you mean orders? (expected: ");
         wrong.put("a: { wait: 0s }", "steps.a.wait: 0s (expected: 1s..72h)");
-        wrong.put("a: { wait: 1s, fence: orders }", "only one of");
-        wrong.put("a: { shift: 5% }\nb: { drain: 10m, after: [] }", "both change client routing");
-        wrong.put("a: { shift: [5%, 5%] }", "more than 5%, because each share must exceed");
+        wrong.put("a: { wait: 1s, fence: orders }", "(expected: only one of");
+        wrong.put("a: { shift: 5% }\nb: { drain: 10m, after: [] }", "both change client routing. Add after: ");
+        wrong.put("a: { shift: [5%, 5%] }", "(expected: more than 5%, because each share must exceed");
         wrong.put("a: { verify: [look], after: [z] }", "unknown step z");
-        wrong.put("a: { fence: orders, undo: [x] }", "Headgate rolls back automatically");
+        wrong.put("a: { fence: orders, undo: [x] }", "not allowed with fence, which Headgate rolls back automatically");
         wrong.forEach((steps, message) -> assertThat(problems(steps))
                 .as(steps)
-                .anySatisfy(problem -> assertThat(problem).contains(message).contains("(expected: ")));
+                .anySatisfy(problem -> assertThat(problem).contains(message)));
     }
 
     @Test
