@@ -32,7 +32,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
      * Writes the package.
      *
      * @param complete see {@link InstallationBuilder#complete}
-     * @param documents what people and their shells read
+     * @param documents the manual, man pages and shell completion
      */
     void write(PackageTree complete, PackageTree documents, Path to) throws IOException, InterruptedException {
         Path sources = release.source("release/debian");
@@ -40,8 +40,10 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 .tree("usr/lib/headgate", complete)
                 .put("usr/bin/headgate", new PackageTree.Entry.Link("../lib/headgate/bin/headgate"))
                 .file("usr/lib/systemd/system/headgate.service", sources.resolve("headgate.service"))
-                .file("etc/default/headgate", sources.resolve("default"))
-                .file("etc/headgate/headgate.yaml", release.source("release/headgate.yaml"))
+                // Templates that postinst copies to /etc. As conffiles, any change would stop upgrades at a prompt.
+                .put("etc/headgate", new PackageTree.Entry.Folder(0755, /* owner= */ 0))
+                .file("usr/share/headgate/default", sources.resolve("default"))
+                .file("usr/share/headgate/headgate.yaml", release.source("release/headgate.yaml"))
                 .file("usr/share/doc/headgate/copyright", sources.resolve("copyright"));
         for (var entry : documents.entries().entrySet()) {
             String path = entry.getKey();
@@ -54,9 +56,7 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 files.put("usr/share/doc/headgate/" + path.replaceFirst("^docs/", ""), entry.getValue());
             }
         }
-        PackageTree control = new PackageTree()
-                .text("control", control(files))
-                .text("conffiles", "/etc/default/headgate\n/etc/headgate/headgate.yaml\n");
+        PackageTree control = new PackageTree().text("control", control(files));
         for (String script : List.of("postinst", "prerm", "postrm")) {
             control.script(script, Files.readString(sources.resolve(script)));
         }
@@ -81,10 +81,10 @@ record DebianPackage(ReleaseInputs release, String maintainer) {
                 Suggests: nftables, conntrack
                 Section: net
                 Priority: optional
-                Description: front door of services that live in more than one data centre
-                 Authoritative DNS that sends clients to a site that is alive, load balancing
-                 at layers 4 and 7, and a replicated store that speaks the etcd v3 API, in one
-                 program. It brings its own Java.
+                Description: reverse proxy, load balancer and authoritative DNS server
+                 Headgate balances HTTP, TCP and UDP traffic for services that run in several
+                 data centres, fails over between sites by DNS, and includes a replicated store
+                 with the etcd v3 API. The package bundles a Java runtime.
                 """.formatted(
                         version(),
                         release.architecture(),
