@@ -43,13 +43,14 @@ final class PagesTest {
         }
     }
 
-    /** Two pages that take seconds. */
     @Test
-    void commandsGiveWhatThePagesShow() throws Exception {
-        Counterparts.require("ip", "openssl", "dig", "curl");
+    void everyStartPagePrintsWhatItShows() throws Exception {
+        Counterparts.require("ip", "openssl", "dig", "curl", "jq");
         assumeTrue(Shell.run("unshare", "--mount", "--net", "true").exitCode() == 0, "no machine of its own");
         Path clone = MadePackages.get().clone;
-        List<String> pages = List.of("docs/reference/configuration/README.md", "docs/guides/dns.md");
+        List<String> pages =
+                pages().stream().filter(page -> page.startsWith("docs/start/")).toList();
+        assertThat(pages).isNotEmpty();
         List<String> command = new ArrayList<>(List.of("docs/try"));
         command.addAll(pages);
 
