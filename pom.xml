@@ -9,7 +9,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Headgate</name>
-  <description>The whole front door of services that live in more than one data centre.</description>
+  <description>Reverse proxy, load balancer and authoritative DNS server for several data centres.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

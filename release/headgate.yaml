@@ -1,20 +1,19 @@
-# Headgate configuration. A running node reloads this file when it changes. If the new file is invalid, the node logs
-# the errors and keeps the previous configuration.
-#   headgate check /etc/headgate/headgate.yaml    reports every error in this file
-#   headgate status                               shows the status of the node
-# In the manual, reference/configuration/ describes every key, and guides/shared-configuration.md covers several nodes.
+# Headgate reloads this file when it changes. If it is invalid, Headgate logs the errors and keeps the previous version.
+#   headgate check /etc/headgate/headgate.yaml    validates this file
+#   headgate status                               shows listeners, endpoints and routes
+# The manual is installed with Headgate. Start at its README.md; all keys are in reference/configuration/README.md.
 
 admin: { bind: "127.0.0.1:9901" }
 
 listeners:
-  # For this machine only; ":80" is for everybody.
+  # Accepts local connections only. Use ":80" to listen on all addresses.
   web: { bind: "127.0.0.1:8080", protocol: http }
 
 hosts:
   "*":
     routes:
       - match: { path: { exact: /hello } }
-        respond: { status: 200, body: "hello from the front door\n" }
+        respond: { status: 200, body: "hello from Headgate\n" }
       # - match: { path: / }
       #   pool: web
 

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-coordination</artifactId>
-  <name>Proof: does a specification need coordination</name>
+  <name>Headgate: coordination analysis</name>
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>

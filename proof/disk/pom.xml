@@ -10,6 +10,6 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-disk</artifactId>
-  <name>Proof: what code may expect of a disk</name>
+  <name>Headgate: disk abstraction</name>
 
 </project>

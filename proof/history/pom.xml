@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-history</artifactId>
-  <name>Proof: checkers of recorded histories</name>
+  <name>Headgate: history checkers</name>
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>

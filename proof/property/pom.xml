@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-property</artifactId>
-  <name>Proof: property-based testing</name>
+  <name>Headgate: property-based testing</name>
 
   <dependencies>
     <!-- The code of @HegelTest is what tests compile against, so JUnit is more than a test dependency here. -->

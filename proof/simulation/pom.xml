@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-simulation</artifactId>
-  <name>Proof: deterministic simulation of a cluster</name>
+  <name>Headgate: deterministic simulation</name>
 
   <properties>
     <tests.compiler>4</tests.compiler>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-specs</artifactId>
-  <name>Proof: TLA+ specifications, run by TLC</name>
+  <name>Headgate: TLA+ specifications</name>
 
   <dependencies>
     <!-- TLC, in a process of its own: its state is static, and its output is what is checked. -->

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-testkit</artifactId>
-  <name>Proof: support for the tests of all modules</name>
+  <name>Headgate: test support</name>
 
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId></dependency>

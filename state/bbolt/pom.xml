@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-bbolt</artifactId>
-  <name>State: files of bbolt, read</name>
+  <name>Headgate: bbolt file reader</name>
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>

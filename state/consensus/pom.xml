@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-consensus</artifactId>
-  <name>State: Multi-Paxos as a pure state machine</name>
+  <name>Headgate: Multi-Paxos</name>
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>

@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-etcd</artifactId>
-  <name>State: the etcd v3 API, served and used</name>
+  <name>Headgate: etcd v3 server and client</name>
 
   <properties>
     <tests.at-a-time>2</tests.at-a-time>

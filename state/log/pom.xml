@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-log</artifactId>
-  <name>State: the durable log and checkpoints</name>
+  <name>Headgate: write-ahead log and checkpoints</name>
 
   <properties>
     <tests.compiler>4</tests.compiler>

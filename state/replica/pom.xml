@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-replica</artifactId>
-  <name>State: members that keep one store</name>
+  <name>Headgate: store replication</name>
 
   <properties>
     <tests.compiler>4</tests.compiler>

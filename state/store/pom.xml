@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>headgate-store</artifactId>
-  <name>State: multi-version store, transactions, leases, watches</name>
+  <name>Headgate: multi-version store</name>
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>

@@ -53,8 +53,8 @@ public final class AdminClient {
         } catch (UnknownHostException _) {
             // It may be known a moment later.
         }
-        throw new IllegalArgumentException(address + " would be sent the token in plain text (expected: https://"
-                + address + ", or a loopback address)");
+        throw new IllegalArgumentException("will not send the token to " + address + " in plain text. Use https://"
+                + address + " or a loopback address.");
     }
 
     /** Whom it asks. */
@@ -73,7 +73,8 @@ public final class AdminClient {
         public <T> String told(Class<T> type, Function<T, String> words) throws IOException {
             return switch (Attempt.at(() -> words.apply(Json.read(body, type)))) {
                 case Attempt.Made<String>(var text) -> text;
-                case Attempt.Failed<String>(var why) -> throw new IOException("no answer of a Headgate node: " + why);
+                case Attempt.Failed<String>(var why) ->
+                    throw new IOException("the response is not from a Headgate node: " + why);
             };
         }
     }
@@ -141,7 +142,7 @@ public final class AdminClient {
     public String describe(IOException failure) {
         return failure instanceof TlsExpectedException
                 ? String.valueOf(failure.getMessage())
-                : address + ": " + failure.getMessage() + " (expected: a Headgate node's admin address)";
+                : address + ": " + failure.getMessage() + ". Check that this is a node's admin address.";
     }
 
     /** What is done with a node's status. */
@@ -159,18 +160,18 @@ public final class AdminClient {
                 case 200 -> work.with(reply);
                 case 401 ->
                     CommandError.say(
-                            spec,
-                            address + " wants a token that it knows (expected: --token-file, or $HEADGATE_TOKEN)");
+                            spec, address + " requires a valid token. Pass --token-file, or set $HEADGATE_TOKEN.");
                 default ->
                     CommandError.say(
                             spec,
-                            address + " answers /status with " + reply.status() + " (expected: a Headgate node's 200)");
+                            address + " responded to /status with " + reply.status()
+                                    + ". Check that this is a node's admin address.");
             };
         } catch (ConnectException _) {
             return CommandError.say(
                     spec,
-                    "nobody answers on " + address + " (expected: a node that runs with admin: { bind: \"" + address
-                            + "\" })");
+                    "cannot connect to " + address + ". Check that a node is running with admin: { bind: \"" + address
+                            + "\" }.");
         } catch (IOException e) {
             return CommandError.say(spec, describe(e));
         }
@@ -179,7 +180,7 @@ public final class AdminClient {
     private static byte[] limited(InputStream body) throws IOException {
         byte[] bytes = body.readNBytes(MAX_BYTES + 1);
         if (bytes.length > MAX_BYTES) {
-            throw new IOException("the answer has more than " + MAX_BYTES + " bytes");
+            throw new IOException("the response exceeds " + MAX_BYTES + " bytes");
         }
         return bytes;
     }

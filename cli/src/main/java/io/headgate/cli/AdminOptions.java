@@ -45,20 +45,20 @@ public final class AdminOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "Take the admin address from this configuration file.")
+            description = "Read the admin address from this configuration file.")
     private @Nullable Path config;
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "Speak TLS, and trust a node whose certificate this authority signed; system for those that"
-                    + " this machine trusts.")
+            description =
+                    "Use TLS, and verify the node's certificate with this CA file; system for the system's trust store.")
     private @Nullable Path authority;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "Where the token is that the node wants to see; what $HEADGATE_TOKEN says unless given.")
+            description = "File with the admin token (default: the value of $HEADGATE_TOKEN).")
     private @Nullable Path tokenFile;
 
     /**
@@ -70,7 +70,8 @@ public final class AdminOptions {
         EndpointAddress address = address(spec);
         if (authority != null && admin != null && admin.startsWith(HTTP)) {
             throw new ParameterException(
-                    spec.commandLine(), "--admin: " + admin + " with --cacert (expected: https://, or no --cacert)");
+                    spec.commandLine(),
+                    "--admin: " + admin + " does not use TLS. Use https://, or leave out --cacert.");
         }
         boolean isTls = authority != null || isTlsConfigured || (admin != null && admin.startsWith(HTTPS));
         String token;
@@ -82,7 +83,7 @@ public final class AdminOptions {
             tls = isTls ? AdminCertificate.client(authority) : null;
         } catch (IOException e) {
             throw new ParameterException(
-                    spec.commandLine(), "--cacert, --token-file: " + e.getMessage() + " (expected: readable files)", e);
+                    spec.commandLine(), "cannot read --cacert or --token-file: " + e.getMessage(), e);
         }
         try {
             return new AdminClient(address, tls, token);
@@ -100,7 +101,7 @@ public final class AdminOptions {
         String given = admin;
         Path file = config;
         if (given != null && file != null) {
-            throw new ParameterException(spec.commandLine(), "--admin and --config (expected: one of them)");
+            throw new ParameterException(spec.commandLine(), "--admin and --config cannot be used together");
         }
         if (given != null) {
             return parsed(given)
@@ -129,7 +130,7 @@ public final class AdminOptions {
         };
         if (there == null) {
             throw new ParameterException(
-                    spec.commandLine(), file + ": no admin.bind (expected: a file with an admin address)");
+                    spec.commandLine(), file + " does not set admin.bind. Set it, or pass --admin.");
         }
         isTlsConfigured = there.certificate() != null;
         InetSocketAddress bind = there.bind();
@@ -150,6 +151,6 @@ public final class AdminOptions {
 
     private static ParameterException wrong(CommandSpec spec, Path file, List<ConfigProblem> problems) {
         return new ParameterException(
-                spec.commandLine(), problems.getFirst() + " (all problems: headgate check " + file + ")");
+                spec.commandLine(), problems.getFirst() + " (to list all problems, run headgate check " + file + ")");
     }
 }

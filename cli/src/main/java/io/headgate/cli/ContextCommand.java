@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate context}: selects the store that commands use by default. */
 @Command(
         name = "context",
-        description = "List the stores in your file of contexts, and choose the one that commands use.",
+        description = "List the stores in your contexts file, or select the default one.",
         subcommands = ContextCommand.Use.class,
         mixinStandardHelpOptions = true)
 public final class ContextCommand implements Callable<Integer> {
@@ -35,7 +35,7 @@ public final class ContextCommand implements Callable<Integer> {
             var table = new TextTable(Column.text("NAME"), Column.text("ENDPOINTS"));
             var shown = new TreeMap<String, String>();
             contexts.stores().forEach((name, store) -> shown.put(name, store.toString()));
-            contexts.unusable().forEach((name, wrong) -> shown.put(name, "cannot be used: " + wrong.getFirst()));
+            contexts.unusable().forEach((name, wrong) -> shown.put(name, "invalid: " + wrong.getFirst()));
             shown.forEach(
                     (name, where) -> table.row(name.equals(contexts.current()) ? name + ", in use" : name, where));
             PrintWriter out = spec.commandLine().getOut();
@@ -50,13 +50,13 @@ public final class ContextCommand implements Callable<Integer> {
     /** {@code headgate context use}. */
     @Command(
             name = "use",
-            description = "Have commands use this store, unless they are told another one.",
+            description = "Make this store the default for all commands.",
             mixinStandardHelpOptions = true)
     static final class Use implements Callable<Integer> {
         @Spec
         private CommandSpec spec = CommandSpec.create();
 
-        @Parameters(index = "0", paramLabel = "NAME", description = "As headgate context lists it.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "A name that headgate context lists.")
         private String name = "";
 
         @Override

@@ -13,7 +13,7 @@ public final class OutputOption {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "table or json; table unless given.")
+            description = "Output format: table or json (default: table).")
     private Format format = Format.TABLE;
 
     public Format format() {

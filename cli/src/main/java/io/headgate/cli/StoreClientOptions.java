@@ -59,21 +59,20 @@ public final class StoreClientOptions {
             split = ",",
             converter = StoreEndpoint.Converter.class,
             description =
-                    "Where members serve clients, tried in turn. Unless given: $HEADGATE_ENDPOINTS, the context in"
-                            + " use, 127.0.0.1:2379.")
+                    "Client addresses of the store's members, tried in order (default: $HEADGATE_ENDPOINTS, then the"
+                            + " current context, then 127.0.0.1:2379).")
     private @Nullable List<StoreEndpoint> endpoints;
 
-    @Option(names = "--context", paramLabel = "NAME", description = "A store that headgate context lists.")
+    @Option(names = "--context", paramLabel = "NAME", description = "Use this context; see headgate context.")
     private @Nullable String context;
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "Speak TLS, and trust only servers whose certificates this authority signed; system for those"
-                    + " that this machine trusts.")
+            description = "Use TLS, and verify servers with this CA file; system for the system's trust store.")
     private @Nullable Path authority;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "The certificate to show to the server.")
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate, for mTLS.")
     private @Nullable Path certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = StoreTlsOptions.KEY)
@@ -83,13 +82,13 @@ public final class StoreClientOptions {
             names = "--timeout",
             paramLabel = "DURATION",
             converter = DurationConverter.class,
-            description = "How long to wait for an answer; 10s unless given. A number alone is seconds.")
+            description = "Request timeout; a plain number means seconds (default: 10s).")
     private Duration timeout = Duration.ofSeconds(10);
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "table, json or yaml; table unless given.")
+            description = "Output format: table, json or yaml (default: table).")
     private StoreOutputFormat format = StoreOutputFormat.TABLE;
 
     /** Null until it is needed. */
@@ -124,7 +123,7 @@ public final class StoreClientOptions {
                     Objects.requireNonNullElse(QuorumDiagnosis.of(access()), String.valueOf(unavailable.getMessage()))
                             + (unavailable.definite()
                                     ? "; nothing was changed"
-                                    : "; it may have been done: headgate history tells"));
+                                    : "; the change may have been applied: check headgate history"));
         } catch (AbortedException | RefusedException | IllegalStateException failed) {
             return failed(String.valueOf(failed.getMessage()));
         } catch (IOException e) {
@@ -171,7 +170,7 @@ public final class StoreClientOptions {
         List<String> silent = new ArrayList<>();
         for (StoreEndpoint endpoint : endpoints()) {
             try (EtcdConnection connection = connect(endpoint)) {
-                try (var _ = waiting(() -> "waiting for an answer of " + endpoint)) {
+                try (var _ = waiting(() -> "waiting for a response from " + endpoint)) {
                     // With nobody left to ask there is no hurry.
                     boolean isLast = silent.size() == endpoints().size() - 1;
                     Duration patience = isLast ? timeout() : greeting();
@@ -183,8 +182,8 @@ public final class StoreClientOptions {
                 return work(work, new Session(endpoint, connection));
             }
         }
-        return failed("nobody answers: " + String.join("; ", silent)
-                + " (expected: a member of a store; --endpoints says where, --cacert that it speaks TLS)");
+        return failed("cannot reach the store: " + String.join("; ", silent)
+                + ". Check --endpoints, and pass --cacert if the store uses TLS.");
     }
 
     private int work(Work work, Session session) throws InterruptedException {
@@ -250,7 +249,7 @@ public final class StoreClientOptions {
     private void checkOptions() {
         check("--timeout", timeout, TIMEOUT);
         if (certificate == null && key != null) {
-            throw new ParameterException(spec.commandLine(), "--key without --cert (expected: the key's certificate)");
+            throw new ParameterException(spec.commandLine(), "--key requires --cert");
         }
     }
 
@@ -321,7 +320,7 @@ public final class StoreClientOptions {
     private static String unknown(Status status) {
         return switch (status.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL ->
-                " (if it was a write, it may have been done)";
+                " (a write may still have been applied)";
             default -> "";
         };
     }

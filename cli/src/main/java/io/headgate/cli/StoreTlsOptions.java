@@ -15,7 +15,7 @@ import picocli.CommandLine.ParseResult;
 /** The options that name a member's TLS files: for clients, and for mutual TLS between members. */
 public final class StoreTlsOptions {
     /** Of every option that names a key. */
-    public static final String KEY = "Its private key; not needed if it stands in the same file.";
+    public static final String KEY = "Private key of the certificate (default: read from the certificate file).";
 
     private final @Nullable Path certificate;
     private final @Nullable Path key;
@@ -38,43 +38,38 @@ public final class StoreTlsOptions {
     public static void describe(CommandSpec spec) {
         CommandSpecs.add(
                 spec,
-                CommandSpecs.option("--cert", "FILE", Path.class, "The certificate that clients are shown."),
+                CommandSpecs.option("--cert", "FILE", Path.class, "Server certificate for client connections."),
                 CommandSpecs.option("--key", "FILE", Path.class, KEY),
                 CommandSpecs.option(
                         "--client-ca",
                         "FILE",
                         Path.class,
-                        "The authority that has to have signed clients' certificates; anyone may connect unless"
-                                + " given."),
+                        "Require client certificates signed by this CA (default: clients are not authenticated)."),
                 CommandSpecs.option(
-                        "--peer-cert",
-                        "FILE",
-                        Path.class,
-                        "The certificate that other members are shown, by client and server."),
+                        "--peer-cert", "FILE", Path.class, "Certificate for connections to and from other members."),
                 CommandSpecs.option("--peer-key", "FILE", Path.class, KEY),
                 CommandSpecs.option(
                         "--peer-ca",
                         "FILE",
                         Path.class,
-                        "The authority that has to have signed other members' certificates; system for those that this"
-                                + " machine trusts."));
+                        "CA that signs the other members' certificates; system for the system's trust store."));
     }
 
     /** What is wrong with the options; empty if nothing is. */
     public List<String> problems(boolean clientsUseTls, boolean peersUseTls) {
         List<String> problems = new ArrayList<>();
         if (clientsUseTls && certificate == null) {
-            problems.add("--listen-client: https (expected: --cert with it, and --key if that is another file)");
+            problems.add("--listen-client with https requires --cert, and --key if the key is in a separate file");
         }
         if (!clientsUseTls && (certificate != null || key != null || clientAuthority != null)) {
-            problems.add("--cert, --key, --client-ca (expected: with --listen-client https://HOST:PORT)");
+            problems.add("--cert, --key and --client-ca require --listen-client https://HOST:PORT");
         }
         if (peersUseTls && (peerCertificate == null || peerAuthority == null)) {
-            problems.add("--listen-peer: https (expected: --peer-cert and --peer-ca with it, and --peer-key if that is"
-                    + " another file)");
+            problems.add("--listen-peer with https requires --peer-cert and --peer-ca, and --peer-key if the key is in"
+                    + " a separate file");
         }
         if (!peersUseTls && (peerCertificate != null || peerKey != null || peerAuthority != null)) {
-            problems.add("--peer-cert, --peer-key, --peer-ca (expected: with --listen-peer https://HOST:PORT)");
+            problems.add("--peer-cert, --peer-key and --peer-ca require --listen-peer https://HOST:PORT");
         }
         missing(problems, "--cert", certificate);
         missing(problems, "--key", key);
@@ -93,7 +88,7 @@ public final class StoreTlsOptions {
 
     private static void missing(List<String> problems, String option, @Nullable Path file) {
         if (file != null && !Files.isReadable(file)) {
-            problems.add(option + ": " + file + " (expected: a file that can be read)");
+            problems.add(option + ": cannot read " + file);
         }
     }
 

@@ -54,7 +54,7 @@ final class Licences {
 
     /** @throws IOException for a jar whose licence is not known: it may not be passed on by mistake */
     String list(Collection<String> jars) throws IOException {
-        var list = new StringBuilder("Apache-2.0 is Headgate's own licence, too: the file LICENSE is its text.\n\n");
+        var list = new StringBuilder("Headgate itself is under Apache-2.0; its text is in the file LICENSE.\n\n");
         for (String jar : jars) {
             if (!jar.startsWith("headgate-")) {
                 list.append(jar).append(": ").append(licence(jar)).append('\n');
@@ -72,7 +72,7 @@ final class Licences {
             }
         }
         if (licence.isEmpty()) {
-            throw new IOException(jar + ": its licence is not known (expected: a row in release/licences/jars)");
+            throw new IOException(jar + ": unknown licence. Add a row to release/licences/jars.");
         }
         return licence;
     }

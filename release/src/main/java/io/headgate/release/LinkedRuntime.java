@@ -39,8 +39,8 @@ final class LinkedRuntime {
         var said = new StringWriter();
         var out = new PrintWriter(said);
         int exitCode = ToolProvider.findFirst("jlink")
-                .orElseThrow(() ->
-                        new IOException("no jlink in " + System.getProperty("java.home") + " (expected: a whole JDK)"))
+                .orElseThrow(
+                        () -> new IOException("no jlink in " + System.getProperty("java.home") + ". Use a full JDK."))
                 .run(
                         out,
                         out,

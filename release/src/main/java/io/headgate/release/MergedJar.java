@@ -84,7 +84,7 @@ final class MergedJar {
             there.write('\n');
             there.writeBytes(content);
         } else if (!TEXTS.matcher(name).matches()) {
-            throw new IOException(jar + ": " + name + " is in another jar, too (expected: once)");
+            throw new IOException(jar + ": " + name + " is also in another jar");
         }
     }
 

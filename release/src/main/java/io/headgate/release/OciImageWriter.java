@@ -138,7 +138,7 @@ final class OciImageWriter {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("every JVM provides SHA-256", e);
         }
     }
 }

@@ -29,12 +29,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "headgate package",
         description = {
-            "Make packages of this checkout, to install elsewhere. Two runs write the same bytes, but for the AOT"
+            "Build installable packages from this checkout. The output is reproducible, except for the AOT"
                     + " cache in the image.",
             "",
-            "  archive   tar.gz for machines like this one, with a Java of its own",
-            "  portable  tar.gz without, for any system with a Java 25 or newer",
-            "  deb       Debian package: service, user, state folder, manual pages, completion",
+            "  archive   tar.gz for this platform, with a bundled Java runtime",
+            "  portable  tar.gz without a runtime, for any system with Java 25 or newer",
+            "  deb       Debian package: systemd service, manual pages, shell completion",
             "  image     container image, for docker load, podman load and skopeo",
             ""
         },
@@ -55,10 +55,10 @@ public final class PackageCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "KIND", arity = "0..*", description = "What to make; all unless given.")
+    @Parameters(paramLabel = "KIND", arity = "0..*", description = "Packages to build (default: all).")
     private List<Kind> wanted = List.of();
 
-    @Option(names = "--to", paramLabel = "DIR", description = "Where to; dist/ of the checkout unless given.")
+    @Option(names = "--to", paramLabel = "DIR", description = "Output directory (default: dist/ in the checkout).")
     private @Nullable Path to;
 
     @Option(
@@ -95,7 +95,9 @@ public final class PackageCommand implements Callable<Integer> {
             ReleaseInputs release = ReleaseInputs.of(root, scratch);
             Set<Kind> kinds = wanted.isEmpty() ? EnumSet.allOf(Kind.class) : EnumSet.copyOf(wanted);
             if (!release.isLinux() && kinds.removeAll(Set.of(Kind.DEB, Kind.IMAGE))) {
-                spec.commandLine().getErr().println("headgate: deb and image are left out (expected: Linux)");
+                spec.commandLine()
+                        .getErr()
+                        .println("headgate: skipping deb and image, which can only be built on Linux");
             }
             make(release, kinds, dist);
         } finally {
@@ -141,13 +143,12 @@ public final class PackageCommand implements Callable<Integer> {
         }
     }
 
-    /** What people and their shells read, at the places below {@code bin}'s folder where man and bash look for it. */
+    /** The manual, man pages and bash completion, at the paths where man and bash find them beside {@code bin}. */
     private static PackageTree documents(ReleaseInputs release, InstallationBuilder installation) throws IOException {
         PackageTree documents = new PackageTree()
-                .file("docs/README.md", release.source("README.md"))
                 .file("docs/CHANGELOG.md", release.source("CHANGELOG.md"))
                 .folder("docs", release.source("docs"))
-                .without("docs/try") // of a checkout, with all that it needs
+                .without("docs/try") // needs a checkout
                 .without("docs/try-setup")
                 .tree("licences", new Licences(release.root()).of(installation.jars()));
         CommandLine headgate = Main.commandLine();

@@ -31,7 +31,7 @@ final class ArchiveTest {
         List<String> command = List.of(launcher, "run", "/opt/headgate/docs/examples/front.yaml");
         Running node = machine.start(OtherMachine.SYSTEM, OtherMachine.ROOT, environment, command);
         node.awaitLine("ready:");
-        assertThat(machine.run("curl -sS http://127.0.0.1:8080/hello").ok()).isEqualTo("hello from the front door\n");
+        assertThat(machine.run("curl -sS http://127.0.0.1:8080/hello").ok()).isEqualTo("hello from Headgate\n");
         // A successor is started by the name that stands for the newest version.
         assertThat(machine.run(
                                 "tr '\\0' '\\n' </proc/$1/cmdline",
@@ -81,7 +81,7 @@ final class ArchiveTest {
             node.awaitLine("ready:");
             try (var answer =
                     URI.create("http://127.0.0.1:" + port + "/hello").toURL().openStream()) {
-                assertThat(answer).hasContent("hello from the front door\n");
+                assertThat(answer).hasContent("hello from Headgate\n");
             }
             assertThat(node.stop()).isZero();
         } finally {

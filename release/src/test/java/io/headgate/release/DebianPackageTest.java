@@ -131,7 +131,7 @@ final class DebianPackageTest {
                     .ok();
             Running service = startService(machine, machine.run("cat " + UNIT).ok());
             service.awaitLine("ready:");
-            assertThat(machine.run("curl -sS http://127.0.0.1/hello").ok()).isEqualTo("hello from the front door\n");
+            assertThat(machine.run("curl -sS http://127.0.0.1/hello").ok()).isEqualTo("hello from Headgate\n");
 
             Running client = machine.start(
                     OtherMachine.SYSTEM,
@@ -145,7 +145,7 @@ final class DebianPackageTest {
                     .as("handovers after a version whose successor is not systemd's child")
                     .isEqualTo("2\n");
             machine.run("touch /tmp/go-on").ok();
-            client.awaitLine("hello from the front door");
+            client.awaitLine("hello from Headgate");
             // What the old process has not loaded until now is gone from the disk.
             assertThat(machine.run("headgate status").ok()).contains("serving", "0.0.0.0:80");
             assertThat(service.stop()).isZero();

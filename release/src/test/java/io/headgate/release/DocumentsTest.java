@@ -54,6 +54,6 @@ final class DocumentsTest {
         assertThat(licences.list(List.of("headgate-http-1.jar", "netty-common-4.jar", "slf4j-api-2.jar")))
                 .endsWith("netty-common-4.jar: Apache-2.0\nslf4j-api-2.jar: MIT\n");
         assertThatThrownBy(() -> licences.list(List.of("unheard-of-1.0.jar")))
-                .hasMessage("unheard-of-1.0.jar: its licence is not known (expected: a row in release/licences/jars)");
+                .hasMessage("unheard-of-1.0.jar: unknown licence. Add a row to release/licences/jars.");
     }
 }

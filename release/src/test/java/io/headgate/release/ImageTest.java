@@ -53,8 +53,7 @@ final class ImageTest {
             command.addAll(texts(about.get("Cmd")));
             Running node = machine.start(OtherMachine.IMAGE, user, environment, command);
             node.awaitLine("ready:");
-            assertThat(machine.run("curl -sS http://127.0.0.1:8080/hello").ok())
-                    .isEqualTo("hello from the front door\n");
+            assertThat(machine.run("curl -sS http://127.0.0.1:8080/hello").ok()).isEqualTo("hello from Headgate\n");
             assertThat(node.stop()).isZero();
             List<String> ours = Files.readString(node.log())
                     .lines()

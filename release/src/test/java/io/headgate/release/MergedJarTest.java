@@ -72,6 +72,6 @@ class MergedJarTest {
         jar("b.jar", Map.of("a/A.class", "another"));
         assertThatThrownBy(() -> MergedJar.write(folder.resolve("one"), jars, "1.2.3"))
                 .isInstanceOf(IOException.class)
-                .hasMessage("b.jar: a/A.class is in another jar, too (expected: once)");
+                .hasMessage("b.jar: a/A.class is also in another jar");
     }
 }

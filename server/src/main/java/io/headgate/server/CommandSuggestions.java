@@ -24,12 +24,12 @@ final class CommandSuggestions {
             entry("alarm", "headgate store status"),
             entry("lease timetolive", "headgate store lease ttl ID"),
             entry("check perf", "headgate store bench"),
-            entry("auth", "certificates: docs/security.md"),
-            entry("user", "certificates: docs/security.md"),
-            entry("role", "certificates: docs/security.md"),
+            entry("auth", "client certificates (see docs/security.md)"),
+            entry("user", "client certificates (see docs/security.md)"),
+            entry("role", "client certificates (see docs/security.md)"),
             entry("--write-out", "-o json"),
             entry("-w", "-o json"),
-            entry("--from-key", "END after the key, such as: headgate store get a z"),
+            entry("--from-key", "a range end after the key, such as headgate store get a z"),
             entry("--prev-kv", "--prev"),
             entry("--print-value-only", "--value-only"),
             entry("--command-timeout", "--timeout"),
@@ -48,12 +48,12 @@ final class CommandSuggestions {
             entry("rollout undo", "headgate rollback REVISION"),
             entry("rollout history", "headgate history"),
             entry("rollout status", "headgate wait"),
-            entry("logs", "/events of the admin endpoint, or the standard error of the node"),
+            entry("logs", "the admin API's /events, or the node's standard error"),
             entry("top", "headgate status --watch"),
             entry("config use-context", "headgate context use NAME"),
             entry("config get-contexts", "headgate context"),
-            entry("--filename", "the file alone: headgate apply FILE"),
-            entry("-f", "the file alone: headgate apply FILE"));
+            entry("--filename", "headgate apply FILE"),
+            entry("-f", "headgate apply FILE"));
 
     private CommandSuggestions() {}
 

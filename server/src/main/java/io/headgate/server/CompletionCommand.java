@@ -14,8 +14,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = {
-            "Print a script with which a shell completes commands and options.",
-            "bash, zsh: source <(headgate completion bash), or zsh. fish: headgate completion fish | source"
+            "Print a shell completion script.",
+            "For bash: source <(headgate completion bash). For zsh: source <(headgate completion zsh)."
+                    + " For fish: headgate completion fish | source"
         },
         mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer> {

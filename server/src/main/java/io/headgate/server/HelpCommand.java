@@ -11,7 +11,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code headgate help}: prints a command's {@code --help}, as git, kubectl and etcdctl do. */
-@Command(name = HelpCommand.NAME, description = "List the commands, or explain one.", mixinStandardHelpOptions = true)
+@Command(
+        name = HelpCommand.NAME,
+        description = "List the commands, or show help for one.",
+        mixinStandardHelpOptions = true)
 final class HelpCommand implements Callable<Integer> {
     static final String NAME = "help";
 
@@ -21,7 +24,7 @@ final class HelpCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "COMMAND",
             arity = "0..*",
-            description = "Such as apply, or store put; all commands unless given.")
+            description = "Command to describe, such as apply or store put (default: list all commands).")
     private List<String> names = new ArrayList<>();
 
     @Override
@@ -32,7 +35,7 @@ final class HelpCommand implements Callable<Integer> {
             if (next == null) {
                 throw new ParameterException(
                         command,
-                        name + ": no command of " + command.getCommandSpec().qualifiedName() + " (expected: "
+                        name + ": not a command of " + command.getCommandSpec().qualifiedName() + " (expected: "
                                 + String.join(", ", command.getSubcommands().keySet()) + ")");
             }
             command = next;

@@ -107,8 +107,9 @@ public final class Main {
     }
 
     private static CommandLine with(Map<String, Supplier<CommandLine>> commands) {
-        CommandSpec spec =
-                CommandSpecs.group("headgate", "The front door of services that live in more than one data centre.");
+        CommandSpec spec = CommandSpecs.group(
+                "headgate",
+                "Reverse proxy, load balancer and authoritative DNS server for services in several data centres.");
         spec.usageMessage().synopsisSubcommandLabel("COMMAND");
         CommandLine commandLine = new CommandLine(spec);
         commands.forEach((name, command) -> commandLine.addSubcommand(name, command.get()));

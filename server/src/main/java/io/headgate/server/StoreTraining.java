@@ -128,7 +128,7 @@ final class StoreTraining {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         while (ask(List.of(served), "get", "nothing") != CommandLine.ExitCode.OK) {
             if (serve.isDone() || deadlineNanos - System.nanoTime() <= 0) {
-                throw new IOException("the store does not answer (expected: within " + PATIENCE + ")");
+                throw new IOException("the store did not respond within " + PATIENCE);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -218,7 +218,7 @@ final class StoreTraining {
 
     private static void require(int exitCode) throws IOException {
         if (exitCode != CommandLine.ExitCode.OK) {
-            throw new IOException("a command of the store: exit code " + exitCode + " (expected: 0)");
+            throw new IOException("store command: exit code " + exitCode + " (expected: 0)");
         }
     }
 

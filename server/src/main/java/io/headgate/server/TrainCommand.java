@@ -158,8 +158,7 @@ final class TrainCommand implements Callable<Integer> {
                 // Not yet.
             }
             if (node.isDone() || deadlineNanos - System.nanoTime() <= 0) {
-                throw new IOException(
-                        "the node does not answer by " + end.strip() + " (expected: within " + PATIENCE + ")");
+                throw new IOException("the node did not respond with " + end.strip() + " within " + PATIENCE);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -16,11 +16,11 @@ final class UsageError implements IParameterExceptionHandler {
         String.valueOf(wrong.getMessage()).lines().map(DisplayText::text).forEach(err::println);
         String hint = CommandSuggestions.hint(command.getCommandSpec().qualifiedName(), wrong, arguments);
         if (hint != null) {
-            err.println("Here that is: " + hint);
+            err.println("In Headgate, use: " + hint);
         } else {
             UnmatchedArgumentException.printSuggestions(wrong, err);
         }
-        err.println(command.getCommandSpec().qualifiedName() + " --help says more");
+        err.println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
         err.flush();
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }

@@ -8,10 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code headgate version}: prints the program's version. */
-@Command(
-        name = "version",
-        description = "Print the version of Headgate and of the Java that runs it.",
-        mixinStandardHelpOptions = true)
+@Command(name = "version", description = "Print the Headgate and Java versions.", mixinStandardHelpOptions = true)
 final class VersionCommand implements Callable<Integer> {
 
     @Spec

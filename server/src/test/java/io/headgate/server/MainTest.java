@@ -57,7 +57,7 @@ final class MainTest {
         assertThat(Run.of("help", "store", "put")).isEqualTo(Run.of("store", "put", "--help"));
         assertThat(Run.of("help", "aply").exitCode()).isEqualTo(2);
         assertThat(Run.of("help", "aply").err())
-                .startsWith("aply: no command of headgate (expected: apply, canary, certs,");
+                .startsWith("aply: not a command of headgate (expected: apply, canary, certs,");
     }
 
     private static Stream<CommandSpec> withAllBelow(CommandLine command) {
@@ -108,16 +108,16 @@ final class MainTest {
                     .hasSizeLessThanOrEqualTo(3)
                     .last()
                     .asString()
-                    .startsWith("headgate")
-                    .endsWith(" --help says more");
+                    .startsWith("See 'headgate")
+                    .endsWith(" --help'.");
         }
     }
 
     @Test
     void wordsOfEtcdctlAndKubectlLeadToOurs() {
         assertThat(Run.of("store", "snapshot", "save", "b1").err()).contains("headgate store backup FILE");
-        assertThat(Run.of("store", "get", "a", "-w", "json").err()).contains("Here that is: -o json");
-        assertThat(Run.of("store", "get", "a", "--write-out=json").err()).contains("Here that is: -o json");
+        assertThat(Run.of("store", "get", "a", "-w", "json").err()).contains("In Headgate, use: -o json");
+        assertThat(Run.of("store", "get", "a", "--write-out=json").err()).contains("In Headgate, use: -o json");
         assertThat(Run.of("store", "get", "a", "--from-key").err()).contains("headgate store get a z");
         assertThat(Run.of("store", "lease", "timetolive", "7").err()).contains("headgate store lease ttl ID");
         assertThat(Run.of("apply", "-f", "front.yaml").err()).contains("headgate apply FILE");
@@ -125,8 +125,8 @@ final class MainTest {
         assertThat(Run.of("drain", "east").err()).startsWith("east (expected: drain site east)\n");
         assertThat(Run.of("get", "nodes").err()).contains("(expected: headgate nodes)");
         // A word that is understood, or one that is nobody's, is no habit.
-        assertThat(Run.of("store", "put", "snapshot", "save", "b1").err()).doesNotContain("Here that is");
-        assertThat(Run.of("stroe").err()).contains("Did you mean").doesNotContain("Here that is");
+        assertThat(Run.of("store", "put", "snapshot", "save", "b1").err()).doesNotContain("In Headgate, use");
+        assertThat(Run.of("stroe").err()).contains("Did you mean").doesNotContain("In Headgate, use");
     }
 
     @Test

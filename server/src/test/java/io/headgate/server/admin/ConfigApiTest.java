@@ -267,7 +267,7 @@ class ConfigApiTest {
         String[] trusting = {
             "status", "--admin", admin, "--cacert", folder.resolve("ca.pem").toString()
         };
-        assertThat(RunningStore.headgate(trusting).err()).contains("wants a token that it knows");
+        assertThat(RunningStore.headgate(trusting).err()).contains("requires a valid token");
         List<String> all = new ArrayList<>(List.of(trusting));
         all.addAll(List.of("--token-file", token.toString()));
         assertThat(RunningStore.headgate(all.toArray(String[]::new)).out()).contains("node edge-1 in east");

@@ -170,8 +170,8 @@ final class StatusCommandTest {
                 .isEqualTo(new Run(
                         1,
                         "",
-                        "nobody answers on " + admin + " (expected: a node that runs with admin: { bind: \"" + admin
-                                + "\" })\n"));
+                        "cannot connect to " + admin + ". Check that a node is running with admin: { bind: \"" + admin
+                                + "\" }.\n"));
     }
 
     @Test
@@ -195,8 +195,7 @@ final class StatusCommandTest {
                     assertThat(run.err().lines()).as(command + ": " + body).hasSize(1);
                 }
             }
-            assertThat(Run.of("status", "--admin", admin).err())
-                    .contains("(expected: a Headgate node's admin address)");
+            assertThat(Run.of("status", "--admin", admin).err()).contains("Check that this is a node's admin address.");
         } finally {
             other.stop(0);
         }
@@ -209,8 +208,8 @@ final class StatusCommandTest {
             var address = new EndpointAddress(host, 9901);
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new AdminClient(address, null, "secret"))
-                    .withMessage(address + " would be sent the token in plain text (expected: https://" + address
-                            + ", or a loopback address)");
+                    .withMessage("will not send the token to " + address + " in plain text. Use https://" + address
+                            + " or a loopback address.");
             assertThat(new AdminClient(address, null, null).address()).isEqualTo(address);
         }
         assertThat(new AdminClient(new EndpointAddress("127.0.0.1", 9901), null, "secret").address())
@@ -227,10 +226,10 @@ final class StatusCommandTest {
                 .isEqualTo(2);
         assertThat(Run.of("status", "--admin", "http://127.0.0.1:1", "--cacert", "system")
                         .err())
-                .contains("--admin: http://127.0.0.1:1 with --cacert (expected: https://, or no --cacert)");
+                .contains("--admin: http://127.0.0.1:1 does not use TLS. Use https://, or leave out --cacert.");
         Path without = Files.writeString(folder.resolve("front.yaml"), HELLO);
         Run run = Run.of("status", "--config", without.toString());
         assertThat(run.exitCode()).isEqualTo(2);
-        assertThat(run.err()).contains("no admin.bind");
+        assertThat(run.err()).contains("does not set admin.bind");
     }
 }

@@ -152,7 +152,9 @@ final class StoreCommandsTest {
 
         assertThat(passed).isEqualTo(new Run(0, "passed\nover\n", ""));
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.err()).startsWith("nobody answers: " + nobody + ": ").contains("refused");
+        assertThat(failed.err())
+                .startsWith("cannot reach the store: " + nobody + ": ")
+                .contains("refused");
         assertThat(RunningStore.headgate("history", "--endpoints", nobody).err())
                 .isEqualTo(failed.err());
     }

@@ -51,7 +51,7 @@ final class StoreUsageTest {
             get a --endpoints h:99999                            | 'h:99999' (expected: HOST:PORT
             get a --timeout 0                                    | --timeout: 0s (expected: 1ms..8760h)
             get a --cert c.pem                                   | --cacert, --cert, --key: c.pem does not exist (expected: a PEM file)
-            get a --key k.pem                                    | --key without --cert (expected:
+            get a --key k.pem                                    | --key requires --cert
             get a --cacert absent.pem                            | absent.pem
             get a -o xml                                         | 'xml'
             put a                                                | Missing required parameter: 'VALUE'
@@ -86,11 +86,11 @@ final class StoreUsageTest {
             serve --cluster default=http://h                     | --cluster: default=http://h (expected: NAME=http://HOST:PORT)
             serve --cluster default=https://h:1                  | --cluster: default=https://h:1 (expected: http://
             serve --cluster default=http://h:1,b=http://h:1      | has duplicate URLs
-            serve --listen-client https://127.0.0.1:1            | --listen-client: https (expected: --cert with it, and --key if
-            serve --listen-peer https://127.0.0.1:1              | --listen-peer: https (expected: --peer-cert and --peer-ca with it
-            serve --cert c.pem --key k.pem                       | --cert, --key, --client-ca (expected: with --listen-client https
-            serve --peer-ca c.pem                                | --peer-cert, --peer-key, --peer-ca (expected: with --listen-peer https
-            serve --client-ca absent.pem                         | --client-ca: absent.pem (expected: a file that can be read)
+            serve --listen-client https://127.0.0.1:1            | --listen-client with https requires --cert, and --key if
+            serve --listen-peer https://127.0.0.1:1              | --listen-peer with https requires --peer-cert and --peer-ca
+            serve --cert c.pem --key k.pem                       | --cert, --key and --client-ca require --listen-client https
+            serve --peer-ca c.pem                                | --peer-cert, --peer-key and --peer-ca require --listen-peer https
+            serve --client-ca absent.pem                         | --client-ca: cannot read absent.pem
             serve --listen-metrics 10.1.2.3:2381                 | --listen-metrics: 10.1.2.3:2381 is not a loopback address
             serve --quota-backend-bytes -1                       | --quota-backend-bytes: -1 (expected: 0 or more bytes)
             serve --watch-progress-notify-interval 50ms          | 50ms (expected: a duration such as 5s, 100ms..
