@@ -51,8 +51,7 @@ public final class AdminOptions {
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description =
-                    "Use TLS, and verify the node's certificate with this CA file; system for the system's trust store.")
+            description = "Use TLS, and verify the node with this CA file; system for the system's trust store.")
     private @Nullable Path authority;
 
     @Option(
