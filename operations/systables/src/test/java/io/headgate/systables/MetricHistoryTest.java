@@ -117,7 +117,7 @@ class MetricHistoryTest {
         assertThat(read(history).get(0L)).containsOnlyKeys(series(0), series(1));
     }
 
-    /** What docs/reference/system-tables.md says of memory: a node with fifty endpoints that all have something to do. */
+    /** Checks the memory limit in docs/reference/system-tables.md on a node with fifty busy endpoints. */
     @Test
     void aBusyNodesSixHoursFit() {
         var history = new MetricHistory();

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs the shrinking challenge with 100 seeds per problem. Prints the rows of the table in docs/reference/shrinking.md. */
+/** Runs the shrinking challenge with 100 seeds per problem. Prints the table rows for docs/reference/shrinking.md. */
 class ShrinkingChallengeTest {
     private static final int SEEDS = 100;
 

@@ -103,7 +103,7 @@ final class MetricsTest {
         }
     }
 
-    /** All that a node has, but for those of its store, which docs/operations/store.md lists. */
+    /** All metrics of a node except those of its store, which docs/reference/store.md lists. */
     private static Stream<MetricDescriptor> metrics() {
         return Stream.concat(NodeStatus.RELATION.metrics().stream(), JvmRow.RELATION.metrics().stream());
     }

@@ -26,8 +26,9 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Checks Kubernetes authentication and RBAC authorization. The Role is the one in docs/guides/autoscaling-sources.md: with it no
- * request is denied, and without any one of its rules the denied request is reported to the operator.
+ * Checks Kubernetes authentication and RBAC authorization. The Role is the one in
+ * docs/guides/autoscaling-sources.md: with it no request is denied, and without any one of its rules the denied request
+ * is reported to the operator.
  */
 final class ClusterRights {
     private static final String RBAC = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/";
