@@ -22,12 +22,12 @@ dns:
     2.0.192.in-addr.arpa:
       name-servers: [ns1.example.com]
       records: { "25": { PTR: mx1.example.com }, "26": { PTR: mx3.example.com } }
-#> 8:27 dns.zones.example.com.name-servers[1]: warning: ns.dns. is taken for a whole name, as it has a dot (expected: ns.dns.example.com. if that is meant, or ns.dns. with its last dot)
-#> 12:21 dns.zones.example.com.records.a.CNAME: warning: b.example.com. leads back to a.example.com. (expected: a name with records of its own in the end)
-#> 13:21 dns.zones.example.com.records.b.CNAME: warning: a.example.com. leads back to b.example.com. (expected: a name with records of its own in the end)
-#> 14:23 dns.zones.example.com.records.www.CNAME: warning: shop.example.com. is not there (expected: a name with records)
-#> 15:53 dns.zones.example.com.records.mail.MX[2]: warning: mx2.example.com. has no address in the zone (expected: an A or AAAA record)
-#> 17:21 dns.zones.example.com.records.sub.NS[0]: warning: ns.sub.example.com. has no address here, where resolvers need it to find sub.example.com. (expected: an A or AAAA record of ns.sub.example.com.)
-#> 18:21 dns.zones.example.com.records.dev.NS[0]: warning: ns.dev. is taken for a whole name, as it has a dot (expected: ns.dev.example.com. if that is meant, or ns.dev. with its last dot)
-#> 20:23 dns.zones.example.com.records.buy.CNAME: warning: shop.eu. is taken for a whole name, as it has a dot (expected: shop.eu.example.com. if that is meant, or shop.eu. with its last dot)
-#> 24:63 dns.zones.2.0.192.in-addr.arpa.records.26.PTR: warning: mx3.example.com. is not there (expected: a name with records)
+#> 8:27 dns.zones.example.com.name-servers[1]: warning: ns.dns. contains a dot, so it is treated as fully qualified. Write ns.dns.example.com. for the name in this zone, or ns.dns. with the trailing dot to confirm.
+#> 12:21 dns.zones.example.com.records.a.CNAME: warning: CNAME loop: b.example.com. leads back to a.example.com.
+#> 13:21 dns.zones.example.com.records.b.CNAME: warning: CNAME loop: a.example.com. leads back to b.example.com.
+#> 14:23 dns.zones.example.com.records.www.CNAME: warning: shop.example.com. does not exist. Add records for it, or correct the name.
+#> 15:53 dns.zones.example.com.records.mail.MX[2]: warning: mx2.example.com. has no address in the zone. Add an A or AAAA record.
+#> 17:21 dns.zones.example.com.records.sub.NS[0]: warning: ns.sub.example.com. has no glue record, which resolvers need to reach sub.example.com.. Add an A or AAAA record for ns.sub.example.com.
+#> 18:21 dns.zones.example.com.records.dev.NS[0]: warning: ns.dev. contains a dot, so it is treated as fully qualified. Write ns.dev.example.com. for the name in this zone, or ns.dev. with the trailing dot to confirm.
+#> 20:23 dns.zones.example.com.records.buy.CNAME: warning: shop.eu. contains a dot, so it is treated as fully qualified. Write shop.eu.example.com. for the name in this zone, or shop.eu. with the trailing dot to confirm.
+#> 24:63 dns.zones.2.0.192.in-addr.arpa.records.26.PTR: warning: mx3.example.com. does not exist. Add records for it, or correct the name.

@@ -8,9 +8,9 @@ dns:
         b: { TYPE65280: 0a000001, TYPE46: '\# 1 00', TYPE39: '\# 1 00', TYPE255: '\# 1 00', TYPES: x }
         c: { TYPE16: '\# 2 05ff', TLSA: "3 1 1", NAPTR: '1 1 s "" ""' }
 #> 8:25 dns.zones.example.com.records.b.TYPE65280: TYPE65280 data: 0a000001 (expected: \# NUMBER-OF-OCTETS HEXADECIMAL-DIGITS)
-#> 8:35 dns.zones.example.com.records.b.TYPE46: type: TYPE46 (expected: no record of DNSSEC, as zones are not signed here)
-#> 8:73 dns.zones.example.com.records.b.TYPE255: type: TYPE255 (expected: a type of record such as A or MX, or its number as in TYPE65280 \# 4 0A000001)
-#> 8:93 dns.zones.example.com.records.b.TYPES: type: TYPES (expected: a type of record such as A or MX, or its number as in TYPE65280 \# 4 0A000001)
-#> 9:22 dns.zones.example.com.records.c.TYPE16: TXT string: not in these octets (expected: data as messages have them, names whole)
-#> 9:41 dns.zones.example.com.records.c.TLSA: TLSA data ends (expected: certificate data)
-#> 9:57 dns.zones.example.com.records.c.NAPTR: NAPTR data ends (expected: replacement)
+#> 8:35 dns.zones.example.com.records.b.TYPE46: type: TYPE46 (expected: a non-DNSSEC type; signed zones are not supported)
+#> 8:73 dns.zones.example.com.records.b.TYPE255: type: TYPE255 (expected: a record type such as A or MX, or the generic form, as in TYPE65280 \# 4 0A000001)
+#> 8:93 dns.zones.example.com.records.b.TYPES: type: TYPES (expected: a record type such as A or MX, or the generic form, as in TYPE65280 \# 4 0A000001)
+#> 9:22 dns.zones.example.com.records.c.TYPE16: TXT string: missing or malformed (expected: wire format with uncompressed names)
+#> 9:41 dns.zones.example.com.records.c.TLSA: TLSA record data is incomplete (expected: certificate data)
+#> 9:57 dns.zones.example.com.records.c.NAPTR: NAPTR record data is incomplete (expected: replacement)

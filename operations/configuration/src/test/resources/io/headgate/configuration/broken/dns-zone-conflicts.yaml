@@ -15,9 +15,9 @@ dns:
         dev: { NS: ns.example.net, TXT: x }
     "*.example.org": { name-servers: [ns1.example.net] }
     EXAMPLE.com.: { name-servers: [ns1.example.net] }
-#> 6:3 hosts.www.example.net.dns: no zone holds this name (expected: a name in example.com)
-#> 13:9 dns.zones.example.com.records.www: www.example.com. host: with addresses (expected: no A or AAAA records besides)
-#> 14:9 dns.zones.example.com.records.f: f.example.com. CNAME: with other data (expected: one CNAME and nothing else)
-#> 15:9 dns.zones.example.com.records.dev: dev.example.com. TXT: delegated (expected: only A and AAAA at and below a delegation, and DS at it)
+#> 6:3 hosts.www.example.net.dns: this host is not in any zone of dns.zones (expected: a name in example.com)
+#> 13:9 dns.zones.example.com.records.www: www.example.com. host: has both a DNS policy and A or AAAA records. Remove the records.
+#> 14:9 dns.zones.example.com.records.f: f.example.com. CNAME: a name with a CNAME record cannot have other records
+#> 15:9 dns.zones.example.com.records.dev: dev.example.com. TXT: hidden by a delegation (expected: only A and AAAA at or below a delegation, and DS at it)
 #> 16:5 dns.zones.*.example.org: *.example.org (expected: the name of a zone, such as example.com)
-#> 17:5 dns.zones.EXAMPLE.com.: the same zone is there already (expected: once)
+#> 17:5 dns.zones.EXAMPLE.com.: this zone is defined twice

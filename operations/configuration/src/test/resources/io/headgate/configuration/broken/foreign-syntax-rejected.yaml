@@ -10,19 +10,19 @@ hosts:
       - { match: { path: "PathPrefix(`/api`)" }, pool: app }
       - { match: { path: "= /login", method: [GET] }, pool: app }
       - { match: { path: "/users/{id}", method: [PUT] }, pool: app }
-#> 6:54 hosts.a.routes[0].redirect.location: https://$host$request_uri (expected: an absolute http or https URL, or a path with leading slash)
+#> 6:54 hosts.a.routes[0].redirect.location: https://$host$request_uri (expected: an absolute http or https URL, or a path with a leading slash)
 #> 6:54 hosts.a.routes[0].redirect.location: warning: $host looks like an nginx variable, but Headgate takes it literally. Set only the parts that change (scheme, host, port, path or prefix); the rest of the URL is kept.
 #> 7:54 hosts.a.routes[1].redirect.location: warning: {host} looks like a Caddy placeholder, but Headgate takes it literally. Set only the parts that change (scheme, host, port, path or prefix); the rest of the URL is kept.
-#> 7:63 hosts.a.routes[1].redirect.location: https://{host}{uri}: Illegal character in authority (expected: an absolute http or https URL, or a path with leading slash)
+#> 7:63 hosts.a.routes[1].redirect.location: https://{host}{uri}: Illegal character in authority (expected: an absolute http or https URL, or a path with a leading slash)
 #> 8:60 hosts.a.routes[2].rewrite.host: $host (expected: a DNS name such as api.internal)
 #> 8:60 hosts.a.routes[2].rewrite.host: warning: $host looks like an nginx variable, but Headgate takes it literally. Write a fixed name, or remove rewrite.host to keep the client's Host.
-#> 8:73 hosts.a.routes[2].rewrite.path: /new/${1} (expected: a path that begins with '/', without query, spaces or unescaped non-ASCII)
+#> 8:73 hosts.a.routes[2].rewrite.path: /new/${1} (expected: a path that begins with '/', without a query, spaces or unescaped non-ASCII characters)
 #> 8:73 hosts.a.routes[2].rewrite.path: warning: ${1} looks like a reference to a capture group, but Headgate takes it literally. To keep the rest of the path, match a prefix and replace it with rewrite.prefix.
-#> 9:83 hosts.a.routes[3].headers.request.set.X-Real-IP: a mapping (expected: printable ASCII, no line break, no space at either end, at most 4096 characters)
+#> 9:83 hosts.a.routes[3].headers.request.set.X-Real-IP: found a mapping (expected: up to 4096 printable ASCII characters, without line breaks or surrounding spaces)
 #> 9:83 hosts.a.routes[3].headers.request.set.X-Real-IP: warning: {remote_host} looks like a Caddy placeholder, but Headgate takes it literally. Remove this header: endpoints get the client's address in X-Forwarded-For.
-#> 10:26 hosts.a.routes[4].match.path: PathPrefix(`/api`) (expected: a path that begins with '/', without query, spaces or unescaped non-ASCII)
+#> 10:26 hosts.a.routes[4].match.path: PathPrefix(`/api`) (expected: a path that begins with '/', without a query, spaces or unescaped non-ASCII characters)
 #> 10:26 hosts.a.routes[4].match.path: warning: PathPrefix(`/api`) looks like a Traefik rule. Write the prefix alone, or use exact or regex.
-#> 11:26 hosts.a.routes[5].match.path: = /login (expected: a path that begins with '/', without query, spaces or unescaped non-ASCII)
+#> 11:26 hosts.a.routes[5].match.path: = /login (expected: a path that begins with '/', without a query, spaces or unescaped non-ASCII characters)
 #> 11:26 hosts.a.routes[5].match.path: warning: = /login begins with a modifier of nginx. Use exact for =, regex for ~, and the prefix alone for ^~.
-#> 12:26 hosts.a.routes[6].match.path: /users/{id} (expected: a path that begins with '/', without query, spaces or unescaped non-ASCII)
+#> 12:26 hosts.a.routes[6].match.path: /users/{id} (expected: a path that begins with '/', without a query, spaces or unescaped non-ASCII characters)
 #> 12:26 hosts.a.routes[6].match.path: warning: /users/{id} has a path parameter. Write { regex: ... } with [^/]+ in its place.

@@ -10,4 +10,4 @@ pools:
   api:
     endpoints: ["127.0.0.1:9000"]
 #> 5:3 hosts.shop_.*.com: shop_.*.com (expected: a name such as shop.example.com, *.example.com, or *)
-#> 7:3 hosts.bücher.example: bücher.example (expected: a name such as shop.example.com, here xn--bcher-kva.example, *.example.com, or *)
+#> 7:3 hosts.bücher.example: bücher.example (expected: a name such as shop.example.com or, in Punycode, xn--bcher-kva.example, *.example.com, or *)

@@ -9,5 +9,5 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 7:10 hosts.shop.example.com.dns: warning: policy nearest without a map sends everybody to the first site (expected: dns.maps.NAME)
-#> 7:10 hosts.shop.example.com.dns: warning: no DNS is served here (expected: a top-level dns with a zone for the name)
+#> 7:10 hosts.shop.example.com.dns: warning: policy nearest without a map sends all clients to the first site. Define a map under dns.maps.
+#> 7:10 hosts.shop.example.com.dns: warning: has no effect because DNS is not enabled. Add a top-level dns key with a zone for this name.

@@ -9,4 +9,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 7:3 hosts.Shop.Example.com.: the same host as at line 5, shop.example.com (expected: once)
+#> 7:3 hosts.Shop.Example.com.: host shop.example.com is already defined at line 5

@@ -11,6 +11,6 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 9:38 hosts.db.example.com.pools[0]: no pool pg (expected: api)
-#> 9:43 hosts.db.example.com.listeners: without routes (expected: only with routes)
-#> 10:32 hosts.shop.example.com.pools: beside routes (expected: one of the two; routes name their pools)
+#> 9:38 hosts.db.example.com.pools[0]: unknown pool pg (expected: api)
+#> 9:43 hosts.db.example.com.listeners: applies only to a host with routes
+#> 10:32 hosts.shop.example.com.pools: cannot be combined with routes. Name the pool in each route instead.

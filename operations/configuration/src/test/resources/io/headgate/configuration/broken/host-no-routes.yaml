@@ -7,5 +7,5 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 5:8 hosts.*.routes: missing (expected: a value, it is required)
+#> 5:8 hosts.*.routes: required key is missing
 #> 6:28 hosts.a.example.com.routes: an empty list (expected: at least one route)

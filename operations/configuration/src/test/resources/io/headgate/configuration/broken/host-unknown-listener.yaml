@@ -8,4 +8,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 6:17 hosts.*.listeners[0]: no listener wed, did you mean web? (expected: web)
+#> 6:17 hosts.*.listeners[0]: unknown listener wed, did you mean web? (expected: web)

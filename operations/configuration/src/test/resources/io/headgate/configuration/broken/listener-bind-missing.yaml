@@ -8,4 +8,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 3:5 listeners.web.bind: missing (expected: a value, it is required)
+#> 3:5 listeners.web.bind: required key is missing

@@ -10,5 +10,5 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 5:28 listeners.web.certificates[0].cert: FOLDER/shop.key holds no certificate (expected: PEM, BEGIN CERTIFICATE)
-#> 5:43 listeners.web.certificates[0].key: FOLDER/shop.pem holds no private key (expected: PEM, BEGIN PRIVATE KEY, here or in a file named as key)
+#> 5:28 listeners.web.certificates[0].cert: FOLDER/shop.key contains no certificate (expected: PEM, BEGIN CERTIFICATE)
+#> 5:43 listeners.web.certificates[0].key: FOLDER/shop.pem contains no private key (expected: PEM, BEGIN PRIVATE KEY). Add the key to this file, or configure a separate key file.

@@ -11,4 +11,4 @@ pools:
   api:
     endpoints: ["127.0.0.1:9000"]
 #> 5:28 listeners.web.certificates[0].cert: FOLDER/no.pem does not exist (expected: a PEM file)
-#> 5:61 listeners.web.certificates[1].cert: FOLDER/shop.pem holds no private key (expected: PEM, BEGIN PRIVATE KEY, here or in a file named as key)
+#> 5:61 listeners.web.certificates[1].cert: FOLDER/shop.pem contains no private key (expected: PEM, BEGIN PRIVATE KEY). Add the key to this file, or configure a separate key file.

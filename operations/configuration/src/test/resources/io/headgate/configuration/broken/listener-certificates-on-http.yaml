@@ -10,5 +10,5 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 4:5 listeners.web.certificates: on a listener with protocol http (expected: protocol https or rate-limit)
-#> 5:5 listeners.web.tls: on a listener with protocol http (expected: protocol https or rate-limit)
+#> 4:5 listeners.web.certificates: requires protocol https or rate-limit, but this listener has protocol http
+#> 5:5 listeners.web.tls: requires protocol https or rate-limit, but this listener has protocol http

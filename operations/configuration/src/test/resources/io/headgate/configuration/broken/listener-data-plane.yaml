@@ -16,9 +16,9 @@ pools:
     policy: least-request
     proxy-protocol: v2
     endpoints: ["127.0.0.1:9000"]
-#> 2:34 listeners.web.data-plane: on a listener with protocol http (expected: protocol tcp or udp)
-#> 8:5 listeners.pg.limits: with data-plane nat, which reads no byte (expected: data-plane proxy)
+#> 2:34 listeners.web.data-plane: requires protocol tcp or udp, but this listener has protocol http
+#> 8:5 listeners.pg.limits: requires data-plane proxy. With data-plane nat, the kernel forwards packets and Headgate does not see them.
 #> 9:59 listeners.dns.data-plane: dirct, did you mean direct? (expected: one of proxy, nat, transparent-nat, direct)
-#> 16:5 pools.db.policy: on a pool of tcp listener pg, whose load only the kernel knows (expected: maglev, random or round-robin)
-#> 17:5 pools.db.proxy-protocol: on a pool of tcp listener pg, whose bytes the kernel forwards (expected: none)
-#> 17:5 pools.db.proxy-protocol: on a pool of udp listener dns (expected: only on pools of tcp listeners, where each client has a connection of its own)
+#> 16:5 pools.db.policy: tcp listener pg uses this pool and forwards in the kernel, so Headgate cannot measure load. Use maglev, random or round-robin.
+#> 17:5 pools.db.proxy-protocol: tcp listener pg uses this pool and forwards in the kernel, which cannot add a PROXY header. Remove proxy-protocol.
+#> 17:5 pools.db.proxy-protocol: udp listener dns uses this pool, but the PROXY protocol works only for tcp listeners, where each client has its own connection

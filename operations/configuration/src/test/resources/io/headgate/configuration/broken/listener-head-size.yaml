@@ -9,4 +9,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 4:21 listeners.web.limits.head: 32KB (expected: a size such as 512, 16KiB or 1MiB; here 1KiB..1MiB)
+#> 4:21 listeners.web.limits.head: 32KB (expected: a size such as 512, 16KiB or 1MiB, in the range 1KiB..1MiB)

@@ -10,5 +10,5 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 3:5 listeners.web.certificates: missing (expected: a value, it is required)
-#> 5:5 listeners.web.redirect-to-https: on a listener with protocol https (expected: protocol http)
+#> 3:5 listeners.web.certificates: required key is missing
+#> 5:5 listeners.web.redirect-to-https: requires protocol http, but this listener has protocol https

@@ -10,4 +10,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 5:43 listeners.web.certificates[0].key: FOLDER/encrypted.key holds a key that is encrypted (expected: one without a passphrase, as openssl pkey -in FOLDER/encrypted.key -out FILE writes it)
+#> 5:43 listeners.web.certificates[0].key: FOLDER/encrypted.key contains an encrypted key. Remove the passphrase with: openssl pkey -in FOLDER/encrypted.key -out FILE

@@ -10,4 +10,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 5:43 listeners.web.certificates[0].key: FOLDER/other.key is not the key of CN=shop.example.com (expected: the key that this certificate was made for)
+#> 5:43 listeners.web.certificates[0].key: FOLDER/other.key is not the key of CN=shop.example.com. Use the private key that matches the certificate.

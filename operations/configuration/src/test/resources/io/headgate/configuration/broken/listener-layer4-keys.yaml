@@ -37,22 +37,22 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 4:5 listeners.web.pool: on a listener with protocol http (expected: protocol tcp or udp)
-#> 5:5 listeners.web.sni: on a listener with protocol http (expected: protocol tcp)
-#> 10:5 listeners.pg.http2: on a listener with protocol tcp (expected: protocol http or https)
-#> 11:5 listeners.pg.certificates: on a listener with protocol tcp (expected: protocol https or rate-limit)
-#> 12:5 listeners.pg.trusted-proxies: without proxy-protocol (expected: proxy-protocol: true)
-#> 13:17 listeners.pg.timeouts.body: on a listener with protocol tcp (expected: protocol http or https)
-#> 14:15 listeners.pg.limits.streams: on a listener with protocol tcp (expected: protocol http or https)
-#> 18:5 listeners.names.proxy-protocol: without trusted-proxies (expected: the networks it comes from)
-#> 19:12 listeners.names.sni.*: * (expected: a name such as shop.example.com or *.example.com; pool is for all others)
-#> 19:45 listeners.names.sni.Shop.example.com.: the same name as at line 19, shop.example.com (expected: once)
-#> 19:69 listeners.names.sni.a b: a b (expected: a name such as shop.example.com or *.example.com; pool is for all others)
-#> 19:84 listeners.names.sni.c: no pool nowhere (expected: api)
-#> 21:5 listeners.nowhere: incomplete (expected: one of pool, sni)
-#> 24:5 listeners.dns.pool: missing (expected: a value, it is required)
-#> 26:5 listeners.dns.sni: on a listener with protocol udp (expected: protocol tcp)
-#> 27:5 listeners.dns.proxy-protocol: on a listener with protocol udp (expected: protocol http, https or tcp)
-#> 28:17 listeners.dns.timeouts.head: on a listener with protocol udp (expected: protocol http, https or tcp)
-#> 30:5 listeners.dns-too.pool: missing (expected: a value, it is required)
-#> 34:22 hosts.*.listeners[1]: pg has protocol tcp (expected: a listener with protocol http or https)
+#> 4:5 listeners.web.pool: requires protocol tcp or udp, but this listener has protocol http
+#> 5:5 listeners.web.sni: requires protocol tcp, but this listener has protocol http
+#> 10:5 listeners.pg.http2: requires protocol http or https, but this listener has protocol tcp
+#> 11:5 listeners.pg.certificates: requires protocol https or rate-limit, but this listener has protocol tcp
+#> 12:5 listeners.pg.trusted-proxies: requires proxy-protocol: true on a tcp listener
+#> 13:17 listeners.pg.timeouts.body: requires protocol http or https, but this listener has protocol tcp
+#> 14:15 listeners.pg.limits.streams: requires protocol http or https, but this listener has protocol tcp
+#> 18:5 listeners.names.proxy-protocol: requires trusted-proxies. List the networks that send the PROXY header there.
+#> 19:12 listeners.names.sni.*: * (expected: a name such as shop.example.com or *.example.com). The listener's pool serves all other names.
+#> 19:45 listeners.names.sni.Shop.example.com.: shop.example.com is already listed at line 19
+#> 19:69 listeners.names.sni.a b: a b (expected: a name such as shop.example.com or *.example.com). The listener's pool serves all other names.
+#> 19:84 listeners.names.sni.c: unknown pool nowhere (expected: api)
+#> 21:5 listeners.nowhere: a required key is missing (expected: one of pool, sni)
+#> 24:5 listeners.dns.pool: required key is missing
+#> 26:5 listeners.dns.sni: requires protocol tcp, but this listener has protocol udp
+#> 27:5 listeners.dns.proxy-protocol: requires protocol http, https or tcp, but this listener has protocol udp
+#> 28:17 listeners.dns.timeouts.head: requires protocol http, https or tcp, but this listener has protocol udp
+#> 30:5 listeners.dns-too.pool: required key is missing
+#> 34:22 hosts.*.listeners[1]: listener pg has protocol tcp, but only http and https listeners serve hosts

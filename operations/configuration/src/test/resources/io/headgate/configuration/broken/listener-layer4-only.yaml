@@ -7,4 +7,4 @@ hosts:
 pools:
   db:
     endpoints: ["127.0.0.1:9000"]
-#> 4:3 hosts.*: served nowhere (expected: a listener with protocol http or https)
+#> 4:3 hosts.*: no listener can serve this host. Add a listener with protocol http or https.

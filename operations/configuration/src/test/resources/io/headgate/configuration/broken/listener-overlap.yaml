@@ -10,4 +10,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 4:3 listeners.other.bind: 0.0.0.0:8080 is taken by listeners.web, 127.0.0.1:8080 (expected: an address and port of its own)
+#> 4:3 listeners.other.bind: 0.0.0.0:8080 is already used by listeners.web, 127.0.0.1:8080. Choose another address or port.

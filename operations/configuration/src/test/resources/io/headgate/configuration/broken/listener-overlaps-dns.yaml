@@ -4,5 +4,5 @@ listeners:
   other: { bind: "127.0.0.1:5300", protocol: tcp, pool: resolvers }
 pools:
   resolvers: { endpoints: ["127.0.0.1:9000"] }
-#> 3:3 listeners.resolver.bind: 127.0.0.1:5300 is taken by dns, 127.0.0.1:5300 (expected: an address and port of its own)
-#> 4:3 listeners.other.bind: 127.0.0.1:5300 is taken by dns, 127.0.0.1:5300 (expected: an address and port of its own)
+#> 3:3 listeners.resolver.bind: 127.0.0.1:5300 is already used by dns, 127.0.0.1:5300. Choose another address or port.
+#> 4:3 listeners.other.bind: 127.0.0.1:5300 is already used by dns, 127.0.0.1:5300. Choose another address or port.

@@ -9,4 +9,4 @@ pools:
   api:
     hash: source
     endpoints: ["127.0.0.1:9000"]
-#> 10:5 pools.api.hash: with policy round-robin (expected: only with policy maglev)
+#> 10:5 pools.api.hash: requires policy maglev, but the policy is round-robin

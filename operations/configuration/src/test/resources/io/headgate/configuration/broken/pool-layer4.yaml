@@ -20,9 +20,9 @@ pools:
   api:
     proxy-protocol: v3
     endpoints: ["127.0.0.1:9002"]
-#> 12:5 pools.db.hash: on a pool of tcp listener pg, which reads no requests (expected: source)
-#> 13:5 pools.db.tls: on a pool of tcp listener pg (expected: no tls, what clients send passes as it is)
-#> 17:5 pools.names.persistence: on a pool of udp listener dns, which reads no requests (expected: source)
-#> 18:5 pools.names.proxy-protocol: on a pool of udp listener dns (expected: only on pools of tcp listeners, where each client has a connection of its own)
-#> 21:5 pools.api.proxy-protocol: on a pool of route *[0] (expected: only on pools of tcp listeners, where each client has a connection of its own)
+#> 12:5 pools.db.hash: tcp listener pg uses this pool and does not parse requests. Use hash: source.
+#> 13:5 pools.db.tls: tcp listener pg uses this pool and forwards bytes unchanged. Remove tls.
+#> 17:5 pools.names.persistence: udp listener dns uses this pool and does not parse requests. Use persistence by source.
+#> 18:5 pools.names.proxy-protocol: udp listener dns uses this pool, but the PROXY protocol works only for tcp listeners, where each client has its own connection
+#> 21:5 pools.api.proxy-protocol: route *[0] uses this pool, but the PROXY protocol works only for tcp listeners, where each client has its own connection
 #> 21:21 pools.api.proxy-protocol: v3, did you mean v1 or v2? (expected: one of v1, v2)

@@ -8,4 +8,4 @@ hosts:
 pools:
   a b:
     endpoints: ["127.0.0.1:9000"]
-#> 9:3 pools.a b: a b (expected: letters, digits, '-', '_' and '.', at most 63, a letter or digit first)
+#> 9:3 pools.a b: a b (expected: up to 63 letters, digits, '-', '_' and '.', starting with a letter or digit)

@@ -8,4 +8,4 @@ hosts:
 pools:
   api:
     endpoints: []
-#> 10:16 pools.api.endpoints: no endpoint (expected: at least one)
+#> 10:16 pools.api.endpoints: the pool has no endpoints. Add at least one.

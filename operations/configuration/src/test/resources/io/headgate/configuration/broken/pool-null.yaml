@@ -7,4 +7,4 @@ hosts:
       - pool: api
 pools:
   api:
-#> 9:7 pools.api: nothing (expected: a mapping)
+#> 9:7 pools.api: no value (expected: a mapping)

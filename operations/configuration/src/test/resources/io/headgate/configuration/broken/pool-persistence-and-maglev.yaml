@@ -10,4 +10,4 @@ pools:
     policy: maglev
     persistence: { source: true }
     endpoints: ["127.0.0.1:9000"]
-#> 11:5 pools.api.persistence: warning: maglev already keeps this key on its endpoint (expected: one of the two)
+#> 11:5 pools.api.persistence: warning: policy maglev already hashes the same key to one endpoint. Use only one of the two.

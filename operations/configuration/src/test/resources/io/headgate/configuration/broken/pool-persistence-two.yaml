@@ -9,4 +9,4 @@ pools:
   api:
     persistence: { source: true, cookie: hg }
     endpoints: ["127.0.0.1:9000"]
-#> 10:20 pools.api.persistence.source: beside cookie (expected: only one of cookie, source, header)
+#> 10:20 pools.api.persistence.source: cannot be combined with cookie (expected: only one of cookie, source, header)

@@ -9,4 +9,4 @@ pools:
   api:
     persistence: { source: true, ttl: 1h }
     endpoints: ["127.0.0.1:9000"]
-#> 10:34 pools.api.persistence.ttl: with source (expected: only with cookie)
+#> 10:34 pools.api.persistence.ttl: applies only to persistence by cookie, not by source

@@ -9,4 +9,4 @@ hosts:
 pools:
   api:
     endpoints: { eats: ["127.0.0.1:9000"] }
-#> 11:18 pools.api.endpoints.eats: no site eats, did you mean east? (expected: east)
+#> 11:18 pools.api.endpoints.eats: unknown site eats, did you mean east? (expected: east)

@@ -9,4 +9,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 8:17 hosts.*.routes[1].name: a is the route at line 7 (expected: a name of its own)
+#> 8:17 hosts.*.routes[1].name: the route at line 7 is already named a. Choose another name.

@@ -11,10 +11,10 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 9:29 hosts.*.routes[0].headers.request.set.Connection: connection (expected: no field of the connection or the framing)
-#> 9:48 hosts.*.routes[0].headers.request.set.host: host (expected: rewrite.host instead)
-#> 9:57 hosts.*.routes[0].headers.request.set.a b: a b (expected: letters, digits and !#$%&'*+-.^_`|~, at most 128)
-#> 9:81 hosts.*.routes[0].headers.request.add.x-a: b\u000d\u000ac: d (expected: printable ASCII, no line break, no space at either end, at most 4096 characters)
-#> 9:94 hosts.*.routes[0].headers.request.add.X-A: x-a is there already (expected: once)
-#> 9:113 hosts.*.routes[0].headers.request.remove[0]: transfer-encoding (expected: no field of the connection or the framing)
+#> 9:29 hosts.*.routes[0].headers.request.set.Connection: connection is a connection or framing header, and cannot be changed
+#> 9:48 hosts.*.routes[0].headers.request.set.host: the host header cannot be changed here. Use rewrite.host.
+#> 9:57 hosts.*.routes[0].headers.request.set.a b: a b (expected: up to 128 letters, digits and !#$%&'*+-.^_`|~)
+#> 9:81 hosts.*.routes[0].headers.request.add.x-a: b\u000d\u000ac: d (expected: up to 4096 printable ASCII characters, without line breaks or surrounding spaces)
+#> 9:94 hosts.*.routes[0].headers.request.add.X-A: x-a is listed twice
+#> 9:113 hosts.*.routes[0].headers.request.remove[0]: transfer-encoding is a connection or framing header, and cannot be changed
 #> 10:11 hosts.*.routes[0].headers.respone: unknown key, did you mean response? (expected: request, response)

@@ -12,7 +12,7 @@ pools:
   api:
     endpoints: ["127.0.0.1:9000"]
 #> 7:51 hosts.*.routes[0].respond.status: 100 (expected: 200..599)
-#> 8:56 hosts.*.routes[1].respond.body: with status 204, which has none (expected: no body)
-#> 9:49 hosts.*.routes[2].respond.body: 5 is a number (expected: text: "5")
+#> 8:56 hosts.*.routes[1].respond.body: a response with status 204 cannot have a body
+#> 9:49 hosts.*.routes[2].respond.body: 5 is a number (expected: text in quotes: "5")
 #> 9:66 hosts.*.routes[2].respond.content-type: text (expected: a media type such as text/plain)
-#> 9:74 hosts.*.routes[2].timeout: on a route that forwards nothing (expected: only with pool or split)
+#> 9:74 hosts.*.routes[2].timeout: applies only to routes with pool or split, and this route has respond

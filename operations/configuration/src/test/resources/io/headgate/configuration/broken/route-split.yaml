@@ -9,6 +9,6 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 7:39 hosts.*.routes[0].split: no weight above 0 (expected: at least one)
+#> 7:39 hosts.*.routes[0].split: all weights are 0. Give at least one pool a higher weight.
 #> 8:25 hosts.*.routes[1].split.api: -1 (expected: 0..1000000)
-#> 8:29 hosts.*.routes[1].split.apy: no pool apy, did you mean api? (expected: api)
+#> 8:29 hosts.*.routes[1].split.apy: unknown pool apy, did you mean api? (expected: api)

@@ -8,4 +8,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 7:15 hosts.*.routes[0].pool: no pool apu, did you mean api? (expected: api)
+#> 7:15 hosts.*.routes[0].pool: unknown pool apu, did you mean api? (expected: api)

@@ -10,4 +10,4 @@ pools:
     policy: random
     policy: maglev
     endpoints: ["127.0.0.1:9000"]
-#> 11:5 pools.api.policy: this key is already at line 10 (expected: once)
+#> 11:5 pools.api.policy: duplicate key, first set at line 10

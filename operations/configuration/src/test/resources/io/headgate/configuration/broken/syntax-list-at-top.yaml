@@ -1,2 +1,2 @@
 - listeners
-#> 1:1: a list (expected: a mapping)
+#> 1:1: found a list (expected: a mapping)

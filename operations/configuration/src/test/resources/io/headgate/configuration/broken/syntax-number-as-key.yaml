@@ -8,4 +8,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 7:18: key 1 is a number (expected: text: "1")
+#> 7:18: key 1 is a number, but keys must be text. Quote it: "1"

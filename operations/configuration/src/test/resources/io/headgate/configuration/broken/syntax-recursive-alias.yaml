@@ -1,3 +1,3 @@
 listeners: &a
   web: *a
-#> 2:8: *a (expected: an anchor that ends before this place)
+#> 2:8: alias *a has no anchor that ends before it. Define the anchor first, outside the alias's parents.

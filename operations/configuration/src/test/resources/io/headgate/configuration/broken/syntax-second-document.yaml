@@ -10,4 +10,4 @@ pools:
     endpoints: ["127.0.0.1:9000"]
 ---
 listeners: {}
-#> 11:1: a second document begins (expected: one document in a file)
+#> 11:1: a second YAML document begins here. A file may contain only one.

@@ -1,3 +1,3 @@
 listeners:
 	web: {}
-#> 2:1: not YAML: found character '\t(TAB)' that cannot start any token. (Do not use \t(TAB) for indentation)
+#> 2:1: invalid YAML: found character '\t(TAB)' that cannot start any token. (Do not use \t(TAB) for indentation)

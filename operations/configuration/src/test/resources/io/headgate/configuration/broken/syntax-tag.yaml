@@ -9,4 +9,4 @@ pools:
   api:
     policy: !!str random
     endpoints: ["127.0.0.1:9000"]
-#> 10:13: tag tag:yaml.org,2002:str (expected: no tags)
+#> 10:13: YAML tags are not supported. Remove the tag tag:yaml.org,2002:str.

@@ -9,4 +9,4 @@ pools:
   api:
     health: *check
     endpoints: ["127.0.0.1:9000"]
-#> 10:13: *check (expected: an anchor that ends before this place)
+#> 10:13: alias *check has no anchor that ends before it. Define the anchor first, outside the alias's parents.

@@ -9,4 +9,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 1:16 admin.bind: 0.0.0.0:9901 (expected: a loopback address, such as 127.0.0.1:9901, or cert, key and tokens beside it)
+#> 1:16 admin.bind: 0.0.0.0:9901 is not a loopback address, so it needs TLS and authentication. Add cert, key and tokens, or bind an address such as 127.0.0.1:9901.

@@ -14,7 +14,7 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 3:3 admin.key: alone (expected: cert beside it)
+#> 3:3 admin.key: requires cert
 #> 5:21 admin.tokens.deploy.role: root (expected: one of read, operate, admin)
-#> 5:35 admin.tokens.deploy.sha256: 0 (expected: what headgate token prints: 64 hexadecimal digits)
-#> 6:5 admin.tokens.a b: a b (expected: letters, digits, '-', '_' and '.', at most 63, a letter or digit first)
+#> 5:35 admin.tokens.deploy.sha256: 0 (expected: 64 hexadecimal digits, as printed by headgate token)
+#> 6:5 admin.tokens.a b: a b (expected: up to 63 letters, digits, '-', '_' and '.', starting with a letter or digit)

@@ -5,4 +5,4 @@ hosts:
 pools:
   api:
     endpoints: ["127.0.0.1:9000"]
-#> 1:1 listeners: missing (expected: a value, it is required)
+#> 1:1 listeners: required key is missing
