@@ -28,7 +28,7 @@ final class CliReferenceTest {
     void thePageShowsTheHelpOfEveryCommand() throws IOException {
         List<CommandLine> commands = withSubcommands(Main.commandLine()).toList();
         String links = commands.stream()
-                .filter(command -> command.getParent() == commands.getFirst())
+                .filter(command -> commands.getFirst().equals(command.getParent()))
                 .map(command -> "[%1$s](#headgate-%1$s)".formatted(command.getCommandName()))
                 .collect(Collectors.joining(",\n", "Commands:\n", ".\n"));
         String expected = INTRODUCTION

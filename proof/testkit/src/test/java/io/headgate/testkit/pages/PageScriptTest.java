@@ -90,4 +90,25 @@ final class PageScriptTest {
                         text -> assertThat(text).startsWith("5: commands in a block of text (expected: console)"),
                         output -> assertThat(output).startsWith("9: a block of console without a command"));
     }
+
+    @Test
+    void aSkipCommentLeavesOutOnlyTheBlockThatFollowsIt() {
+        PageScript page = PageScript.of("""
+                <!-- skip: needs root -->
+                ```sh
+                reboot
+                ```
+
+                ```sh
+                make
+                ```
+
+                <!-- skip: stray -->
+                Text.
+                """);
+
+        assertThat(page.steps())
+                .containsExactly(new Step.Block(6, List.of(new Command(7, "make", List.of())), /* about= */ false));
+        assertThat(page.problems()).containsExactly("10: <!-- skip --> is not followed by a block");
+    }
 }

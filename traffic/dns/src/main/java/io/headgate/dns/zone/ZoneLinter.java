@@ -182,8 +182,8 @@ public final class ZoneLinter {
                         type,
                         written,
                         Kind.WITHOUT_GLUE,
-                        target + " has no glue record, which resolvers need to reach " + owner
-                                + ". Add an A or AAAA record for " + target);
+                        target + " has no glue record, so resolvers cannot reach " + owner
+                                + " at all. Add an A or AAAA record for " + target);
             }
         } else if (type == DnsRecordType.CNAME || type == DnsRecordType.PTR) {
             if (node == Zone.NONE || isEmpty(zone, node)) {

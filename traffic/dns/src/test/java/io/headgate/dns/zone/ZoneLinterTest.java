@@ -140,8 +140,8 @@ class ZoneLinterTest {
                                 + " Add records for it, or correct the name.",
                         "mail.example.test. MX MISSING: text.example.test. has no address in the zone."
                                 + " Add an A or AAAA record.",
-                        "sub.example.test. NS WITHOUT_GLUE: ns.sub.example.test. has no glue record, which"
-                                + " resolvers need to reach sub.example.test.."
+                        "sub.example.test. NS WITHOUT_GLUE: ns.sub.example.test. has no glue record, so"
+                                + " resolvers cannot reach sub.example.test. at all."
                                 + " Add an A or AAAA record for ns.sub.example.test.",
                         "web.example.test. HTTPS MISSING: web.example.test. has no address in the zone."
                                 + " Add an A or AAAA record.");
