@@ -153,13 +153,18 @@ public final class ConfigEditor {
         return commit(signature, current -> {
             SortedMap<ConfigObjectId, Piece> now = pieces(current);
             SortedMap<ConfigObjectId, Piece> next = pieces(old);
+            List<ConfigProblem> notes = new ArrayList<>();
             next.replaceAll((id, piece) -> {
                 Piece there = SiteDrainState.isSite(id) ? now.get(id) : null;
-                return there == null || SiteDrainState.areDrainedAlike(there.member, piece.member)
-                        ? piece
-                        : piece(SiteDrainState.carried(there.member, piece.member), there);
+                if (there == null || SiteDrainState.areDrainedAlike(there.member, piece.member)) {
+                    return piece;
+                }
+                if (SiteDrainState.isDrained(there.member.value())) {
+                    notes.add(SiteDrainState.staysDrainedAfterRollback(id, piece.member));
+                }
+                return piece(SiteDrainState.carried(there.member, piece.member), there);
             });
-            return plan(current, now, next, force, List.of());
+            return plan(current, now, next, force, notes);
         });
     }
 

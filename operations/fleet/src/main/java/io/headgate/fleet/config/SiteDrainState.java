@@ -115,15 +115,31 @@ public final class SiteDrainState {
         return new Scalar(at, ScalarKind.TEXT, text, -1);
     }
 
-    /** Tells the author of a file that says nothing of it. */
+    /** Returns the warning for a file that does not set {@code drain} on a drained site. */
     static ConfigProblem staysDrained(ConfigObjectId id, Member written) {
+        return warning(
+                id,
+                written,
+                "the site stays drained because the file does not set drain. To undrain it, run headgate"
+                        + " undrain site " + id.name() + " or set drain: false.");
+    }
+
+    /** Returns the warning for a rollback to a revision from before the site's current drain. */
+    static ConfigProblem staysDrainedAfterRollback(ConfigObjectId id, Member restored) {
+        return warning(
+                id,
+                restored,
+                "the site stays drained because a rollback does not change drains. To undrain it, run headgate"
+                        + " undrain site " + id.name() + ".");
+    }
+
+    private static ConfigProblem warning(ConfigObjectId id, Member site, String message) {
         return new ConfigProblem(
                 ConfigProblem.Severity.WARNING,
                 ConfigProblem.Kind.VALUE,
-                written.keyAt(),
+                site.keyAt(),
                 "sites." + id.name(),
-                "the site stays drained because the file does not set drain. To undrain it, run headgate"
-                        + " undrain site " + id.name() + " or set drain: false.",
+                message,
                 List.of());
     }
 }

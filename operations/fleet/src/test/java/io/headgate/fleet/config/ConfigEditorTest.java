@@ -279,6 +279,17 @@ class ConfigEditorTest {
                 .contains("drain: true -> false");
     }
 
+    @Test
+    void aRollbackWarnsThatADrainedSiteStaysDrained() {
+        long beforeTheDrain = apply(FRONT).after().number();
+        decide("east", SiteDrain.AT_ONCE);
+
+        assertThat(editor.rollback(beforeTheDrain, /* force= */ true, SIGNATURE).warnings())
+                .extracting(ConfigProblem::toString)
+                .anySatisfy(warning ->
+                        assertThat(warning).contains("a rollback does not change drains", "undrain site east"));
+    }
+
     /** Each adds an endpoint to what it has read, again and again if somebody was faster. */
     @Test
     void noneOfManyChangesAtTheSameTimeIsLost() throws Exception {
