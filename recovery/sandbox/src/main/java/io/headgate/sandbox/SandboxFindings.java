@@ -98,7 +98,7 @@ final class SandboxFindings {
                 Severity.CRITICAL,
                 state.name(),
                 message,
-                "read the application's log in the evidence, and check its command and ready",
+                "check its command, its ready check and the address that it binds; its log is in the --report page",
                 Map.of("log", state.logEnd()));
     }
 
