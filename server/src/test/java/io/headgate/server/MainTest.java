@@ -123,7 +123,7 @@ final class MainTest {
         assertThat(Run.of("apply", "-f", "front.yaml").err()).contains("headgate apply FILE");
         assertThat(Run.of("rollout", "undo").err()).contains("headgate rollback REVISION");
         assertThat(Run.of("drain", "east").err()).startsWith("east (expected: drain site east)\n");
-        assertThat(Run.of("get", "nodes").err()).contains("(expected: headgate nodes)");
+        assertThat(Run.of("get", "nodes").err()).contains("Run headgate nodes");
         // A word that is understood, or one that is nobody's, is no habit.
         assertThat(Run.of("store", "put", "snapshot", "save", "b1").err()).doesNotContain("In Headgate, use");
         assertThat(Run.of("stroe").err()).contains("Did you mean").doesNotContain("In Headgate, use");

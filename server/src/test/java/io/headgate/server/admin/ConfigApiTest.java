@@ -181,7 +181,7 @@ class ConfigApiTest {
                         "/v1/apply?base=99", "revision 99",
                         "/v1/drain", "missing query parameter: site",
                         "/v1/drain?site=east&over=1s", "over: 1s",
-                        "/v1/drain?site=north", "site north (expected: one of east, west)")
+                        "/v1/drain?site=north", "site north not found (expected: one of east, west)")
                 .entrySet()) {
             HttpResponse<String> refused = ask(AdminRole.ADMIN, "POST", wrong.getKey(), "drain: 5s");
             assertThat(refused.statusCode()).as(wrong.getKey()).isBetween(400, 409);

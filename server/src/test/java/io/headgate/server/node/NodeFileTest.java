@@ -45,13 +45,13 @@ class NodeFileTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "store: { endpoints: ['a:1'] } | 1:1 node: missing",
+                "store: { endpoints: ['a:1'] } | 1:1 node: required key is missing",
                 "node: { name: a }, store: { endpoints: [] } | store.endpoints: an empty list (expected: at least one endpoint)",
                 "node: { name: a }, store: { endpoints: ['a'] } | store.endpoints[0]: a (expected: HOST:PORT",
                 "node: { name: a }, store: { endpoints: ['a:0'] } | store.endpoints[0]: a:0 (expected: HOST:PORT",
                 "node: { name: a }, store: { endpoints: ['a:1'], ca: no.pem } | no.pem. Check that the PEM file exists",
                 "node: { name: a }, store: { endpoints: ['a:1'], key: node.yaml } | store.key: requires cert. Set both",
-                "node: { name: a }, store: { endpoints: ['a:1'] }, admin: { bind: '127.0.0.1:1', tokens: { a: {} } } | admin.tokens.a.role: missing",
+                "node: { name: a }, store: { endpoints: ['a:1'] }, admin: { bind: '127.0.0.1:1', tokens: { a: {} } } | admin.tokens.a.role: required key is missing",
                 "store: {}, member: { watch-progress-notify-interval: 1ms } | interval: 1ms (expected: 100ms",
                 "node: { nam: a }, store: { endpoints: ['a:1'] } | node.nam: unknown key, did you mean name?",
                 "node: { name: a }, store: { endpoints: ['a:1'] }, pools: {} | pools: unknown key (expected: node, member, store,",

@@ -83,8 +83,8 @@ class SecretFileTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertThatThrownBy(() -> secret())
                 .isInstanceOf(IOException.class)
-                .hasMessage(
-                        file + ": rw-r----- (expected: rw-------). If the secret has not leaked, run chmod 600 on it.");
+                .hasMessage(file + " has permissions rw-r----- (expected: rw-------)."
+                        + " If the secret has not leaked, run chmod 600 on it.");
     }
 
     @Test
@@ -105,7 +105,7 @@ class SecretFileTest {
         Files.write(file, new byte[31]);
         assertThatThrownBy(() -> secret())
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(file + ": 31 bytes (expected: 32;");
+                .hasMessageContaining(file + ": 31 bytes (expected: 32).");
     }
 
     @Test

@@ -302,8 +302,8 @@ class SecretRotationTest {
         assertThat(client.visit(again)).as("a cookie of three secrets before").isEmpty();
         assertThat(RunningStore.headgate("secret", "rotate", "--now", "--data", data.toString())
                         .out())
-                .isEqualTo("secret 5 is used\n");
-        again.command().await("secret: secret 5 is used");
+                .isEqualTo("secret 5 is active\n");
+        again.command().await("secret: secret 5 is active");
         assertThat(again.get(first)).containsIgnoringCase("set-cookie: hg=");
     }
 

@@ -116,6 +116,6 @@ final class SqlListenerTest {
         assertThat(ask(address, "eve", "--cacert", trust, "--cert", trust, "--key", key.toString(), "-c", "select 1")
                         .err())
                 .contains("authentication failed for user \"eve\"");
-        assertThat(ask(address, "ada", "-c", "select 1").err()).contains("a certificate for this name");
+        assertThat(ask(address, "ada", "-c", "select 1").err()).contains("a client certificate for this name");
     }
 }

@@ -83,8 +83,8 @@ class MessageJsonTest {
     @Test
     void whatIsWrongIsNamedWithItsPlace() {
         assertRefused("{\"name\":[{\"is_extension\":1}]}", "/name/0/is_extension: 1 (expected: true or false)");
-        assertRefused("{\"positive_int_value\":-1}", "/positive_int_value: -1 (expected: a number of uint64)");
-        assertRefused("{\"negative_int_value\":1.5}", "/negative_int_value: 1.5 (expected: a number of int64)");
+        assertRefused("{\"positive_int_value\":-1}", "/positive_int_value: -1 (expected: a number of type uint64)");
+        assertRefused("{\"negative_int_value\":1.5}", "/negative_int_value: 1.5 (expected: a number of type int64)");
         assertRefused("{\"string_value\":\"a b\"}", "/string_value: a b (expected: a Base64 string)");
         assertRefused("{\"name\":{}}", "/name: START_OBJECT (expected: an array)");
         assertRefused("[]", "START_ARRAY (expected: an object)");

@@ -102,7 +102,7 @@ final class TextFileTest {
     void aCharacterThatNobodyTypesIsRefusedWithItsPlace() throws IOException {
         Path file = folder.resolve("front.yaml");
         Files.writeString(file, FRONT + "a: \u0007\n");
-        assertThat(problems(file)).singleElement().asString().startsWith(file + ":4:4: character U+0007");
+        assertThat(problems(file)).singleElement().asString().startsWith(file + ":4:4: unprintable character U+0007");
     }
 
     private static List<String> problems(Path file) {

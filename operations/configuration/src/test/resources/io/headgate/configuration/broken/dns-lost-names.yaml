@@ -27,7 +27,7 @@ dns:
 #> 13:21 dns.zones.example.com.records.b.CNAME: warning: CNAME loop: a.example.com. leads back to b.example.com.
 #> 14:23 dns.zones.example.com.records.www.CNAME: warning: shop.example.com. does not exist. Add records for it, or correct the name.
 #> 15:53 dns.zones.example.com.records.mail.MX[2]: warning: mx2.example.com. has no address in the zone. Add an A or AAAA record.
-#> 17:21 dns.zones.example.com.records.sub.NS[0]: warning: ns.sub.example.com. has no glue record, which resolvers need to reach sub.example.com.. Add an A or AAAA record for ns.sub.example.com.
+#> 17:21 dns.zones.example.com.records.sub.NS[0]: warning: ns.sub.example.com. has no glue record, so resolvers cannot reach sub.example.com. at all. Add an A or AAAA record for ns.sub.example.com.
 #> 18:21 dns.zones.example.com.records.dev.NS[0]: warning: ns.dev. contains a dot, so it is treated as fully qualified. Write ns.dev.example.com. for the name in this zone, or ns.dev. with the trailing dot to confirm.
 #> 20:23 dns.zones.example.com.records.buy.CNAME: warning: shop.eu. contains a dot, so it is treated as fully qualified. Write shop.eu.example.com. for the name in this zone, or shop.eu. with the trailing dot to confirm.
 #> 24:63 dns.zones.2.0.192.in-addr.arpa.records.26.PTR: warning: mx3.example.com. does not exist. Add records for it, or correct the name.

@@ -145,7 +145,9 @@ class RecordDataTest {
             assertThat(data.type()).isEqualTo(type);
             tc.classify("data");
         } catch (IllegalArgumentException e) {
-            assertThat(e).hasMessageStartingWith(type + " ").hasMessageContaining("(expected: ");
+            assertThat(e)
+                    .hasMessageStartingWith(type + " ")
+                    .hasMessageNotContainingAny("For input string", "out of bounds");
         }
     }
 

@@ -180,7 +180,9 @@ public class ZoneFileTest {
             case Outcome.Refused(var problems) ->
                 assertThat(problems)
                         .isNotEmpty()
-                        .allSatisfy(problem -> assertThat(problem.message()).contains(" (expected: "));
+                        .allSatisfy(problem -> assertThat(problem.message())
+                                .isNotBlank()
+                                .doesNotContain("Exception", "For input string", "out of bounds"));
         }
     }
 

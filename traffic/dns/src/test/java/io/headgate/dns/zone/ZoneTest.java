@@ -179,7 +179,7 @@ class ZoneTest {
             lines[i] = "a.example.test. 60 TXT " + "x".repeat(240) + i;
         }
         assertThatThrownBy(() -> TestZones.zone(lines))
-                .hasMessageContaining("a.example.test. TXT: more than 60000 octets");
+                .hasMessageContaining("a.example.test. TXT: the records exceed 60000 octets");
     }
 
     @Test

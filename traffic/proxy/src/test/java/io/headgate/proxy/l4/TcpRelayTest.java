@@ -341,7 +341,7 @@ class TcpRelayTest {
                             plain.swap(Layer4Snapshot.to(endpoint.address()).tcp()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("listeners.web.protocol: ")
-                    .hasMessageContaining("not by NIO");
+                    .hasMessageContaining("but the transport is NIO");
             assertThat(plain.snapshot().listeners()).isEmpty();
         }
     }
