@@ -182,7 +182,7 @@ final class StoreCommandsTest {
                             head -> assertThat(head).startsWith("NODE "),
                             west -> assertThat(west).startsWith("at-west ").endsWith(" -"),
                             wset -> assertThat(wset)
-                                    .endsWith("no site wset, did you mean west? (expected: one of east, west)"));
+                                    .endsWith("unknown site wset, did you mean west? (expected: one of east, west)"));
         }
     }
 
@@ -274,7 +274,7 @@ final class StoreCommandsTest {
         }
         assertThat(RunningStore.headgate("store", "restore", file.toString(), "--data", restored.toString())
                         .err())
-                .contains("holds ")
+                .contains(restored + " contains ")
                 .contains("Use an empty or new directory.");
 
         String data = folder.resolve("of-three").toString();

@@ -58,17 +58,17 @@ final class StoreMembersTest {
             demandOneStore();
         }
 
-        assertThat(ok("member transfer", "3")).isEqualTo("leader: 3\n");
+        assertThat(ok("member transfer", "3")).isEqualTo("leads: 3\n");
         assertThat(leader()).isEqualTo(places.get(2));
         demandOneStore();
 
         assertThat(ok("member remove", "2")).isEqualTo("removed 2\n");
-        demandEnd(places.get(1), "member 2 was removed");
+        demandEnd(places.get(1), "member 2 was permanently removed");
         demandOneStore();
 
         assertThat(leader()).isEqualTo(places.get(2));
         assertThat(ok("member remove", "3")).isEqualTo("removed 3\n");
-        demandEnd(places.get(2), "member 3 was removed");
+        demandEnd(places.get(2), "member 3 was permanently removed");
         demandOneStore();
         assertThat(status(places.getFirst()).path("role").asString()).isEqualTo("leader");
     }
@@ -100,7 +100,7 @@ final class StoreMembersTest {
         demandOneStore();
 
         assertThat(etcdctl("member", "remove", "3")).contains("Member                3 removed");
-        demandEnd(learner, "member 3 was removed");
+        demandEnd(learner, "member 3 was permanently removed");
         demandOneStore();
         assertThat(etcdctl("member", "list")).doesNotContain("n3").contains("n1", "n2");
     }
@@ -116,7 +116,7 @@ final class StoreMembersTest {
 
         for (int start = 0; start < 2; start++) {
             start(away);
-            demandEnd(away, "member 2 was removed");
+            demandEnd(away, "member 2 was permanently removed");
         }
         demandOneStore();
         Path empty = folder.resolve("empty");
@@ -238,14 +238,20 @@ final class StoreMembersTest {
         join.addAll(List.of(peerTls("other")));
         try (CapturedLibraryLog log = new CapturedLibraryLog()) {
             start(fourth, join.toArray(String[]::new)).ready();
-            log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "a certificate for its peer address");
+            log.await(
+                    "PeerNetwork",
+                    "connection rejected: this member does not listen to a peer at 127.0.0.1",
+                    "a certificate for its peer address");
             log.await("PeerNetwork", "cannot reach member 1 at", "a certificate for its peer address");
             demandOutside(fourth);
         }
         Place plain = new Place(fourth.name(), "http", fourth.clientPort(), fourth.peerPort());
         try (CapturedLibraryLog log = new CapturedLibraryLog()) {
             start(plain).ready();
-            log.await("PeerNetwork", "does not listen to a peer at 127.0.0.1", "not an SSL/TLS record");
+            log.await(
+                    "PeerNetwork",
+                    "connection rejected: this member does not listen to a peer at 127.0.0.1",
+                    "not an SSL/TLS record");
             log.await("PeerNetwork", "cannot reach member 1 at", "the peer closed the connection");
             demandOutside(fourth);
         }
@@ -284,7 +290,7 @@ final class StoreMembersTest {
             }
             log.await(
                     "PeerNetwork",
-                    "does not listen to a peer at 127.0.0.1",
+                    "connection rejected: this member does not listen to a peer at 127.0.0.1",
                     "its certificate is not valid for 127.0.0.1");
         }
     }

@@ -49,7 +49,7 @@ public final class RunningProxy implements AutoCloseable {
         @Override
         public void refused(List<String> problems, long revision) {
             problems.forEach(say);
-            say.accept(file + ": not applied; revision " + revision + " stays in force");
+            say.accept(file + ": not applied; revision " + revision + " remains active");
         }
     }
 
