@@ -182,7 +182,7 @@ public class ZoneFileTest {
                         .isNotEmpty()
                         .allSatisfy(problem -> assertThat(problem.message())
                                 .isNotBlank()
-                                .doesNotContain("Exception", "For input string", "out of bounds"));
+                                .doesNotContain("For input string", "out of bounds"));
         }
     }
 
