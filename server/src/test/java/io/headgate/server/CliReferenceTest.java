@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/** Compares the CLI reference with the commands' help. {@code -Dheadgate.rewrite=true} regenerates the page. */
+/** Compares the CLI reference and the exit codes with the commands. {@code -Dheadgate.rewrite=true} regenerates. */
 final class CliReferenceTest {
     private static final Path PAGE = Path.of("../docs/reference/cli.md");
 
@@ -39,6 +39,20 @@ final class CliReferenceTest {
         }
 
         assertThat(PAGE).content().as("regenerate with -Dheadgate.rewrite=true").isEqualTo(expected);
+    }
+
+    /** The special meanings of code 1 are covered by the tests of each command. */
+    @Test
+    void everyCommandUsesTheDocumentedExitCodes() throws IOException {
+        String page = Files.readString(PAGE.resolveSibling("exit-codes.md"));
+
+        assertThat(withSubcommands(Main.commandLine()).map(CommandLine::getCommandSpec))
+                .allSatisfy(command -> assertThat(page)
+                        .as(command.qualifiedName())
+                        .contains(
+                                "| " + command.exitCodeOnSuccess() + " | Success",
+                                "| " + command.exitCodeOnExecutionException() + " | Failure",
+                                "| " + command.exitCodeOnInvalidInput() + " | Usage error"));
     }
 
     private static Stream<CommandLine> withSubcommands(CommandLine command) {
