@@ -139,7 +139,7 @@ final class DebianPackageTest {
                     List.of("PATH=/usr/bin:/bin"),
                     List.of("bash", "-c", SLOW_CLIENT));
             client.awaitLine("begun");
-            machine.run("dpkg --install --force-confold /tmp/newer.deb").ok();
+            machine.run("dpkg --install /tmp/newer.deb").ok();
             assertThat(machine.run("grep -cx 'reload headgate.service' /tmp/systemctl.log")
                             .ok())
                     .as("handovers after a version whose successor is not systemd's child")

@@ -106,9 +106,9 @@ public record MemberFile(
     public static Optional<MemberFile> read(Path folder) throws IOException {
         Path file = folder.resolve(NAME);
         if (!Files.exists(file)) {
-            String stranger = stranger(folder);
-            if (stranger != null) {
-                throw new IOException(folder + ": contains " + stranger + " but no " + NAME
+            String unknownFile = unknownFile(folder);
+            if (unknownFile != null) {
+                throw new IOException(folder + ": contains " + unknownFile + " but no " + NAME
                         + ". Use an empty directory or a member's data directory. Repeat an interrupted"
                         + " restore in an empty directory.");
             }
@@ -161,7 +161,7 @@ public record MemberFile(
         return (List<?>) Objects.requireNonNull(fields.get(name), "no " + name);
     }
 
-    private static @Nullable String stranger(Path folder) throws IOException {
+    private static @Nullable String unknownFile(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return null;
         }

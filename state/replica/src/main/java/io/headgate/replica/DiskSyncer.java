@@ -17,9 +17,8 @@ import org.slf4j.LoggerFactory;
  * Runs a disk's fsync calls on a dedicated thread, one at a time and in request order. Pending syncs of the same file
  * are merged. Only the owner calls {@link #sync} and {@link #close}.
  *
- * <p>Where syncs are rare and short the owner waits by itself, when it has done what it does now: waking a thread and
- * being woken by it costs as much as such a sync. Whoever is busy, or has a slow disk,
- * has better things to do meanwhile.
+ * <p>While syncs are rare and short, the owner thread syncs inline after its current work, because a hand-off to
+ * another thread costs as much as such a sync. Under load or on a slow disk it hands the sync off and keeps working.
  */
 final class DiskSyncer {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSyncer.class);
