@@ -143,11 +143,12 @@ class EtcdSnapshotTest {
             }
             assertThat(last.ask(ours)).isEqualTo(last.ask(theirs));
             for (RecordedStream side : List.of(their, our)) {
+                // The history may hold earlier events of the same key, so wait for one newer than the watch.
                 side.await(answers -> answers.stream()
                         .anyMatch(answer -> answer.getCanceled()
                                 || answer.getEventsList().stream()
-                                        .anyMatch(
-                                                event -> event.getKv().getKey().equals(LEAST))));
+                                        .anyMatch(event -> event.getKv().getModRevision()
+                                                > answers.getFirst().getHeader().getRevision())));
             }
             assertThat(our.told()).isEqualTo(their.told());
         }
