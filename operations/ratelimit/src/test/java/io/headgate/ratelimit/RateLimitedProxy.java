@@ -12,6 +12,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TrustingTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,7 +22,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +34,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * A proxy whose routes have limits, an endpoint behind it, and an HTTP/1.1 or HTTP/2 client.
@@ -95,7 +91,7 @@ final class RateLimitedProxy implements AutoCloseable {
         compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]), providers);
         client = HttpClient.newBuilder()
                 .version(version)
-                .sslContext(trustingAnybody())
+                .sslContext(TrustingTls.context())
                 .build();
         port = FreePorts.next();
     }
@@ -229,38 +225,6 @@ final class RateLimitedProxy implements AutoCloseable {
             statuses.merge(get(path, fields).statusCode(), 1, Integer::sum);
         }
         return statuses;
-    }
-
-    /** The certificate is for another name, and signed by nobody. */
-    private static SSLContext trustingAnybody() throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {new TrustingAnybody()}, null);
-        return context;
-    }
-
-    private static final class TrustingAnybody extends X509ExtendedTrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, java.net.Socket socket) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, java.net.Socket socket) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
     }
 
     @Override

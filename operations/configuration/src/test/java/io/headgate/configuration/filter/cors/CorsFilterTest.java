@@ -12,23 +12,18 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
-import java.net.Socket;
+import io.headgate.testkit.TrustingTls;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -58,9 +53,10 @@ final class CorsFilterTest {
 
     CorsFilterTest(Version version) throws Exception {
         this.version = version;
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, new TrustManager[] {new TrustingAll()}, null);
-        client = HttpClient.newBuilder().version(version).sslContext(tls).build();
+        client = HttpClient.newBuilder()
+                .version(version)
+                .sslContext(TrustingTls.context())
+                .build();
     }
 
     @AfterEach
@@ -271,31 +267,5 @@ final class CorsFilterTest {
         assertThat(rows).hasSize(6);
         assertThat(Stream.of(CorsFilter.Counter.values()).map(rows.getFirst().counters()::count))
                 .containsExactly(2L, 1L, 3L, 1L);
-    }
-
-    /** The test certificate is self-signed, and for another name. */
-    private static final class TrustingAll extends X509ExtendedTrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
     }
 }
