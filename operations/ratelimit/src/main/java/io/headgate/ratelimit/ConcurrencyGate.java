@@ -4,6 +4,7 @@ import io.headgate.limit.PriorityPolicy;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.QueueTurn;
+import io.headgate.proxy.filter.ResponseContext;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.ratelimit.WorkerLimitContext.Applied;
@@ -196,6 +197,18 @@ final class ConcurrencyGate {
             if (other != null) {
                 other.onRetryAfter(status, delayNanos);
             }
+        }
+
+        @Override
+        public void onResponse(ResponseContext response) {
+            if (other != null) {
+                other.onResponse(response);
+            }
+        }
+
+        @Override
+        public @Nullable ExchangeListener afterRedirect() {
+            return other == null ? null : other.afterRedirect();
         }
 
         @Override

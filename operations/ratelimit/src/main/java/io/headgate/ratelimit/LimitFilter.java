@@ -24,13 +24,12 @@ final class LimitFilter implements HttpFilter {
     private final byte[] routeKey;
     private final RequestPrioritizer ranks;
     private final Map<String, RouteLimiter> byPool;
-    private final Map<String, RouteLimiter> afterRedirect;
+    private final RouteCharges charges;
     private final boolean suspends;
 
     /**
      * Creates the filter of a route.
      *
-     * @param afterRedirect replaces {@code byPool} for a request that an internal redirect has brought
      * @param suspends whether a delayed request waits here, rather than in front of its pool. It must if something
      *     other than the pool may respond, or that response would escape the delay
      */
@@ -39,41 +38,43 @@ final class LimitFilter implements HttpFilter {
             byte[] routeKey,
             RequestPrioritizer ranks,
             Map<String, RouteLimiter> byPool,
-            Map<String, RouteLimiter> afterRedirect,
+            RouteCharges charges,
             boolean suspends) {
         this.desks = desks;
         this.routeKey = routeKey;
         this.ranks = ranks;
         this.byPool = Map.copyOf(byPool);
-        this.afterRedirect = Map.copyOf(afterRedirect);
+        this.charges = charges;
         this.suspends = suspends;
     }
 
     @Override
     public FilterResult onRequest(FilterContext request) {
-        RouteLimiter limiter = (request.isRedirected() ? afterRedirect : byPool)
-                .get(Objects.requireNonNullElse(request.poolName(), NO_POOL));
+        RouteLimiter limiter = byPool.get(Objects.requireNonNullElse(request.poolName(), NO_POOL));
         if (limiter == null) {
             return FilterResult.CONTINUE;
         }
         WorkerLimitContext desk = desks.get();
         desk.request().set(request, routeKey);
-        FilterResult result = limiter.decide(desk, ranks.of(desk.request()), request.nowNanos());
-        return suspends && result instanceof FilterResult.Hold hold && hold.turn() == null
-                ? suspend(request, hold)
-                : result;
+        FilterResult result =
+                limiter.without(charges.exempt(request)).decide(desk, ranks.of(desk.request()), request.nowNanos());
+        if (!(result instanceof FilterResult.Hold hold)) {
+            charges.record(request);
+            return result;
+        }
+        ExchangeListener listener = ExchangeListener.both(charges.recordOnDequeue(request), hold.listener());
+        return suspends && hold.turn() == null
+                ? suspend(request, hold, listener)
+                : new FilterResult.Hold(hold.queue(), hold.untilNanos(), hold.rejection(), listener, hold.turn());
     }
 
     /** Stops the filter chain until the delay is over. */
-    private static FilterResult suspend(FilterContext request, FilterResult.Hold delay) {
+    private static FilterResult suspend(FilterContext request, FilterResult.Hold delay, ExchangeListener listener) {
         long waitNanos = delay.untilNanos() - request.nowNanos();
-        ExchangeListener listener = delay.listener();
         Resumer resumer = request.resumer();
         CompletableFuture.delayedExecutor(waitNanos, TimeUnit.NANOSECONDS, Runnable::run)
                 .execute(() -> resumer.resume(_ -> {
-                    if (listener != null) {
-                        listener.onDequeued();
-                    }
+                    listener.onDequeued();
                     return FilterResult.CONTINUE;
                 }));
         RequestQueue queue = delay.queue();

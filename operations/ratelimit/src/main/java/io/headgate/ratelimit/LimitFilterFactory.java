@@ -8,7 +8,6 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.NamedLimit;
 import io.headgate.configuration.model.ObjectKind;
-import io.headgate.configuration.model.RateLimitConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.ratelimit.WorkerLimitContext.Applied;
@@ -35,7 +34,7 @@ final class LimitFilterFactory implements FilterProvider.Factory {
     private final Map<String, RunningConcurrencyLimit> live;
     private final Supplier<ThreadLocal<WorkerLimitContext>> desks;
     private final Map<String, List<String>> limitsOfPools = new HashMap<>();
-    private final Set<String> beforeAuth;
+    private final Set<String> needingIdentity;
 
     LimitFilterFactory(
             Configuration configuration,
@@ -48,40 +47,40 @@ final class LimitFilterFactory implements FilterProvider.Factory {
         this.live = live;
         this.desks = desks;
         configuration.pools().forEach(pool -> limitsOfPools.put(pool.name(), pool.rateLimits()));
-        beforeAuth = configuration.all(ObjectKind.LIMITS).stream()
-                .filter(limit -> limit instanceof RateLimitConfig && !limit.needsIdentity())
+        needingIdentity = configuration.all(ObjectKind.LIMITS).stream()
+                .filter(NamedLimit::needsIdentity)
                 .map(NamedLimit::name)
                 .collect(Collectors.toSet());
     }
 
     @Override
     public @Nullable HttpFilter create(HostConfig host, RouteConfig route) {
-        Map<String, RouteLimiter> byPool = limiters(route, List.of());
+        Map<String, RouteLimiter> byPool = limiters(route);
         if (byPool.isEmpty()) {
             return null;
         }
         boolean mayRespond =
                 route.pools().isEmpty() || route.filter(FilesConfig.class).isPresent();
-        // An internal redirect releases a request's slots, but its tokens stay taken.
-        List<String> paid =
-                route.hostLimits().stream().filter(byRate::containsKey).toList();
+        List<String> own = route.limits().stream()
+                .filter(name -> byRate.containsKey(name) && runsBeforeAuth(route, name) == isEarly)
+                .toList();
         return new LimitFilter(
                 desks.get(),
                 LimitRequest.routeKey(host, route),
                 new RequestPrioritizer(route.priority()),
                 byPool,
-                paid.isEmpty() ? byPool : limiters(route, paid),
+                new RouteCharges(route, own, needingIdentity),
                 /* suspends= */ isEarly || (mayRespond && !route.limits().isEmpty()));
     }
 
-    private Map<String, RouteLimiter> limiters(RouteConfig route, List<String> skipped) {
+    private Map<String, RouteLimiter> limiters(RouteConfig route) {
         Map<String, RouteLimiter> byPool = new HashMap<>();
         for (String pool : route.pools().isEmpty() ? List.of(LimitFilter.NO_POOL) : route.pools()) {
             List<String> ofPool = limitsOfPools.getOrDefault(pool, List.of());
             List<String> names = Stream.concat(route.limits().stream(), ofPool.stream())
                     .distinct()
                     .filter(name -> byRate.containsKey(name) || live.containsKey(name))
-                    .filter(name -> !skipped.contains(name) && runsBeforeAuth(route, name) == isEarly)
+                    .filter(name -> runsBeforeAuth(route, name) == isEarly)
                     .toList();
             if (!names.isEmpty()) {
                 byPool.put(pool, limiter(route, names, ofPool));
@@ -91,7 +90,8 @@ final class LimitFilterFactory implements FilterProvider.Factory {
     }
 
     private boolean runsBeforeAuth(RouteConfig route, String limit) {
-        return beforeAuth.contains(limit)
+        return byRate.containsKey(limit)
+                && !needingIdentity.contains(limit)
                 && route.limits().contains(limit)
                 && route.filter(AuthRule.class).isPresent();
     }

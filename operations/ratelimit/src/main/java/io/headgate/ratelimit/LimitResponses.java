@@ -85,6 +85,11 @@ public final class LimitResponses {
             public void onResponse(ResponseContext response) {
                 addHeaders(response, usage);
             }
+
+            @Override
+            public ExchangeListener afterRedirect() {
+                return this;
+            }
         };
     }
 

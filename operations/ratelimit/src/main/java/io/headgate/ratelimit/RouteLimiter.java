@@ -3,6 +3,8 @@ package io.headgate.ratelimit;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.ratelimit.WorkerLimitContext.Applied;
+import java.util.Arrays;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,17 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never changed, never compared
 record RouteLimiter(
         Applied[] byRate, KeySlots[] perKey, @Nullable ConcurrencyGate live) {
+    /** Returns this limiter without the named rate limits. Concurrency limits stay: a redirect releases their slots. */
+    RouteLimiter without(Set<String> rateLimits) {
+        if (rateLimits.isEmpty()) {
+            return this;
+        }
+        Applied[] remaining = Arrays.stream(byRate)
+                .filter(applied -> !rateLimits.contains(applied.limit().name()))
+                .toArray(Applied[]::new);
+        return new RouteLimiter(remaining, perKey, live);
+    }
+
     /** @param rank how important the desk's request is */
     FilterResult decide(WorkerLimitContext desk, int rank, long nowNanos) {
         ExchangeListener slots = null;

@@ -2,6 +2,7 @@ package io.headgate.ratelimit;
 
 import io.headgate.limit.TokenClaim;
 import io.headgate.proxy.filter.ExchangeListener;
+import io.headgate.proxy.filter.ResponseContext;
 import io.headgate.ratelimit.WorkerLimitContext.Applied;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,10 @@ final class TokenCharge implements ExchangeListener {
 
     private final @Nullable TokenCharge next;
     private Wait wait;
+    /** Whether a response has had a status that the limit counts, even if an error page has replaced it. */
+    private boolean hasCountedStatus;
+    /** Whether a copy waits for the status of the route to which the request was redirected. */
+    private boolean isHandedOver;
 
     /** @param next the request's other charges */
     TokenCharge(
@@ -84,17 +89,30 @@ final class TokenCharge implements ExchangeListener {
     }
 
     @Override
+    public void onResponse(ResponseContext response) {
+        for (TokenCharge charge = this; charge != null; charge = charge.next) {
+            charge.hasCountedStatus |= charge.plan.waitsForStatus() && charge.plan.counts(response.status());
+        }
+    }
+
+    @Override
+    public @Nullable TokenCharge afterRedirect() {
+        TokenCharge others = next == null ? null : next.afterRedirect();
+        isHandedOver = wait == Wait.NONE && plan.waitsForStatus() && !hasCountedStatus && !applied.isPools();
+        return isHandedOver ? new TokenCharge(applied, plan, key, claim, isFirst, Wait.NONE, others) : others;
+    }
+
+    @Override
     public void onComplete(int status, long endpointNanos) {
         if (wait != Wait.NONE) {
             plan.reservations().cancel(claim, System.nanoTime());
             if (wait == Wait.FOR_THIS && status != 0) {
                 applied.limit().countRefused();
             }
-        } else if (plan.waitsForStatus() && status != 0) {
-            // A client that has left without a response keeps its token, but has not failed.
-            if (plan.counts(status)) {
+        } else if (plan.waitsForStatus() && !isHandedOver) {
+            if (hasCountedStatus || (status != 0 && plan.counts(status))) {
                 plan.used(key, applied.cost(), System.nanoTime());
-            } else {
+            } else if (status != 0) { // A client that has left without a response keeps its token, but has not failed.
                 claim.giveBack(System.nanoTime());
             }
         }

@@ -80,6 +80,63 @@ class LimitPhasesTest {
     }
 
     @Test
+    void aLimitOfTwoRoutesCountsARedirectedRequestOnceAndReportsIt() throws Exception {
+        try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
+            front.serveHost("a: { rate: 3/d, burst: 3, send-fields: always }", """
+                    routes: [{ match: { path: /alias }, limits: [a], internal-redirect: /api },
+                             { limits: [a], pool: api }]""");
+            assertThat(front.get("/alias").headers().allValues("ratelimit"))
+                    .singleElement()
+                    .asString()
+                    .startsWith("\"a\";r=2;");
+            assertThat(front.statuses(3, "/alias")).isEqualTo(Map.of(200, 2, 429, 1));
+        }
+    }
+
+    @Test
+    void aRedirectFromARouteWithoutCostOrUserDoesNotEvadeALimit() throws Exception {
+        try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
+            front.serveHost("a: { rate: 2/d, burst: 2, key: user }", """
+                    limits: [a], routes: [
+                      { match: { path: /free }, cost: 0, %1$s, internal-redirect: /api },
+                      { match: { path: /anonymous }, internal-redirect: /api },
+                      { %1$s, pool: api }]""".formatted(HeaderAuthentication.AUTH));
+            assertThat(front.statuses(3, "/free", "x-user", "ann")).isEqualTo(Map.of(200, 2, 429, 1));
+            assertThat(front.get("/anonymous", "x-user", "ann").statusCode()).isEqualTo(429);
+        }
+    }
+
+    @Test
+    void countSeesTheStatusAfterARedirectAndBeforeAnErrorPage() throws Exception {
+        try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
+            front.serveHost("a: { rate: 2/d, burst: 2, count: [401] }", """
+                    limits: [a], routes: [
+                      { match: { path: /good }, internal-redirect: /200 },
+                      { match: { path: /bad }, internal-redirect: /401 },
+                      { match: { path: /login/401 }, pool: api, error-pages: [
+                        { status: 401, from-endpoints: true, internal-redirect: /200, as: target }] },
+                      { pool: api }]""");
+            assertThat(front.statuses(5, "/good")).isEqualTo(Map.of(200, 5));
+            assertThat(front.get("/bad").statusCode()).isEqualTo(401);
+            assertThat(front.get("/login/401").statusCode()).isEqualTo(200);
+            assertThat(front.get("/good").statusCode()).isEqualTo(429);
+        }
+    }
+
+    @Test
+    void theErrorPageOfARejectionIsNotLimited() throws Exception {
+        try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
+            front.serveHost("a: { rate: 0 }", """
+                    limits: [a], error-pages: [{ status: 429, internal-redirect: /page }], routes: [
+                      { match: { path: /page }, respond: { status: 200, body: slow down } }, { pool: api }]""");
+            var response = front.get("/");
+            assertThat(response.statusCode()).isEqualTo(429);
+            assertThat(response.body()).isEqualTo("slow down");
+            assertThat(response.headers().firstValue("retry-after")).isPresent();
+        }
+    }
+
+    @Test
     void aHostsConcurrencyLimitAppliesAfterAnInternalRedirect() throws Exception {
         try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
             front.serveHost(

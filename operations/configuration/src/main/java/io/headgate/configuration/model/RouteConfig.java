@@ -12,8 +12,7 @@ import java.util.stream.Stream;
  * @param name unique within its host; without a name in the file {@code shop.example.com[0]}, counted from 0
  * @param listeners the listeners of its host that it is restricted to; empty: all of them
  * @param limits names of the limits that its requests are counted against, the host's first
- * @param hostLimits those of {@code limits} that are the host's. After an internal redirect they have counted the
- *     request already
+ * @param hostLimits those of {@code limits} that are the host's
  * @param cost what a request takes from each of {@code limits}, in tokens or quota units; 0 is free
  * @param priority of its requests; the default on a route to no pool
  * @param filters the settings of its filters, those inherited from the host included; one record per filter type

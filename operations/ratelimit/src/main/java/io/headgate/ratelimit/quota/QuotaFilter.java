@@ -9,9 +9,11 @@ import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.ratelimit.LimitKey;
 import io.headgate.ratelimit.LimitRequest;
+import io.headgate.ratelimit.RouteCharges;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,16 +25,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaFilter implements HttpFilter {
     private final List<RunningQuota> quotas;
-    private final List<RunningQuota> routeQuotas;
+    private final RouteCharges counted;
     private final byte[] route;
     private final int cost;
     private final InstantSource clock;
 
-    /** @param routeQuotas those that are not the host's, which has counted a redirected request already */
-    QuotaFilter(
-            List<RunningQuota> quotas, List<RunningQuota> routeQuotas, byte[] route, int cost, InstantSource clock) {
+    QuotaFilter(List<RunningQuota> quotas, RouteCharges counted, byte[] route, int cost, InstantSource clock) {
         this.quotas = quotas;
-        this.routeQuotas = routeQuotas;
+        this.counted = counted;
         this.route = route;
         this.cost = cost;
         this.clock = clock;
@@ -44,8 +44,10 @@ final class QuotaFilter implements HttpFilter {
         var request = new LimitRequest();
         request.set(context, route);
         List<QuotaCharge> charges = new ArrayList<>(quotas.size());
-        for (RunningQuota quota : context.isRedirected() ? routeQuotas : quotas) {
-            if (!addCharges(quota, request, epochMillis, charges)) {
+        Set<String> exempt = counted.exempt(context);
+        for (RunningQuota quota : quotas) {
+            if (!exempt.contains(quota.compiled().config().name())
+                    && !addCharges(quota, request, epochMillis, charges)) {
                 return LimitKey.TOO_MANY;
             }
         }
@@ -58,7 +60,12 @@ final class QuotaFilter implements HttpFilter {
         if (exceeded != null) {
             return new FilterResult.Respond(exceeded.reject(RequestHeaderLookup.isCall(context.head()), epochMillis));
         }
-        ExchangeListener listener = isDeferred ? new CountOnDequeue(charges) : null;
+        ExchangeListener listener = null;
+        if (isDeferred) {
+            listener = ExchangeListener.both(new CountOnDequeue(charges), counted.recordOnDequeue(context));
+        } else {
+            counted.record(context);
+        }
         for (QuotaCharge charge : charges) {
             ExchangeListener headers = charge.headers(!isDeferred, epochMillis);
             listener = headers == null ? listener : ExchangeListener.both(headers, listener);

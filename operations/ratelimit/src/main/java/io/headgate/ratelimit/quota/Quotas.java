@@ -10,6 +10,7 @@ import io.headgate.fleet.usage.UsageLedger;
 import io.headgate.fleet.usage.UsageSyncLoop;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.ratelimit.LimitRequest;
+import io.headgate.ratelimit.RouteCharges;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,10 +57,15 @@ public final class Quotas implements QuotaAdmin, AutoCloseable {
         if (known.size() > before) {
             usage.trySync(SYNC_TIMEOUT);
         }
-        return (host, route) -> filter(host, route, quotas);
+        Set<String> needingIdentity = configs.stream()
+                .filter(QuotaConfig::needsIdentity)
+                .map(QuotaConfig::name)
+                .collect(Collectors.toSet());
+        return (host, route) -> filter(host, route, quotas, needingIdentity);
     }
 
-    private @Nullable HttpFilter filter(HostConfig host, RouteConfig route, Map<String, RunningQuota> quotas) {
+    private @Nullable HttpFilter filter(
+            HostConfig host, RouteConfig route, Map<String, RunningQuota> quotas, Set<String> needingIdentity) {
         List<String> names =
                 route.limits().stream().filter(quotas::containsKey).distinct().toList();
         if (names.isEmpty() || route.cost() == 0) {
@@ -67,10 +75,7 @@ public final class Quotas implements QuotaAdmin, AutoCloseable {
                 names.stream()
                         .map(name -> Objects.requireNonNull(quotas.get(name)))
                         .toList(),
-                names.stream()
-                        .filter(name -> !route.hostLimits().contains(name))
-                        .map(name -> Objects.requireNonNull(quotas.get(name)))
-                        .toList(),
+                new RouteCharges(route, names, needingIdentity),
                 LimitRequest.routeKey(host, route),
                 route.cost(),
                 clock);

@@ -353,8 +353,10 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     void follow(ResponseReplacement replacement) {
         RedirectState state = redirects();
         switch (replacement) {
-            case ResponseReplacement.ErrorRedirect error ->
+            case ResponseReplacement.ErrorRedirect error -> {
+                identity.failed();
                 redirect(state.head(), error.target(), state.follow(error, isBodyConsumed), /* onlyInternal= */ false);
+            }
             case ResponseReplacement.EndpointRedirect chosen -> {
                 state.follow(chosen);
                 redirect(state.head(), chosen.target(), Keep.HEADERS, /* onlyInternal= */ true);

@@ -3,6 +3,7 @@ package io.headgate.proxy.filter;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.message.HeaderEdits;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,15 @@ public interface FilterContext extends RequestDetails {
 
     /** Returns whether an internal redirect has brought the request to this route. */
     boolean isRedirected();
+
+    /** Returns whether the request was redirected internally to fetch the page for an error. */
+    boolean isForErrorPage();
+
+    /** Keeps {@code value} with the request, so that the filters of later routes can read it after a redirect. */
+    void attach(Object value);
+
+    /** Returns the {@linkplain #attach attached} values of a type, oldest first. */
+    <T> List<T> attachments(Class<T> type);
 
     /** Returns this event loop's state for {@code key}. It stays valid after the filter has returned. */
     <T> T local(WorkerLocal<T> key);

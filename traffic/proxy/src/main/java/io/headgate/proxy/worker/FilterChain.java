@@ -22,6 +22,7 @@ import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.upstream.Pool;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
@@ -261,6 +262,21 @@ public final class FilterChain implements FilterContext {
     @Override
     public boolean isRedirected() {
         return identity().isRedirected();
+    }
+
+    @Override
+    public boolean isForErrorPage() {
+        return identity().isForErrorPage();
+    }
+
+    @Override
+    public void attach(Object value) {
+        identity().attach(value);
+    }
+
+    @Override
+    public <T> List<T> attachments(Class<T> type) {
+        return identity().attachments(type);
     }
 
     private RequestIdentity identity() {

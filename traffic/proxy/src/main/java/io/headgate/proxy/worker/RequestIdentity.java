@@ -3,16 +3,22 @@ package io.headgate.proxy.worker;
 import io.headgate.http.RequestHead;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request's id, protocol, user and original target, which survive internal redirects. Confined to one loop. */
+/** The properties of a request that survive internal redirects, such as its id and user. Confined to one loop. */
 public final class RequestIdentity {
+    private record Attachment(Object value, @Nullable Attachment previous) {}
+
     private final String protocol;
     private boolean hasId;
     private long idHigh;
     private long idLow;
     private @Nullable String originalTarget;
+    private boolean isForErrorPage;
     private @Nullable AuthenticatedUser user;
+    private @Nullable Attachment lastAttachment;
 
     public RequestIdentity(String protocol) {
         this.protocol = protocol;
@@ -58,6 +64,29 @@ public final class RequestIdentity {
 
     public boolean isRedirected() {
         return originalTarget != null;
+    }
+
+    /** Records that the request is about to be redirected to an error page. */
+    public void failed() {
+        isForErrorPage = true;
+    }
+
+    boolean isForErrorPage() {
+        return isForErrorPage;
+    }
+
+    void attach(Object value) {
+        lastAttachment = new Attachment(value, lastAttachment);
+    }
+
+    <T> List<T> attachments(Class<T> type) {
+        List<T> values = new ArrayList<>();
+        for (Attachment each = lastAttachment; each != null; each = each.previous()) {
+            if (type.isInstance(each.value())) {
+                values.add(type.cast(each.value()));
+            }
+        }
+        return values.reversed();
     }
 
     /** Returns the path and query that the client sent, given the request's current head. */

@@ -11,6 +11,7 @@ import io.headgate.proxy.filter.InternalRedirect;
 import io.headgate.proxy.filter.ResponseContext;
 import io.headgate.proxy.filter.ResponseReplacement;
 import io.headgate.proxy.filter.RouteCounters;
+import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -52,6 +53,8 @@ final class ErrorPagesFilter implements HttpFilter {
         }
     }
 
+    private static final String RETRY_AFTER = "retry-after";
+
     private final List<CompiledRule> rules;
     private final boolean hasRedirects;
 
@@ -74,6 +77,7 @@ final class ErrorPagesFilter implements HttpFilter {
     private final class Listener implements ExchangeListener {
         private final RouteCounters counters;
         private final @Nullable InternalRedirect[] redirects;
+        private List<String> retryAfter = List.of();
 
         Listener(RouteCounters counters, @Nullable InternalRedirect[] redirects) {
             this.counters = counters;
@@ -95,12 +99,33 @@ final class ErrorPagesFilter implements HttpFilter {
             for (int i = 0; i < redirects.length; i++) {
                 if (rules.get(i).appliesTo(response)) {
                     ResponseReplacement page = rules.get(i).replacement(response.status(), redirects[i]);
+                    retryAfter = response.isFromEndpoint() ? List.of() : response.headers(RETRY_AFTER);
                     if (page != null && response.replace(page)) {
                         counters.add(Counter.SERVED, 1);
                     }
                     return;
                 }
             }
+        }
+
+        @Override
+        public @Nullable ExchangeListener afterRedirect() {
+            return retryAfter.isEmpty() ? null : new RetryAfter(retryAfter.getFirst());
+        }
+    }
+
+    /** Gives the page of another route the {@code Retry-After} of the rejection that it replaces. */
+    private record RetryAfter(String value) implements ExchangeListener {
+        @Override
+        public void onResponse(ResponseContext response) {
+            if (response.status() >= 400) {
+                response.editHeaders(HeaderEdits.NONE.set(RETRY_AFTER, value));
+            }
+        }
+
+        @Override
+        public ExchangeListener afterRedirect() {
+            return new RetryAfter(value);
         }
     }
 }
