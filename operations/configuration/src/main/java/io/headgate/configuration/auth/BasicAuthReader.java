@@ -2,11 +2,11 @@ package io.headgate.configuration.auth;
 
 import io.headgate.configuration.tls.CertificateFiles.Loaded;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlValue;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +18,6 @@ final class BasicAuthReader {
 
     /** Enough for 200,000 users with bcrypt hashes. */
     private static final long MAX_FILE_BYTES = 16 << 20;
-
-    /** Headers that requests need, whereas the user's header is removed from all of them. */
-    private static final Set<String> RESERVED_HEADERS = Set.of(
-            "authorization",
-            "connection",
-            "content-length",
-            "cookie",
-            "host",
-            "keep-alive",
-            "proxy-connection",
-            "te",
-            "trailer",
-            "transfer-encoding",
-            "upgrade");
 
     private BasicAuthReader() {}
 
@@ -58,8 +44,8 @@ final class BasicAuthReader {
             return null;
         }
         String name = written.toLowerCase(Locale.ROOT);
-        return RESERVED_HEADERS.contains(name.replaceAll("[^a-z0-9]", "-"))
-                ? value.error(Kind.VALUE, name + " has another purpose. Use a header such as x-user.")
-                : name;
+        return ReservedHeaders.canCarryIdentity(name)
+                ? name
+                : value.error(Kind.VALUE, name + " has another purpose. Use a header such as x-user.");
     }
 }

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
@@ -22,18 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class ForwardAuthReader {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
     private static final DurationBounds TIMEOUT = new DurationBounds(Duration.ofMillis(100), Duration.ofMinutes(5));
-
-    /** Headers that route or frame a message, and so cannot be copied into another one. */
-    private static final Set<String> RESERVED = Set.of(
-            "connection",
-            "content-length",
-            "host",
-            "keep-alive",
-            "proxy-connection",
-            "te",
-            "trailer",
-            "transfer-encoding",
-            "upgrade");
 
     private ForwardAuthReader() {}
 
@@ -77,7 +66,7 @@ final class ForwardAuthReader {
             String name = entry.name().toLowerCase(Locale.ROOT);
             if (!TextRule.TOKEN.accepts(name)) {
                 entry.refuseName(Kind.VALUE, YamlValue.shown(name) + " (expected: " + TextRule.TOKEN.expected() + ")");
-            } else if (RESERVED.contains(name)) {
+            } else if (ReservedHeaders.isManagedInAnySpelling(name)) {
                 entry.refuseName(Kind.VALUE, reserved(name));
             } else if (!seen.add(name)) {
                 entry.refuseName(Kind.DUPLICATE, name + " is listed twice");
@@ -101,7 +90,7 @@ final class ForwardAuthReader {
             return null;
         }
         String name = written.toLowerCase(Locale.ROOT);
-        return RESERVED.contains(name) ? value.error(Kind.VALUE, reserved(name)) : name;
+        return ReservedHeaders.isManagedInAnySpelling(name) ? value.error(Kind.VALUE, reserved(name)) : name;
     }
 
     private static String reserved(String name) {

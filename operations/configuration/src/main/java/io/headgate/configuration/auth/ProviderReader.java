@@ -3,6 +3,7 @@ package io.headgate.configuration.auth;
 import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
@@ -15,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,20 +26,6 @@ final class ProviderReader {
             new TextRule(Pattern.compile("[!-~]+"), 256, "the name of a claim, such as sub or address.country");
     private static final Duration DEFAULT_CLOCK_SKEW = Duration.ofSeconds(60);
     private static final DurationBounds CLOCK_SKEW = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
-
-    /** Headers that frame or route a request, or carry its credentials. */
-    private static final Set<String> RESERVED_HEADERS = Set.of(
-            "authorization",
-            "connection",
-            "content-length",
-            "cookie",
-            "host",
-            "keep-alive",
-            "proxy-connection",
-            "te",
-            "trailer",
-            "transfer-encoding",
-            "upgrade");
 
     private ProviderReader() {}
 
@@ -73,7 +59,7 @@ final class ProviderReader {
             if (!TextRule.TOKEN.accepts(header)) {
                 entry.refuseName(
                         Kind.VALUE, YamlValue.shown(header) + " (expected: " + TextRule.TOKEN.expected() + ")");
-            } else if (RESERVED_HEADERS.contains(header)) {
+            } else if (!ReservedHeaders.canCarryIdentity(header)) {
                 entry.refuseName(Kind.VALUE, header + " cannot carry a claim (expected: a header such as x-user)");
             } else if (claim != null && claims.put(header, claim) != null) {
                 entry.refuseName(Kind.DUPLICATE, header + " is listed twice");

@@ -5,6 +5,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.proxy.message.HeaderEdits;
 import java.util.List;
 import java.util.Locale;
@@ -16,10 +17,6 @@ import java.util.stream.Stream;
 public final class IdentityHeaders {
     /** The headers of RFC 9440. */
     static final List<String> STANDARD = List.of("client-cert", "client-cert-chain");
-
-    /** Headers that a request needs to be routed and framed, even if a CGI variable has their name. */
-    private static final Set<String> ESSENTIAL =
-            Set.of("connection", "content-length", "host", "transfer-encoding", "upgrade");
 
     private IdentityHeaders() {}
 
@@ -55,7 +52,7 @@ public final class IdentityHeaders {
                     && value.compile().usesClientCertificate()) {
                 String header =
                         name.toLowerCase(Locale.ROOT).replaceAll("[_.]", "-").replaceFirst("^http-(?=.)", "");
-                if (!ESSENTIAL.contains(header)) {
+                if (!ReservedHeaders.isManaged(header)) {
                     names.add(header);
                 }
             }

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.HeadersConfig;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
@@ -20,20 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the changes to request and response headers from the configuration. */
 final class HeaderEditsReader {
-
-    /**
-     * Fields that belong to the connection or to the framing (RFC 9110, 7.6.1; RFC 9112, 6): Headgate's own business.
-     */
-    private static final Set<String> FRAMING = Set.of(
-            "connection",
-            "content-length",
-            "keep-alive",
-            "proxy-connection",
-            "te",
-            "trailer",
-            "transfer-encoding",
-            "upgrade");
-
     private HeaderEditsReader() {}
 
     /** Reads the key {@code headers}. {@code match} defines the captures, and is null for a host. */
@@ -99,6 +86,6 @@ final class HeaderEditsReader {
         if (name.equals("host")) {
             return "the host header cannot be changed here. Use rewrite.host.";
         }
-        return FRAMING.contains(name) ? name + " is a connection or framing header, and cannot be changed" : null;
+        return ReservedHeaders.isFraming(name) ? name + " is a connection or framing header, and cannot be changed" : null;
     }
 }

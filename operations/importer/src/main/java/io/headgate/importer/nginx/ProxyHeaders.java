@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputMap;
@@ -79,7 +80,7 @@ final class ProxyHeaders {
             setHost(header);
         } else if (name.equals("upgrade") && !text.isEmpty() && !text.contains("$")) {
             header.entry().differs("Headgate asks the endpoint for an upgrade only if the client does.");
-        } else if (ResponseFilters.MANAGED_HEADERS.matcher(name).matches()) {
+        } else if (ReservedHeaders.isManaged(name)) {
             header.entry().unnecessary("Headgate manages this header, and forwards WebSocket upgrades by default.");
         } else if (FORWARDING_DEFAULTS.matcher(name + " " + text).matches() && passesClientHeaders()) {
             header.entry().unnecessary("Headgate sends this header by default.");
@@ -139,7 +140,7 @@ final class ProxyHeaders {
         for (NginxDirective header : scope.all(module + "_hide_header")) {
             ResponseFilters.attempt(() -> {
                 String name = ResponseFilters.headerName(header);
-                if (ResponseFilters.MANAGED_HEADERS.matcher(name).matches()) {
+                if (ReservedHeaders.isManaged(name)) {
                     header.entry().unnecessary("Headgate manages this header itself.");
                 } else if (!passed.contains(header.use().arg(0).toLowerCase(Locale.ROOT))) {
                     remove(route.map("headers").map("response"), name);

@@ -1,5 +1,6 @@
 package io.headgate.importer.nginx;
 
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
@@ -15,14 +16,9 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Translates the directives that apply to every response of a block, whatever generates it. */
 final class ResponseFilters {
-    /** Headers that Headgate manages itself. */
-    static final Pattern MANAGED_HEADERS = Pattern.compile(
-            "connection|content-length|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|host");
-
     private static final Duration MAX_EXPIRY = Duration.ofDays(3_650);
 
     /** @param module the prefix of its directives */
@@ -90,7 +86,7 @@ final class ResponseFilters {
 
     private void addHeader(OutputMap route, NginxDirective header) {
         String name = headerName(header);
-        if (MANAGED_HEADERS.matcher(name).matches()) {
+        if (ReservedHeaders.isManaged(name)) {
             header.entry().unnecessary("Headgate manages this header itself.");
             return;
         }
@@ -158,7 +154,7 @@ final class ResponseFilters {
             String value = parts.length == 2 && directive.name().equals("more_set_headers") ? parts[1] : "";
             var header = new NginxDirective(
                     directive.name(), List.of(parts[0].strip(), value), List.of(), directive.entry());
-            if (!MANAGED_HEADERS.matcher(headerName(header)).matches()) {
+            if (!ReservedHeaders.isManaged(headerName(header))) {
                 replace(edits, headerName(header), headerValue(request, header));
             }
         }

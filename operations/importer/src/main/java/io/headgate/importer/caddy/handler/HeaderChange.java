@@ -1,5 +1,6 @@
 package io.headgate.importer.caddy.handler;
 
+import io.headgate.configuration.yaml.ReservedHeaders;
 import io.headgate.importer.caddy.request.CaddyPlaceholders;
 import io.headgate.importer.caddy.request.NoEquivalentException;
 import io.headgate.importer.caddy.syntax.CaddyDirective;
@@ -17,16 +18,6 @@ import java.util.Set;
 
 /** One change that {@code header}, {@code request_header}, {@code header_up} or {@code header_down} makes. */
 record HeaderChange(Kind kind, String name, ValueTemplate value) {
-    private static final Set<String> MANAGED = Set.of(
-            "connection",
-            "content-length",
-            "keep-alive",
-            "proxy-connection",
-            "te",
-            "trailer",
-            "transfer-encoding",
-            "upgrade");
-
     private static final String PREFIX_REMOVAL = "-[\\w.-]+\\*";
 
     enum Kind {
@@ -47,7 +38,7 @@ record HeaderChange(Kind kind, String name, ValueTemplate value) {
     static Optional<HeaderChange> read(CaddyDirective line, CaddyPlaceholders placeholders) {
         String name = line.name().replaceAll("^[-+?>]|:$", "").toLowerCase(Locale.ROOT);
         var removal = new HeaderChange(Kind.REMOVE, name, ValueTemplate.EMPTY);
-        if (MANAGED.contains(name)) {
+        if (ReservedHeaders.isFraming(name)) {
             line.entry().differs("Headgate manages this header itself, and forwards WebSockets without it.");
             return Optional.empty();
         }
