@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The authentication of one request. It remembers each authenticator's decision, so that after a pending one the rule
- * can be evaluated again from its start without asking any of them twice. Confined to the request's event loop.
+ * The authentication of a request on one route. It remembers each authenticator's decision, so that none is asked twice
+ * if the rule is evaluated again after a pending one, or after an internal redirect. Confined to the request's event
+ * loop.
  */
 final class AuthAttempt {
     private record Decided(Authenticator by, AuthDecision decision) {}
@@ -38,9 +39,25 @@ final class AuthAttempt {
                 return earlier.decision;
             }
         }
-        AuthDecision decision = authenticator.check(request);
+        AuthDecision.Allow inherited = request.isRedirected() ? earlierGrant(authenticator, request) : null;
+        AuthDecision decision = inherited == null ? authenticator.check(request) : inherited;
         decisions.add(new Decided(authenticator, decision));
         return decision;
+    }
+
+    /**
+     * Returns the decision with which an authenticator has allowed the request before an internal redirect, or null.
+     * Asking again could refresh a session twice. The earlier route still edits the response.
+     */
+    private static AuthDecision.@Nullable Allow earlierGrant(Authenticator authenticator, FilterContext request) {
+        for (AuthAttempt earlier : request.attachments(AuthAttempt.class)) {
+            for (Decided decided : earlier.decisions) {
+                if (decided.by.equals(authenticator) && decided.decision instanceof AuthDecision.Allow allow) {
+                    return new AuthDecision.Allow(allow.user(), allow.request(), HeaderEdits.NONE);
+                }
+            }
+        }
+        return null;
     }
 
     /** Replaces the pending decision, and prepares for another evaluation of the rule. */

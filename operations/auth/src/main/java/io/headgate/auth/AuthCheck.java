@@ -89,14 +89,19 @@ interface AuthCheck {
                 && second instanceof AuthDecision.Deny(var other, var _)
                 && response.status() == 401) {
             LocalResponse combined = response;
-            for (HeaderEdits.Field field : other.headers()) {
-                if (Rejection.isForLogin(field) && !combined.headers().contains(field)) {
-                    combined = combined.with(field.name(), field.value());
-                }
+            for (HeaderEdits.Field field : Rejection.missingForLogin(other, name -> values(response, name))) {
+                combined = combined.with(field.name(), field.value());
             }
             return new AuthDecision.Deny(combined, hasCredentials);
         }
         return rank(second) > rank(first) ? second : first;
+    }
+
+    private static List<String> values(LocalResponse response, String header) {
+        return response.headers().stream()
+                .filter(field -> field.name().equalsIgnoreCase(header))
+                .map(HeaderEdits.Field::value)
+                .toList();
     }
 
     /** Wrong credentials rank above an outage, a redirect to log in, a challenge and a client's address, in turn. */

@@ -64,6 +64,7 @@ final class AuthFilter implements HttpFilter {
                 return evaluate(check, resumed, attempt);
             });
         }
+        request.attach(attempt);
         HeaderEdits edits = attempt.responseEdits();
         if (obstacle == null) {
             request.count(Counter.ALLOWED);

@@ -6,6 +6,8 @@ import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.HeaderEdits.Field;
 import io.headgate.proxy.message.LocalResponse;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
 
 /**
  * Edits the response to a request that authentication has stopped. Immutable.
@@ -18,9 +20,20 @@ record Rejection(LocalResponse original, HeaderEdits edits) implements ExchangeL
     private static final HeaderEdits NO_STORE =
             HeaderEdits.dropping(List.of(), List.of("expires")).set("cache-control", "no-store");
 
-    /** Returns whether a client needs this header of a rejection to log in. */
-    static boolean isForLogin(Field field) {
-        return field.name().equalsIgnoreCase("www-authenticate") || field.name().equalsIgnoreCase("set-cookie");
+    /**
+     * Returns the headers of a rejection that a client needs to log in, and that the response in its place lacks.
+     *
+     * @param present returns that response's values of a header
+     */
+    static List<Field> missingForLogin(LocalResponse rejection, Function<String, List<String>> present) {
+        return rejection.headers().stream()
+                .filter(field -> switch (field.name().toLowerCase(Locale.ROOT)) {
+                    case "www-authenticate", "set-cookie" ->
+                        !present.apply(field.name()).contains(field.value());
+                    case "location" -> present.apply(field.name()).isEmpty();
+                    default -> false;
+                })
+                .toList();
     }
 
     @Override
@@ -30,25 +43,20 @@ record Rejection(LocalResponse original, HeaderEdits edits) implements ExchangeL
 
     @Override
     public ExchangeListener afterRedirect() {
-        List<Field> forLogin =
-                original.headers().stream().filter(Rejection::isForLogin).toList();
-        return new ErrorPageEditor(forLogin, edits.then(NO_STORE));
+        return new ErrorPageEditor(original, edits.then(NO_STORE));
     }
 
-    /** Gives the error page of another route the challenges and cookies of the response that it replaces. */
-    private record ErrorPageEditor(List<Field> forLogin, HeaderEdits edits) implements ExchangeListener {
+    /** Gives the error page of another route the challenges, cookies and login URL of the response that it replaces. */
+    private record ErrorPageEditor(LocalResponse original, HeaderEdits edits) implements ExchangeListener {
         @Override
         public void onResponse(ResponseContext response) {
-            // The page's route may have rejected the request in the same way.
-            List<Field> missing = forLogin.stream()
-                    .filter(field -> !response.headers(field.name()).contains(field.value()))
-                    .toList();
+            List<Field> missing = missingForLogin(original, response::headers);
             response.editHeaders(HeaderEdits.NONE.add(missing).then(edits));
         }
 
         @Override
         public ExchangeListener afterRedirect() {
-            return new ErrorPageEditor(forLogin, edits);
+            return new ErrorPageEditor(original, edits);
         }
     }
 }

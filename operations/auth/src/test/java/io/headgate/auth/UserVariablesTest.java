@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.testkit.Await;
+import io.headgate.testkit.Counterparts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -18,6 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +77,46 @@ final class UserVariablesTest {
                             hosts:
                               "*": { routes: [{ match: { text: { template: "${auth.user}", regex: a } }, pool: app }] }
                             """).toString()).contains("the user is not known before a route is chosen");
+        }
+    }
+
+    @Test
+    @Tag("system-node")
+    void phpGetsRemoteUserOnlyFromAuthentication() throws Exception {
+        Counterparts.require("/usr/sbin/php-fpm8.2");
+        Files.createDirectory(directory.resolve("www"));
+        Files.writeString(directory.resolve("www/index.php"), "<?php echo $_SERVER['REMOTE_USER'] ?? 'none';");
+        Path socket = directory.resolve("fpm.sock");
+        Path settings = Files.writeString(directory.resolve("fpm.conf"), """
+                [global]
+                error_log = fpm.log
+                [www]
+                listen = %s
+                pm = static
+                pm.max_children = 1
+                """.formatted(socket));
+        Process fpm = new ProcessBuilder(
+                        "/usr/sbin/php-fpm8.2", "-nFR", "-p", directory.toString(), "-y", settings.toString())
+                .start();
+        try (var proxy = new AuthTestbed(directory, Version.HTTP_2)) {
+            Await.until("php-fpm listens", () -> Files.exists(socket));
+            proxy.serve("""
+                      php: { protocol: fastcgi, endpoints: ["unix:fpm.sock"] }
+                    hosts:
+                      "*":
+                        auth: staff
+                        routes:
+                          - { match: { path: /index.php }, pool: php, cgi: { root: www } }
+                          - { match: { path: /open }, auth: off, pool: php, cgi: { root: www, script: /index.php } }
+                          - { files: { root: www, fallback: /index.php } }
+                    """ + STAFF);
+
+            assertThat(proxy.get("/blog", CREDENTIALS).body()).isEqualTo("a/\"ö");
+            assertThat(proxy.get("/open", CREDENTIALS).body()).isEqualTo("none");
+            assertThat(proxy.get("/open", "Remote-User", "ann").body()).isEqualTo("none");
+        } finally {
+            fpm.destroy();
+            fpm.waitFor();
         }
     }
 

@@ -221,15 +221,69 @@ final class ForwardAuthTest {
                         match: { path: /login-redirect }
                         internal: true
                         auth: off
-                        redirect: { location: { template: "/oauth2/start?rd=${uri}" } }
+                        pool: app
+                        rewrite: { path: /oauth2/start, query: "" }
+                        headers: { request: { set: { x-auth-request-redirect: { template: "${uri}" } } } }
                 """)) {
             service.respond(401, "Unauthorized");
 
-            HttpResponse<String> response = bed.get("/docs");
+            HttpResponse<String> response = bed.get("/a%2Fb?c=d%26e&f");
+
+            assertThat(response.body()).isEqualTo("GET /oauth2/start");
+            assertThat(saw(response, "x-auth-request-redirect")).containsExactly("/a%2Fb?c=d%26e&f");
+        }
+    }
+
+    @Test
+    void anErrorPageGetsTheServicesLocationUnlessItHasItsOwn() throws Exception {
+        try (AuthTestbed bed = start(Version.HTTP_2, "path: /check, responses: status, client-headers: [location]", """
+                hosts:
+                  "*":
+                    routes:
+                      - { match: { path: /found }, respond: { status: 302 } }
+                      - { match: { path: /moved }, redirect: { location: /own } }
+                      - match: { path: /a }
+                        auth: sso
+                        pool: app
+                        error-pages: [{ status: 401, internal-redirect: /found, as: target }]
+                      - { auth: sso, pool: app, error-pages: [{ status: 401, internal-redirect: /moved, as: target }] }
+                """)) {
+            service.respond(401, "", "Location: https://login.test/?rd=%2Fa");
+
+            HttpResponse<String> response = bed.send("POST", "/a", "data");
 
             assertThat(response.statusCode()).isEqualTo(302);
-            assertThat(response.headers().firstValue("location").orElseThrow())
-                    .matches("/oauth2/start\\?rd=(/|%2F)docs");
+            assertThat(response.headers().allValues("location")).containsExactly("https://login.test/?rd=%2Fa");
+            assertThat(bed.get("/b").headers().allValues("location")).containsExactly("/own");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void theServiceIsAskedOnceAboutARequestThatIsRedirectedInternally(Version version) throws Exception {
+        try (AuthTestbed bed = start(version, "path: /check, copy-headers: [role], client-headers: [set-cookie]", """
+                hosts:
+                  "*":
+                    auth: sso
+                    routes:
+                      - { match: { path: /index.php }, pool: app }
+                      - { match: { path: /admin }, auth: { all: [sso, { claims: { role: admin } }] }, pool: app }
+                      - { match: { path: /old }, internal-redirect: /admin }
+                      - { internal-redirect: /index.php }
+                """)) {
+            service.respond(200, "", "Role: guest", "Set-Cookie: s=new");
+
+            HttpResponse<String> response = bed.get("/blog");
+
+            assertThat(response.body()).isEqualTo("GET /index.php");
+            assertThat(saw(response, "role")).containsExactly("guest");
+            assertThat(response.headers().allValues("set-cookie")).containsExactly("s=new");
+            assertThat(service.requests()).hasSize(1);
+            assertThat(service.lastRequest().values("x-forwarded-uri")).containsExactly("/blog");
+            assertThat(bed.get("/old").statusCode()).isEqualTo(403);
+
+            service.respond(401, "");
+            assertThat(bed.get("/index.php").statusCode()).isEqualTo(401);
         }
     }
 
