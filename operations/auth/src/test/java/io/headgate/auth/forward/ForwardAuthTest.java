@@ -236,7 +236,8 @@ final class ForwardAuthTest {
 
     @Test
     void anErrorPageGetsTheServicesLocationUnlessItHasItsOwn() throws Exception {
-        try (AuthTestbed bed = start(Version.HTTP_2, "path: /check, responses: status, client-headers: [location]", """
+        try (AuthTestbed bed =
+                start(Version.HTTP_2, "path: /check, responses: status, client-headers: [location]", """
                 hosts:
                   "*":
                     routes:
@@ -261,7 +262,8 @@ final class ForwardAuthTest {
     @ParameterizedTest
     @EnumSource(Version.class)
     void theServiceIsAskedOnceAboutARequestThatIsRedirectedInternally(Version version) throws Exception {
-        try (AuthTestbed bed = start(version, "path: /check, copy-headers: [role], client-headers: [set-cookie]", """
+        try (AuthTestbed bed =
+                start(version, "path: /check, copy-headers: [role], client-headers: [set-cookie]", """
                 hosts:
                   "*":
                     auth: sso

@@ -86,6 +86,8 @@ final class HeaderEditsReader {
         if (name.equals("host")) {
             return "the host header cannot be changed here. Use rewrite.host.";
         }
-        return ReservedHeaders.isFraming(name) ? name + " is a connection or framing header, and cannot be changed" : null;
+        return ReservedHeaders.isFraming(name)
+                ? name + " is a connection or framing header, and cannot be changed"
+                : null;
     }
 }

@@ -1,7 +1,6 @@
 package io.headgate.importer.haproxy;
 
 import io.headgate.importer.output.OutputConfig;
-import io.headgate.importer.output.OutputMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,8 +33,7 @@ record HaproxyUsers(HaproxySection userlist, List<String> groups) {
                 .forEach(user -> user.entry().differs("Hash the password with htpasswd -B."));
         HaproxyDirective action = rule.action();
         String realm = action.is("auth realm") ? action.word(2) : rule.section().name();
-        OutputMap basic = OutputMap.of("file", users).put("realm", realm).put("keep-authorization", true);
-        return output.addAuthenticator(
-                name, OutputMap.of("basic", basic).source(userlist.header().entry()));
+        return output.addBasicAuthenticator(
+                name, users, realm, userlist.header().entry());
     }
 }

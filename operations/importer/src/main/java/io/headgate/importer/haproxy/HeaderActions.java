@@ -59,7 +59,7 @@ record HeaderActions(ProxyRule rule, SampleExpressions samples) {
     }
 
     private Optional<RuleEffect> assignment(String name, String format) {
-        Optional<ValueTemplate> value = samples.format(format.strip());
+        Optional<ValueTemplate> value = samples.headerValue(format.strip());
         boolean adds = rule.action().is("add-header");
         if (value.isPresent() && !value.get().toString().matches("[\\t -~]*")) {
             rule.line().entry().unsupported("Headgate accepts only printable ASCII in header values.");

@@ -138,6 +138,10 @@ final class RequestBranch {
         authenticators.put(users, authenticator);
     }
 
+    boolean hasUser() {
+        return !authenticators.isEmpty();
+    }
+
     boolean isAuthenticated(HaproxyUsers users) {
         return authenticators.containsKey(users);
     }

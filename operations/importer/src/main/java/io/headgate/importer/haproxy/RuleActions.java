@@ -37,8 +37,8 @@ final class RuleActions {
     private final BackendForwarding forwarding;
 
     RuleActions(HaproxyFile file, OutputConfig output, LocalReplies replies, BackendForwarding forwarding) {
-        this.output = output;
         this.file = file;
+        this.output = output;
         this.replies = replies;
         this.forwarding = forwarding;
     }

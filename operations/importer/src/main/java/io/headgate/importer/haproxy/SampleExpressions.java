@@ -7,12 +7,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Evaluates the sample expressions and log formats in one rule, for the requests on one branch. */
 record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirective line) {
+    private static final String USER = "auth.user";
     private static final Pattern CALL = Pattern.compile("([\\w.-]+)(?:\\(((?:'[^']*'|\"[^\"]*\"|[^)])*+)\\))?(?:,|$)");
     private static final Pattern FORMAT_ITEM = Pattern.compile("%%|%(?:\\{[^}]*})?(?:\\[(.*?)]|([a-zA-Z]+))");
     private static final Pattern REMOVES_PORT =
@@ -35,12 +37,28 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
 
     /** Returns the value of a log format such as {@code https://%[hdr(host)]}, if Headgate can produce it. */
     Optional<ValueTemplate> format(String format) {
+        return format(format, this::sample);
+    }
+
+    /** Returns the value of a header, which unlike a condition or a path may name the authenticated user. */
+    Optional<ValueTemplate> headerValue(String format) {
+        return format(
+                format,
+                expression -> expression.equals("http_auth_user") && branch.hasUser()
+                        ? FetchedSample.variable(USER)
+                        : sample(expression));
+    }
+
+    private Optional<ValueTemplate> format(String format, Function<String, FetchedSample> samples) {
         ValueTemplate result = ValueTemplate.EMPTY;
         int end = 0;
         for (MatchResult item : FORMAT_ITEM.matcher(format).results().toList()) {
             Optional<ValueTemplate> value = item.group().equals("%%")
                     ? Optional.of(ValueTemplate.literal("%"))
-                    : sample(item.group(1) != null ? item.group(1) : FORMAT_VARIABLES.getOrDefault(item.group(2), ""))
+                    : samples.apply(
+                                    item.group(1) != null
+                                            ? item.group(1)
+                                            : FORMAT_VARIABLES.getOrDefault(item.group(2), ""))
                             .template();
             if (value.isEmpty()) {
                 line.entry().unsupported("Headgate has no variable for " + item.group() + ".");
@@ -234,6 +252,11 @@ record SampleExpressions(HaproxyFile file, RequestBranch branch, HaproxyDirectiv
         if (fetch.endsWith("_cnt")) {
             return edited.map(value -> FetchedSample.constant(value instanceof FetchedSample.Absent ? 0 : 1))
                     .orElse(new FetchedSample.Count(name));
+        }
+        if (edited.flatMap(FetchedSample::template)
+                .filter(value -> value.uses(USER))
+                .isPresent()) {
+            return unavailable(name + " after it was set to the user");
         }
         if (edited.equals(Optional.of(FetchedSample.variable("host")))) {
             return new FetchedSample.Part(Subject.HOST, "", /* folded= */ true);

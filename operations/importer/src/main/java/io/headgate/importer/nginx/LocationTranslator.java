@@ -334,6 +334,11 @@ final class LocationTranslator {
         SymbolicRequest redirected = redirected(request);
         redirected.isErrorPage = true;
         redirected.trail.add(errorPage);
+        if (NginxAuthentication.isServicesLocation(request, errorPage.lastArg())) {
+            // An error page keeps the Location of the rejection that it replaces.
+            return adopt(
+                    errorPage, "login-redirect", redirected, new ResponseFilters(redirected).addTo(respond(status)));
+        }
         var translator = new LocationTranslator(redirected);
         var result =
                 new RewriteScript.Outcome.Return(errorPage, status, request.expand(errorPage, errorPage.lastArg()));

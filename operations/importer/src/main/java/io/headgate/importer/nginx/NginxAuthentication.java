@@ -5,23 +5,28 @@ import io.headgate.importer.nginx.LocationOrder.Role;
 import io.headgate.importer.nginx.LocationOrder.Selector;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
+import io.headgate.importer.output.OutputConfig;
 import io.headgate.importer.output.OutputMap;
 import io.headgate.importer.output.ValueTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Translates {@code auth_basic} and {@code auth_request} into authenticators, for one request. */
 final class NginxAuthentication {
-    private static final String RESPONSE_HEADER = "$upstream_http_";
+    private static final Pattern RESPONSE_HEADER = Pattern.compile("\\$upstream_http_(\\w+)");
 
     private final SymbolicRequest request;
     private final NginxScope scope;
+    private final OutputConfig output;
 
     NginxAuthentication(SymbolicRequest request) {
         this.request = request;
         scope = request.scope;
+        output = request.server.translation.output;
     }
 
     /**
@@ -58,12 +63,8 @@ final class NginxAuthentication {
         NginxDirective users = scope.use("auth_basic_user_file")
                 .orElseThrow(() -> new UntranslatableException(directive, "Add auth_basic_user_file."));
         String file = request.server.translation.file(fixed(users));
-        OutputMap basic = OutputMap.of("file", file);
-        if (!realm.isEmpty()) {
-            basic.put("realm", realm);
-        }
         request.identity.put(PathCaptures.unknown("$remote_user"), ValueTemplate.variable("auth.user"));
-        return Optional.of(add(realm, "basic", basic.put("keep-authorization", true), directive));
+        return Optional.of(output.addBasicAuthenticator(realm, file, realm, directive.entry()));
     }
 
     private String fixed(NginxDirective directive) {
@@ -86,8 +87,9 @@ final class NginxAuthentication {
         if (subrequest.denial != null) {
             throw new UntranslatableException(subrequest.denial.directive(), subrequest.denial.advice());
         }
-        scope.all("auth_request_set").forEach(set -> define(set, forward));
-        return add(directive.arg(0), "forward", forward, directive);
+        scope.all("auth_request_set").forEach(set -> ResponseFilters.attempt(() -> define(set, forward)));
+        return output.addAuthenticator(
+                directive.arg(0), OutputMap.of("forward", forward).source(directive.entry()));
     }
 
     /** Returns the subrequest after the script of its location. nginx skips the access phase for it. */
@@ -126,28 +128,53 @@ final class NginxAuthentication {
     /** Gives the variable of an {@code auth_request_set} its value, which conditions cannot test. */
     private void define(NginxDirective set, OutputMap forward) {
         String variable = set.arg(0).toLowerCase(Locale.ROOT);
-        String source = set.arg(1).toLowerCase(Locale.ROOT);
         ValueTemplate placeholder = PathCaptures.unknown(variable);
-        request.variables.put(variable.replace("$", ""), placeholder);
-        if (!source.matches("\\" + RESPONSE_HEADER + "\\w+")) {
-            set.entry().unsupported("Only the auth service's response headers are available.");
-            return;
+        try {
+            request.identity.put(placeholder, value(set, forward));
+            set.use();
+        } finally {
+            request.variables.put(variable.replace("$", ""), placeholder);
         }
-        set.use();
-        String header = source.substring(RESPONSE_HEADER.length()).replace('_', '-');
-        boolean goesToClient = header.equals("set-cookie")
-                && scope.all("add_header").stream()
-                        .anyMatch(add -> add.arg(0).equalsIgnoreCase(header)
-                                && add.arg(1).equalsIgnoreCase(variable));
-        if (goesToClient) {
-            forward.put("client-headers", List.of(header));
-        }
-        request.identity.put(
-                placeholder, goesToClient ? ValueTemplate.EMPTY : ValueTemplate.variable("auth.claim." + header));
     }
 
-    private String add(String name, String method, OutputMap settings, NginxDirective source) {
-        return request.server.translation.output.addAuthenticator(
-                name, OutputMap.of(method, settings).source(source.entry()));
+    private ValueTemplate value(NginxDirective set, OutputMap forward) {
+        Optional<String> header = responseHeader(set);
+        if (header.isEmpty()) {
+            ValueTemplate value = request.expand(set, set.arg(1));
+            PathCaptures.requireKnown(set, value);
+            return value;
+        }
+        if (!goesToClient(header.get(), set.arg(0))) {
+            return ValueTemplate.variable("auth.claim." + header.get());
+        }
+        forward.add("client-headers", header.get());
+        return ValueTemplate.EMPTY;
+    }
+
+    private boolean goesToClient(String header, String variable) {
+        return switch (header) {
+            case "set-cookie" ->
+                scope.all("add_header").stream()
+                        .anyMatch(add -> add.arg(0).equalsIgnoreCase(header)
+                                && add.arg(1).equalsIgnoreCase(variable));
+            case "location" ->
+                scope.all("error_page").stream().anyMatch(page -> page.lastArg().equalsIgnoreCase(variable));
+            default -> false;
+        };
+    }
+
+    /** Returns whether the target of an {@code error_page} is the auth service's {@code Location}. */
+    static boolean isServicesLocation(SymbolicRequest request, String target) {
+        return request.identity.containsKey(PathCaptures.unknown(target.toLowerCase(Locale.ROOT)))
+                && request.scope.all("auth_request_set").stream()
+                        .anyMatch(set -> set.arg(0).equalsIgnoreCase(target)
+                                && responseHeader(set).equals(Optional.of("location")));
+    }
+
+    /** Returns the name of the service's header that is the whole value of an {@code auth_request_set}. */
+    private static Optional<String> responseHeader(NginxDirective set) {
+        return Optional.of(RESPONSE_HEADER.matcher(set.arg(1).toLowerCase(Locale.ROOT)))
+                .filter(Matcher::matches)
+                .map(variable -> variable.group(1).replace('_', '-'));
     }
 }

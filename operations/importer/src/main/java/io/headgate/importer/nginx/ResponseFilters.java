@@ -262,14 +262,8 @@ final class ResponseFilters {
             return Optional.empty();
         }
         int status = as.matches("=.+") ? NginxValues.number(page, as.substring(1)) : 0;
-        if (ValueTemplate.variable("auth.claim.location").equals(request.identity.get(PathCaptures.unknown(target)))) {
-            throw new UntranslatableException(
-                    page,
-                    "Clients get the 401. Let the auth service redirect them, with responses: pass. Authelia does so"
-                            + " at /api/authz/forward-auth.");
-        }
         var location = new LocationTranslator(request);
-        if (target.matches("(?s)(https?|\\$scheme):.*")) {
+        if (target.matches("(?s)(https?|\\$scheme):.*") || NginxAuthentication.isServicesLocation(request, target)) {
             int redirect = RewriteScript.isRedirect(status) ? status : 302;
             return Optional.of(entry.put("internal-redirect", location.redirectTarget(page, redirect))
                     .put("as", "target"));

@@ -9,6 +9,8 @@ import java.util.Map;
 
 /** The Headgate configuration that an importer builds. Confined to one import. */
 public final class OutputConfig {
+    private static final int MAX_REALM_LENGTH = 256;
+
     private final OutputMap document = new OutputMap();
     private final Map<String, UniqueNames> names = new HashMap<>();
     private final Map<OutputMap, String> issuers = new HashMap<>();
@@ -47,6 +49,22 @@ public final class OutputConfig {
         // As the value of auth, these words turn authentication off.
         String name = preferredName.matches("(?i)\\W*(off|false)\\W*") ? "auth" : preferredName;
         return authenticators.computeIfAbsent(authenticator, _ -> add("authenticators", name, authenticator));
+    }
+
+    /** Returns the name of a Basic authenticator that, like all other proxies, forwards the credentials. */
+    public String addBasicAuthenticator(String preferredName, String file, String realm, Ledger.Entry source) {
+        OutputMap basic = OutputMap.of("file", file);
+        String printable =
+                realm.substring(0, Math.min(realm.length(), MAX_REALM_LENGTH)).replaceAll("[^ -~]", "?");
+        if (!printable.equals(realm)) {
+            source.differs("A realm has at most " + MAX_REALM_LENGTH + " printable ASCII characters. Edit realm.");
+        }
+        if (!printable.isEmpty()) {
+            basic.put("realm", printable);
+        }
+        return addAuthenticator(
+                preferredName,
+                OutputMap.of("basic", basic.put("keep-authorization", true)).source(source));
     }
 
     /**

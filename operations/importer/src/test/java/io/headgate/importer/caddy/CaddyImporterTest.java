@@ -65,6 +65,7 @@ final class CaddyImporterTest {
                 "route {; request_header Authorization x; basic_auth {; admin $2a$14$hash; }; }",
                 "forward_auth auth:9091 {; uri /verify; header_up X-Time {time.now}; }",
                 "forward_auth auth:9091 {; uri /verify; method POST; }",
+                "forward_auth auth:9091 {; uri /; @ok status 200; handle_response @ok {; redir * /a; }; }",
                 "rate_limit {; zone all; }",
                 "templates",
                 "@blocked remote_ip {$UNSET}; respond @blocked 403",
@@ -115,6 +116,15 @@ final class CaddyImporterTest {
                         "auth: authelia-9091",
                         "path: { template: /api/authz/forward-auth${?query} }",
                         "copy-headers: { remote-user: remote-user, x-groups: remote-groups }");
+    }
+
+    @Test
+    void theRedirectToOauth2ProxysLoginBecomesAnErrorPage() throws IOException {
+        Imported imported = site("forward_auth sso:4180 {; uri /oauth2/auth; @error status 401;"
+                + " handle_response @error {; redir * /oauth2/sign_in?rd={uri}; }; }; reverse_proxy app:3000");
+
+        assertThat(imported.result().isSuccess()).isTrue();
+        assertThat(imported.output()).contains("auth: sso-4180", "{ status: 401, internal-", "sign_in?rd=${uri}");
     }
 
     @Test

@@ -159,6 +159,24 @@ final class HaproxyImporterTest {
     }
 
     @Test
+    void headersMayNameTheUserButConditionsCannotTestThem() throws IOException {
+        String source = """
+            userlist a
+            listen app
+              mode http
+              bind :80
+              http-request auth unless { http_auth(a) }
+              http-request set-header X-User %[http_auth_user]
+              server z 10.0.0.9:80
+            """;
+
+        assertThat(translate(source).output()).contains("x-user: { template: \"${auth.user}\" }");
+        assertThat(translate(source + "  http-request deny if { hdr(X-User) bob }\n")
+                        .output())
+                .doesNotContain("pool: app");
+    }
+
+    @Test
     void aTcpListenerDoesNotRelayToABackendThatAuthenticates() throws IOException {
         Imported imported = translate("""
             userlist people

@@ -271,7 +271,7 @@ final class NginxImporterTest {
     }
 
     @Test
-    void theConfigurationForAutheliaLacksOnlyItsRedirect() throws IOException {
+    void theConfigurationForAutheliaRedirectsToItsPortal() throws IOException {
         ImportResult result = imported("""
                 set $upstream_authelia http://authelia:9091/api/authz/auth-request;
                 location /internal/authelia/authz {
@@ -290,10 +290,36 @@ final class NginxImporterTest {
                 """.formatted(PASS));
 
         assertThat(result.isSuccess()).isTrue();
-        assertThat(reported(result, Verdict.UNSUPPORTED)).contains("error_page 401 =302 $redirection_url");
+        assertThat(reported(result, Verdict.UNSUPPORTED)).isEmpty();
         assertThat(output(result))
+                .contains("client-headers: [location]", "internal-redirect: { route: login-redirect }, as: target")
+                .contains("respond: { status: 302 }")
                 .contains("path: /api/authz/auth-request host: \"authelia:9091\"", "timeout: 4m")
                 .contains("auth: internal-authelia-authz");
+    }
+
+    @Test
+    void theLoginUrlMayUseAVariableOfAuthRequestSet() throws IOException {
+        ImportResult result = imported("""
+                location = /check { %s }
+                location / {
+                    auth_request /check;
+                    auth_request_set $target_url https://$host$request_uri;
+                    error_page 401 =302 https://login.test/?rd=$target_url;
+                    %1$s
+                }
+                """.formatted(PASS));
+
+        assertThat(reported(result, Verdict.UNSUPPORTED)).isEmpty();
+        assertThat(output(result)).contains("https://login.test/?rd=https://${host}${uri}");
+    }
+
+    @Test
+    void aRealmBecomesAscii() throws IOException {
+        ImportResult result = imported("location / { auth_basic Büro; auth_basic_user_file u; %s }".formatted(PASS));
+
+        assertThat(result.isSuccess()).isTrue();
+        assertThat(output(result)).contains("realm: \"B?ro\"");
     }
 
     @ParameterizedTest

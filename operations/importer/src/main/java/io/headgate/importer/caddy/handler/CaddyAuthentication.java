@@ -14,11 +14,36 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Translates {@code basic_auth} and {@code forward_auth} into authenticators. Both methods return the authenticator's
- * name, and throw {@link NoEquivalentException} if there is no exact one. Stateless.
+ * Translates {@code basic_auth} and {@code forward_auth} into authenticators. {@link #basic} and {@link #forward} return
+ * the authenticator's name, and throw {@link NoEquivalentException} if there is no exact one. Stateless.
  */
 final class CaddyAuthentication {
     private static final String DEFAULT_REALM = "restricted";
+
+    /** The options {@code @error status 401} and <code>handle_response @error { redir * URL }</code>. */
+    private record LoginRedirect(CaddyDirective matcher, CaddyDirective handler) {
+        static Optional<LoginRedirect> of(CaddyDirective forwardAuth) {
+            List<CaddyDirective> handlers = forwardAuth.children("handle_response");
+            if (handlers.size() != 1 || handlers.getFirst().args().size() != 1) {
+                return Optional.empty();
+            }
+            CaddyDirective handler = handlers.getFirst();
+            List<CaddyDirective> steps = handler.children();
+            boolean onlyRedirects = steps.size() == 1
+                    && String.join(" ", steps.getFirst().words()).startsWith("redir * ");
+            return forwardAuth.children(handler.arg(0)).stream()
+                    .filter(matcher -> onlyRedirects && matcher.args().equals(List.of("status", "401")))
+                    .findFirst()
+                    .map(matcher -> new LoginRedirect(matcher, handler));
+        }
+
+        /** Returns the {@code redir} without its matcher. */
+        CaddyDirective redir() {
+            CaddyDirective redir = handler.children().getFirst();
+            return new CaddyDirective(
+                    redir.name(), redir.args().subList(1, redir.args().size()), List.of(), redir.entry());
+        }
+    }
 
     private CaddyAuthentication() {}
 
@@ -31,8 +56,7 @@ final class CaddyAuthentication {
         directive.translated();
         directive.entry().differs("Move its users to " + file + ", one NAME:HASH per line. A hash starts with $2.");
         String realm = directive.args().size() > 1 ? directive.arg(1) : DEFAULT_REALM;
-        OutputMap basic = OutputMap.of("file", file).put("realm", realm).put("keep-authorization", true);
-        return context.authenticator(realm, OutputMap.of("basic", basic).source(directive.entry()));
+        return context.output().addBasicAuthenticator(realm, file, realm, directive.entry());
     }
 
     static String forward(CaddyDirective directive, ChainState state, SiteContext context) {
@@ -51,15 +75,31 @@ final class CaddyAuthentication {
         } else if (!copied.isEmpty()) {
             forward.put("copy-headers", copied.keySet());
         }
-        return context.authenticator(
-                String.valueOf(forward.get("pool")),
-                OutputMap.of("forward", forward).source(directive.entry()));
+        return context.output()
+                .addAuthenticator(
+                        String.valueOf(forward.get("pool")),
+                        OutputMap.of("forward", forward).source(directive.entry()));
+    }
+
+    /** Returns the error page for a {@code forward_auth} that redirects to a login if its service responds with 401. */
+    static Optional<OutputMap> loginPage(CaddyDirective directive, ChainState state) {
+        return LoginRedirect.of(directive).map(login -> {
+            login.handler().entry().differs("It also applies to a 401 of Headgate's own, such as that of basic_auth.");
+            return OutputMap.of("status", 401)
+                    .put("internal-redirect", ChainOutcome.target(StaticResponses.redirect(login.redir(), state)))
+                    .put("as", "target");
+        });
     }
 
     /** Returns the settings for the request to the service, which Caddy makes with {@code reverse_proxy}. */
     private static OutputMap service(CaddyDirective directive, ChainState state, SiteContext context) {
         List<CaddyDirective> options = new ArrayList<>(directive.children());
         options.removeIf(option -> option.name().matches("uri|copy_headers"));
+        LoginRedirect.of(directive).ifPresent(login -> {
+            options.removeAll(List.of(login.matcher(), login.handler()));
+            login.matcher().translated();
+            login.handler().translated();
+        });
         if (options.stream().anyMatch(option -> option.name().matches("header_down|rewrite|replace_status"))) {
             throw new NoEquivalentException("Headgate does not edit the auth service's response, and has one uri.");
         }

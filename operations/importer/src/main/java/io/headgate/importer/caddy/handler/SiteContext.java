@@ -56,8 +56,8 @@ public final class SiteContext {
         return order;
     }
 
-    String authenticator(String preferredName, OutputMap authenticator) {
-        return output.addAuthenticator(preferredName, authenticator);
+    OutputConfig output() {
+        return output;
     }
 
     /** Returns the file for the accounts of a {@code basic_auth}, whose hashes must not appear in the output. */

@@ -171,21 +171,8 @@ public final class SiteTranslator {
                 new PhpFastcgi(directive, state, context, this::routesLikeDirectory)
                         .translate()
                         .map(end -> guarded(end, state));
-            case "basic_auth", "basicauth" -> {
-                String authenticator = CaddyAuthentication.basic(directive, state, context);
-                if (!errorHandlers.isEmpty()) {
-                    directive.entry().differs("handle_errors does not apply to its 401.");
-                }
-                yield Optional.of(behind(authenticator, state, forks));
-            }
-            case "forward_auth" -> {
-                String authenticator = CaddyAuthentication.forward(directive, state, context);
-                OutputMap next = run(state.copy(), forks + 1).body();
-                if (next.has("files") || next.has("cgi")) {
-                    state.repeatCopiedHeaders();
-                }
-                yield Optional.of(behind(authenticator, state, forks));
-            }
+            case "basic_auth", "basicauth" -> Optional.of(ChainOutcome.of(basicAuth(directive, state, forks)));
+            case "forward_auth" -> Optional.of(ChainOutcome.of(forwardAuth(directive, state, forks)));
             case "metrics", "acme_server" -> {
                 directive.unsupported("Headgate serves its metrics on the admin listener, and is no ACME server.");
                 yield Optional.of(ChainOutcome.of(StaticResponses.notTranslated(directive)));
@@ -197,13 +184,33 @@ public final class SiteTranslator {
         };
     }
 
+    private OutputMap basicAuth(CaddyDirective directive, ChainState state, int forks) {
+        String authenticator = CaddyAuthentication.basic(directive, state, context);
+        if (!errorHandlers.isEmpty()) {
+            directive.entry().differs("handle_errors does not apply to its 401.");
+        }
+        return behind(authenticator, state, forks);
+    }
+
+    private OutputMap forwardAuth(CaddyDirective directive, ChainState state, int forks) {
+        String authenticator = CaddyAuthentication.forward(directive, state, context);
+        Optional<OutputMap> loginPage = CaddyAuthentication.loginPage(directive, state.copy());
+        OutputMap next = run(state.copy(), forks + 1).body();
+        if (next.has("files") || next.has("cgi")) {
+            state.repeatCopiedHeaders();
+        }
+        OutputMap route = behind(authenticator, state, forks);
+        loginPage.filter(_ -> route.has("auth")).ifPresent(page -> route.add("error-pages", page));
+        return route;
+    }
+
     /** Runs the rest of the chain, and authenticates before all of it, including its tests of files and its errors. */
-    private ChainOutcome behind(String authenticator, ChainState state, int forks) {
+    private OutputMap behind(String authenticator, ChainState state, int forks) {
         OutputMap route = run(state, forks + 1).route().copy();
         if (!route.has("drop")) {
             OutputConfig.requireFirst(route, authenticator);
         }
-        return ChainOutcome.of(route);
+        return route;
     }
 
     /** Whether a request for an index file of this name passes the same handlers as one for its directory. */
