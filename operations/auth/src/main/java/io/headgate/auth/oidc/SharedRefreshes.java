@@ -36,17 +36,17 @@ final class SharedRefreshes implements AutoCloseable {
 
     private static final String ROOT = "/headgate/oidc/";
 
-    /** A request waits this long for a call of the store, and then refreshes without it. */
-    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(1);
-
-    private static final Duration CLAIM_TIMEOUT = ProviderClient.TIMEOUT.plus(STORE_TIMEOUT);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Callable<Store> connector;
     private final SessionCipher cipher;
     private final InstantSource clock;
     private final Function<Session, TokenResult> provider;
+    private final Timeouts timeouts;
     private final BlockingCalls calls = new BlockingCalls("oidc-store", OidcLimits.STORE_CALLS);
+
+    /** Set when a claim gets no response, and cleared by any call that does. */
+    private volatile boolean isStoreDown;
 
     /** Guards the fields below. Only the threads of {@link #calls} and of {@link #close} wait for it. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -56,6 +56,18 @@ final class SharedRefreshes implements AutoCloseable {
 
     private @Nullable Store store;
     private boolean isClosed;
+
+    /**
+     * The waits before a node refreshes on its own.
+     *
+     * @param store for a response of the store. It must outlast a busy store, because a second refresh ends a session
+     * @param outage replaces {@code store} while the store is known to be down
+     * @param claim for the node that has claimed the refresh
+     */
+    record Timeouts(Duration store, Duration outage, Duration claim) {
+        static final Timeouts DEFAULT =
+                new Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(1), ProviderClient.TIMEOUT.plusSeconds(5));
+    }
 
     /** The state of a key after an attempt to claim it. */
     private sealed interface Claim {
@@ -73,11 +85,13 @@ final class SharedRefreshes implements AutoCloseable {
             Callable<Store> connector,
             SessionCipher cipher,
             InstantSource clock,
-            Function<Session, TokenResult> provider) {
+            Function<Session, TokenResult> provider,
+            Timeouts timeouts) {
         this.connector = connector;
         this.cipher = cipher;
         this.clock = clock;
         this.provider = provider;
+        this.timeouts = timeouts;
     }
 
     /** Connects in the background, so that the first refresh does not spend its timeout on that. */
@@ -91,16 +105,16 @@ final class SharedRefreshes implements AutoCloseable {
         long heldRevision = 0;
         long heldSinceNanos = System.nanoTime();
         while (true) {
-            long abandoned = System.nanoTime() - heldSinceNanos > CLAIM_TIMEOUT.toNanos() ? heldRevision : 0;
+            long abandoned = System.nanoTime() - heldSinceNanos > timeouts.claim().toNanos() ? heldRevision : 0;
             CompletableFuture<Claim> attempt = call(() -> claim(key, abandoned), new Claim.Unknown());
-            Claim claim = attempt.copy()
-                    .completeOnTimeout(new Claim.Unknown(), STORE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-            if (claim instanceof Claim.Held(var revision)) {
-                if (revision != heldRevision) {
-                    heldRevision = revision;
-                    heldSinceNanos = System.nanoTime();
-                }
+            Claim claim = await(attempt);
+            if (claim instanceof Claim.Held(var revision) && revision != heldRevision) {
+                heldRevision = revision;
+                heldSinceNanos = System.nanoTime();
+            }
+            // A claim that has been seen stays valid when the store stops responding.
+            boolean wasHeld = heldRevision != 0 && abandoned == 0;
+            if (claim instanceof Claim.Held || (claim instanceof Claim.Unknown && wasHeld)) {
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
                 continue;
             }
@@ -115,6 +129,17 @@ final class SharedRefreshes implements AutoCloseable {
             var _ = attempt.thenCompose(late -> call(() -> publish(key, late, result), false));
             return result;
         }
+    }
+
+    private Claim await(CompletableFuture<Claim> attempt) {
+        Duration timeout = isStoreDown ? timeouts.outage() : timeouts.store();
+        Claim claim = attempt.copy()
+                .completeOnTimeout(new Claim.Unknown(), timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (claim instanceof Claim.Unknown) {
+            isStoreDown = true;
+        }
+        return claim;
     }
 
     /** @param abandoned the revision of a claim that may be taken over; 0 for none */
@@ -144,7 +169,10 @@ final class SharedRefreshes implements AutoCloseable {
     private <T> CompletableFuture<T> call(Callable<T> work, T otherwise) {
         return calls.start(
                 () -> switch (Attempt.at(work)) {
-                    case Attempt.Made<T>(var result) -> result;
+                    case Attempt.Made<T>(var result) -> {
+                        isStoreDown = false;
+                        yield result;
+                    }
                     case Attempt.Failed<T>(var why) -> {
                         LOG.debug("Cannot coordinate refreshes through the store: {}", why);
                         yield otherwise;
@@ -185,19 +213,33 @@ final class SharedRefreshes implements AutoCloseable {
         }
     }
 
-    /** Disconnects in the background, because that revokes the leases and so waits for the store. */
+    /**
+     * Disconnects in the background once the leases have expired. Disconnecting earlier would revoke them, and delete
+     * the results that other nodes and the next authenticator still need after a reload or a handover.
+     */
     @Override
     public void close() {
         Thread.ofVirtual().name("oidc-store").start(() -> {
-            lock.lock();
-            try {
+            for (long nanos = closeIfExpired(); nanos > 0; nanos = closeIfExpired()) {
+                LockSupport.parkNanos(nanos);
+            }
+        });
+    }
+
+    /** Returns the nanoseconds until the last lease expires; 0 if it has disconnected. */
+    private long closeIfExpired() {
+        lock.lock();
+        try {
+            long leftNanos = leases.isEmpty() ? 0 : leases.getLast().leftNanos();
+            if (leftNanos == 0) {
                 isClosed = true;
                 if (store != null) {
                     store.close();
                 }
-            } finally {
-                lock.unlock();
             }
-        });
+            return leftNanos;
+        } finally {
+            lock.unlock();
+        }
     }
 }

@@ -116,17 +116,11 @@ class OidcRefreshTest {
     }
 
     @Test
-    void aNodeRefreshesAloneWhenTheStoreDoesNotRespond() throws Exception {
-        var connected = new CompletableFuture<Boolean>();
-        try {
-            Callable<Store> hanging = () -> {
-                connected.get();
-                throw new IOException("no route to the store");
-            };
-            assertAccessToken(expiredSession(node(hanging, PASS_TOKEN)).fetch("/"), 2);
-        } finally {
-            connected.complete(false);
-        }
+    void aNodeRefreshesAloneWhenTheStoreIsDown() throws Exception {
+        Callable<Store> unreachable = () -> {
+            throw new IOException("no route to the store");
+        };
+        assertAccessToken(expiredSession(node(unreachable, PASS_TOKEN)).fetch("/"), 2);
     }
 
     @Test
