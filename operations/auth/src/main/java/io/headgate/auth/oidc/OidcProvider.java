@@ -37,13 +37,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Redeems and revokes grants at the provider, and verifies the tokens that it returns. Thread-safe. */
 final class OidcProvider implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(OidcProvider.class);
-
     /** The lifetime of an access token that comes without {@code expires_in}. */
     private static final Duration DEFAULT_LIFETIME = Duration.ofMinutes(5);
 
@@ -335,10 +331,7 @@ final class OidcProvider implements AutoCloseable {
     }
 
     private void report(String failure, String advice) {
-        String message = failure + ". " + advice;
-        if (!message.equals(problem.getAndSet(message))) {
-            LOG.warn("Authenticator {}: {}", config.name(), message);
-        }
+        problem.set(failure + ". " + advice);
     }
 
     @Nullable
