@@ -2,7 +2,6 @@ package io.headgate.auth;
 
 import io.headgate.auth.spi.AuthDecision;
 import io.headgate.auth.spi.Authenticator;
-import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.message.HeaderEdits;
 import java.util.ArrayList;
@@ -75,10 +74,8 @@ final class AuthAttempt {
         grants.subList(count, grants.size()).clear();
     }
 
-    /** Returns the user of the latest grant, or null. */
-    @Nullable
-    AuthenticatedUser user() {
-        return grants.isEmpty() ? null : grants.getLast().user();
+    AuthDecision.@Nullable Allow latestGrant() {
+        return grants.isEmpty() ? null : grants.getLast();
     }
 
     /** Gives an allowed request its user and identity headers. */

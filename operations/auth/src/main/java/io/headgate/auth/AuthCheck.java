@@ -7,7 +7,6 @@ import io.headgate.auth.spi.Authenticator;
 import io.headgate.configuration.compile.MatchCompiler;
 import io.headgate.configuration.filter.auth.AuthCondition;
 import io.headgate.configuration.model.MatchConfig.CertificateMatch;
-import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
@@ -24,9 +23,6 @@ interface AuthCheck {
     /** The client's address or certificate does not match. */
     AuthDecision.Deny CLIENT_FORBIDDEN =
             new AuthDecision.Deny(LocalResponse.error(403, AuthDecision.FORBIDDEN), /* hasCredentials= */ false);
-
-    /** The user lacks a claim. */
-    AuthDecision.Deny USER_FORBIDDEN = new AuthDecision.Deny(CLIENT_FORBIDDEN.response(), /* hasCredentials= */ true);
 
     /** Returns null if the condition holds, and otherwise the decision that is in the way, which may be pending. */
     @Nullable
@@ -127,11 +123,11 @@ interface AuthCheck {
         Predicate<String> isAccepted =
                 accepted.stream().map(AuthCheck::claimTest).reduce(_ -> false, Predicate::or);
         return (_, attempt) -> {
-            AuthenticatedUser user = attempt.user();
-            if (user == null) {
+            AuthDecision.Allow grant = attempt.latestGrant();
+            if (grant == null) {
                 return CLIENT_FORBIDDEN;
             }
-            return user.claim(claim).stream().anyMatch(isAccepted) ? null : USER_FORBIDDEN;
+            return grant.user().claim(claim).stream().anyMatch(isAccepted) ? null : grant.withoutClaim();
         };
     }
 

@@ -271,6 +271,7 @@ authenticators:
       client-id: dashboard
       client-secret-file: eab.key
       scopes: [openid, email]
+      prompt: consent
       callback: /login/callback
       logout: /login/logout
       after-logout: /goodbye

@@ -34,6 +34,7 @@ public final class JwtAuthenticator implements Authenticator {
     private final HeaderEdits tokenRemoval;
     private final HeaderEdits responseEdits;
     private final AuthDecision noToken;
+    private final AuthDecision.Deny insufficientScope;
     private final Semaphore waiting = new Semaphore(MAX_WAITING_REQUESTS);
 
     /** Null if the keys come from a file. */
@@ -54,8 +55,9 @@ public final class JwtAuthenticator implements Authenticator {
         responseEdits = config.token().part() == TokenSource.Part.QUERY
                 ? HeaderEdits.NONE.add("cache-control", "private")
                 : HeaderEdits.NONE;
-        noToken =
-                new AuthDecision.Deny(challenge(config.name(), AuthDecision.REQUIRED, ""), /* hasCredentials= */ false);
+        noToken = new AuthDecision.Deny(challenge(401, AuthDecision.REQUIRED, ""), /* hasCredentials= */ false);
+        insufficientScope = new AuthDecision.Deny(
+                challenge(403, AuthDecision.FORBIDDEN, ", error=\"insufficient_scope\""), /* hasCredentials= */ true);
         provider = config.keys() instanceof KeySource.Provider(var jwks, var authorities)
                 ? new ProviderKeys(config.name(), config.issuer(), jwks, new ProviderClient(authorities), services)
                 : null;
@@ -149,19 +151,19 @@ public final class JwtAuthenticator implements Authenticator {
     }
 
     private AuthDecision.Allow allow(Result.Valid token) {
-        AuthenticatedUser user = JwtClaims.user(JwtClaims.flatten(token.claims()), config.userClaim());
+        AuthenticatedUser user = JwtClaims.user(token.claims(), config.userClaim());
         return new AuthDecision.Allow(
-                user, tokenRemoval.then(JwtClaims.headers(config.headers(), token.claims())), responseEdits);
+                user, tokenRemoval.then(JwtClaims.headers(config.headers(), user)), responseEdits, insufficientScope);
     }
 
     private AuthDecision deny(String error, String description) {
         String parameters = ", error=\"" + error + "\", error_description=\"" + description + "\"";
-        return new AuthDecision.Deny(
-                challenge(config.name(), AuthDecision.INVALID, parameters), /* hasCredentials= */ true);
+        return new AuthDecision.Deny(challenge(401, AuthDecision.INVALID, parameters), /* hasCredentials= */ true);
     }
 
-    private static LocalResponse challenge(String realm, String reason, String parameters) {
-        return LocalResponse.error(401, reason).with("www-authenticate", "Bearer realm=\"" + realm + "\"" + parameters);
+    private LocalResponse challenge(int status, String reason, String parameters) {
+        return LocalResponse.error(status, reason)
+                .with("www-authenticate", "Bearer realm=\"" + config.name() + "\"" + parameters);
     }
 
     @Override

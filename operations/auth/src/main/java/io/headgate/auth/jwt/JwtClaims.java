@@ -4,10 +4,11 @@ import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.message.HeaderEdits;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the claims of a verified token into a user, and into headers for endpoints. Stateless. */
@@ -18,37 +19,38 @@ public final class JwtClaims {
     private JwtClaims() {}
 
     /**
-     * Flattens parsed JSON: {@code {"a": {"b": [1, true]}}} becomes the claim {@code a.b} with the values {@code 1} and
-     * {@code true}. Nulls and empty arrays give no claim.
+     * Returns the user with the flattened claims of parsed JSON: {@code {"a": {"b": [1, true]}}} becomes the claim
+     * {@code a.b} with the values {@code 1} and {@code true}. Nulls and empty arrays give no claim. The user's name is
+     * empty unless {@code userClaim} has one value.
      */
-    public static Map<String, List<String>> flatten(Map<String, Object> claims) {
-        return flatten(claims, UnaryOperator.identity());
-    }
-
-    /** @param element encodes each value that is inside an array */
-    private static Map<String, List<String>> flatten(Map<String, Object> claims, UnaryOperator<String> element) {
+    public static AuthenticatedUser user(Map<String, Object> claims, String userClaim) {
         Map<String, List<String>> flat = new LinkedHashMap<>();
-        claims.forEach((name, value) -> collect(name, value, /* isInArray= */ false, element, flat));
+        Set<String> arrays = new HashSet<>();
+        claims.forEach((name, value) -> collect(name, value, /* isInArray= */ false, flat, arrays));
         flat.replaceAll((_, values) -> List.copyOf(values));
-        return flat;
+        List<String> names = flat.getOrDefault(userClaim, List.of());
+        return new AuthenticatedUser(names.size() == 1 ? names.getFirst() : "", flat, arrays);
     }
 
     private static void collect(
             String name,
             @Nullable Object value,
             boolean isInArray,
-            UnaryOperator<String> element,
-            Map<String, List<String>> flat) {
+            Map<String, List<String>> flat,
+            Set<String> arrays) {
         if (value == null || name.length() > MAX_NAME_LENGTH) {
             return;
         }
         switch (value) {
             case Map<?, ?> object ->
-                object.forEach((key, member) -> collect(name + "." + key, member, isInArray, element, flat));
-            case List<?> array -> array.forEach(item -> collect(name, item, /* isInArray= */ true, element, flat));
-            default ->
-                flat.computeIfAbsent(name, _ -> new ArrayList<>())
-                        .add(isInArray ? element.apply(text(value)) : text(value));
+                object.forEach((key, member) -> collect(name + "." + key, member, isInArray, flat, arrays));
+            case List<?> array -> array.forEach(item -> collect(name, item, /* isInArray= */ true, flat, arrays));
+            default -> {
+                flat.computeIfAbsent(name, _ -> new ArrayList<>()).add(text(value));
+                if (isInArray) {
+                    arrays.add(name);
+                }
+            }
         }
     }
 
@@ -58,29 +60,19 @@ public final class JwtClaims {
                 : scalar.toString();
     }
 
-    /** Returns the user with these flattened claims. Its name is empty unless {@code userClaim} has one value. */
-    public static AuthenticatedUser user(Map<String, List<String>> claims, String userClaim) {
-        List<String> names = claims.getOrDefault(userClaim, List.of());
-        return new AuthenticatedUser(names.size() == 1 ? names.getFirst() : "", claims);
-    }
-
     /**
-     * Returns edits that set each header to the values of its claim, joined by commas, or remove it if there are none.
-     * A comma inside an array's element is escaped, so that endpoints do not take the group {@code x,admin} for two.
+     * Returns edits that set each header to its claim, or remove it if the user lacks that claim.
      *
      * @param headers the claim for each header
-     * @param claims parsed JSON
      */
-    public static HeaderEdits headers(Map<String, String> headers, Map<String, Object> claims) {
-        Map<String, List<String>> flat = flatten(claims, element -> element.replace(",", "%2C"));
+    public static HeaderEdits headers(Map<String, String> headers, AuthenticatedUser user) {
         Map<String, String> set = new LinkedHashMap<>();
         List<String> remove = new ArrayList<>();
         headers.forEach((header, claim) -> {
-            List<String> values = flat.getOrDefault(claim, List.of());
-            if (values.isEmpty()) {
+            if (user.claim(claim).isEmpty()) {
                 remove.add(header);
             } else {
-                set.put(header, AuthenticatedUser.headerValue(String.join(",", values)));
+                set.put(header, user.claimHeader(claim));
             }
         });
         return new HeaderEdits(set, List.of(), remove);

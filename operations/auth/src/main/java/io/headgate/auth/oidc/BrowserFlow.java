@@ -9,6 +9,7 @@ import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.util.URLUtils;
 import com.nimbusds.openid.connect.sdk.AuthenticationRequest;
 import com.nimbusds.openid.connect.sdk.LogoutRequest;
+import com.nimbusds.openid.connect.sdk.Prompt;
 import io.headgate.auth.jwt.JwtClaims;
 import io.headgate.auth.oidc.OidcCookies.StoredLogin;
 import io.headgate.auth.oidc.SessionCipher.Decrypted;
@@ -78,9 +79,8 @@ final class BrowserFlow {
     }
 
     private AuthDecision.Allow allow(Session session, List<String> setCookies) {
-        Map<String, Object> claims = session.claims();
-        AuthenticatedUser user = JwtClaims.user(JwtClaims.flatten(claims), config.userClaim());
-        HeaderEdits request = JwtClaims.headers(config.headers(), claims);
+        AuthenticatedUser user = JwtClaims.user(session.claims(), config.userClaim());
+        HeaderEdits request = JwtClaims.headers(config.headers(), user);
         String header = config.accessTokenHeader();
         String token = session.accessToken();
         if (header != null && token != null) {
@@ -126,11 +126,13 @@ final class BrowserFlow {
 
     AuthDecision redirectToProvider(BrowserRequest request, ProviderMetadata provider, Instant now) {
         PendingLogin login = PendingLogin.start(request.target(), now);
+        String prompt = config.prompt();
         URI url = new AuthenticationRequest.Builder(
                         ResponseType.CODE, Scope.parse(config.scopes()), clientId(), callbackUrl(request))
                 .endpointURI(provider.authorization())
                 .state(login.state())
                 .nonce(login.nonce())
+                .prompt(prompt == null ? null : new Prompt(prompt))
                 .codeChallenge(login.verifier(), CodeChallengeMethod.S256)
                 .build()
                 .toURI();

@@ -60,7 +60,9 @@ public final class OidcAuthenticator implements Authenticator {
         flow = new BrowserFlow(config, cipher);
         provider = new OidcProvider(config, services);
         Callable<Store> store = services.store();
-        shared = store == null ? null : new SharedRefreshes(store, cipher, clock, provider::refresh, SharedRefreshes.Timeouts.DEFAULT);
+        shared = store == null
+                ? null
+                : new SharedRefreshes(store, cipher, clock, provider::refresh, SharedRefreshes.Timeouts.DEFAULT);
         refresher = new SessionRefresher(shared == null ? provider::refresh : shared::refresh, clock);
     }
 

@@ -105,7 +105,8 @@ final class SharedRefreshes implements AutoCloseable {
         long heldRevision = 0;
         long heldSinceNanos = System.nanoTime();
         while (true) {
-            long abandoned = System.nanoTime() - heldSinceNanos > timeouts.claim().toNanos() ? heldRevision : 0;
+            long abandoned =
+                    System.nanoTime() - heldSinceNanos > timeouts.claim().toNanos() ? heldRevision : 0;
             CompletableFuture<Claim> attempt = call(() -> claim(key, abandoned), new Claim.Unknown());
             Claim claim = await(attempt);
             if (claim instanceof Claim.Held(var revision) && revision != heldRevision) {

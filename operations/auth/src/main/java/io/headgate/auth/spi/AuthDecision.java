@@ -22,8 +22,17 @@ public sealed interface AuthDecision {
      *
      * @param request the edits of the headers that the endpoint gets
      * @param response the edits of the headers that the client gets, such as a refreshed cookie
+     * @param withoutClaim the decision if the user lacks a claim that the route requires
      */
-    record Allow(AuthenticatedUser user, HeaderEdits request, HeaderEdits response) implements AuthDecision {}
+    record Allow(AuthenticatedUser user, HeaderEdits request, HeaderEdits response, Deny withoutClaim)
+            implements AuthDecision {
+        private static final Deny USER_FORBIDDEN =
+                new Deny(LocalResponse.error(403, FORBIDDEN), /* hasCredentials= */ true);
+
+        public Allow(AuthenticatedUser user, HeaderEdits request, HeaderEdits response) {
+            this(user, request, response, USER_FORBIDDEN);
+        }
+    }
 
     /**
      * The client is not authenticated, and gets {@code response} unless another alternative allows it.

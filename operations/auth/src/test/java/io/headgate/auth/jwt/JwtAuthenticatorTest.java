@@ -41,7 +41,7 @@ final class JwtAuthenticatorTest {
     static Path keys;
 
     private static OpenSslSigner rsa;
-    private static OpenSslSigner stranger;
+    private static OpenSslSigner untrusted;
     private static MockKeyProvider provider;
     private static String valid;
 
@@ -53,7 +53,7 @@ final class JwtAuthenticatorTest {
     @BeforeAll
     static void generateKeys() throws Exception {
         rsa = OpenSslSigner.rsa(keys, 2_048);
-        stranger = OpenSslSigner.rsa(keys, 2_048);
+        untrusted = OpenSslSigner.rsa(keys, 2_048);
         valid = rsa.sign(RS256, CLAIMS);
         provider = new MockKeyProvider();
         provider.publish(rsa.rsaJwk("rsa"));
@@ -97,14 +97,29 @@ final class JwtAuthenticatorTest {
         String token = withClaims(
                 "'sub':'ada'", "'sub':'Lovelace, Ada','one':['x,admin'],'two':[{'id':'cn=a,ou=b'},{'id':'c'}]");
         try (var testbed = testbed(Version.HTTP_1_1)) {
-            testbed.serve(configuration(
-                    "jwks: \"" + provider.url() + "/keys\", headers: { x-user: sub, x-one: one, x-two: two.id }"));
+            testbed.serve(configuration("jwks: \"" + provider.url()
+                            + "/keys\", headers: { x-user: sub, x-one: one, x-two: two.id }")
+                    .replace("pool: app", """
+                            pool: app, headers: { request: { set: { x-variables: \
+                            { template: "${auth.claim.sub};${auth.claim.one};${auth.claim.two.id}" } } } }"""));
 
             var response = testbed.get("/", "authorization", "Bearer " + token);
 
             assertThat(saw(response, "x-user")).containsExactly("Lovelace, Ada");
             assertThat(saw(response, "x-one")).containsExactly("x%2Cadmin");
             assertThat(saw(response, "x-two")).containsExactly("cn=a%2Cou=b,c");
+            assertThat(saw(response, "x-variables")).containsExactly("Lovelace, Ada;x%2Cadmin;cn=a%2Cou=b,c");
+        }
+    }
+
+    @Test
+    void aTokenWithoutARequiredClaimHasInsufficientScope() throws Exception {
+        try (var testbed = testbed(Version.HTTP_1_1)) {
+            testbed.serve(configuration("keys: rsa.pem")
+                    .replace("auth: api", "auth: { all: [api, { claims: { scope: { word: read } } }] }"));
+
+            assertThat(challenge(bearer(testbed, valid)))
+                    .isEqualTo("403 Bearer realm=\"api\", error=\"insufficient_scope\"");
         }
     }
 
@@ -157,11 +172,11 @@ final class JwtAuthenticatorTest {
         tokens.put(OpenSslSigner.hs256(directory, rsa.publicPem(), "{'alg':'HS256','kid':'rsa'}", CLAIMS), algorithm);
         tokens.put(rsa.sign("RS512", "{'alg':'RS512','kid':'rsa'}", CLAIMS), algorithm);
         tokens.put(signingInput(RS256, CLAIMS.replace("ada", "eve")) + signature, "the signature is invalid");
-        tokens.put(stranger.sign(RS256, CLAIMS), "the signature is invalid");
-        tokens.put(stranger.sign("{'alg':'RS256','jwk':" + stranger.rsaJwk("own") + "}", CLAIMS), unknownKey);
+        tokens.put(untrusted.sign(RS256, CLAIMS), "the signature is invalid");
+        tokens.put(untrusted.sign("{'alg':'RS256','jwk':" + untrusted.rsaJwk("own") + "}", CLAIMS), unknownKey);
         for (String parameter : List.of("jku", "x5u")) {
             String header = "{'alg':'RS256','kid':'own','%s':'%s/keys'}".formatted(parameter, other.url());
-            tokens.put(stranger.sign(header, CLAIMS), unknownKey);
+            tokens.put(untrusted.sign(header, CLAIMS), unknownKey);
         }
         for (String extension : List.of("'crit':['x'],'x':1", "'crit':['b64'],'b64':false")) {
             String header = "{'alg':'RS256','kid':'rsa'," + extension + "}";
@@ -187,7 +202,7 @@ final class JwtAuthenticatorTest {
     void knownBypassesAreRejected() throws Exception {
         try (var testbed = testbed(Version.HTTP_1_1);
                 var other = new MockKeyProvider()) {
-            other.publish(stranger.rsaJwk("own"));
+            other.publish(untrusted.rsaJwk("own"));
             testbed.serve(configuration("jwks: \"" + provider.url() + "/keys\", algorithms: [RS256]"));
             assertThat(bearer(testbed, valid).statusCode()).isEqualTo(200);
             assertThat(bearer(testbed, valid).statusCode()).isEqualTo(200);
@@ -229,7 +244,7 @@ final class JwtAuthenticatorTest {
             testbed.serve(configuration("keys: rsa.pem").replace("[api, other]", "any"));
             assertThat(bearer(testbed, valid).statusCode()).isEqualTo(200);
 
-            Files.writeString(directory.resolve("rsa.pem"), stranger.publicPem());
+            Files.writeString(directory.resolve("rsa.pem"), untrusted.publicPem());
             testbed.serve(configuration("keys: rsa.pem").replace("[api, other]", "any"));
             assertThat(bearer(testbed, valid).statusCode()).isEqualTo(401);
         }
@@ -266,7 +281,7 @@ final class JwtAuthenticatorTest {
     @Test
     void keysAreFetchedOverHttpsOnlyFromAServerThatTheCaHasCertified() throws Exception {
         Files.writeString(directory.resolve("ca.pem"), rsa.certificatePem());
-        Files.writeString(directory.resolve("other-ca.pem"), stranger.certificatePem());
+        Files.writeString(directory.resolve("other-ca.pem"), untrusted.certificatePem());
         Path served = Files.createDirectory(directory.resolve("served"));
         Files.writeString(served.resolve("jwks.json"), MockKeyProvider.keySet(rsa.rsaJwk("rsa")));
         var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

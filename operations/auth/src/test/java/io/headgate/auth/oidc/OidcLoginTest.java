@@ -11,9 +11,12 @@ import com.nimbusds.jose.util.Base64URL;
 import io.headgate.auth.AuthTestbed;
 import io.headgate.auth.oidc.OidcFixture.Browser;
 import io.headgate.balance.CookieSecret;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.testkit.Await;
 import java.net.URI;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -54,7 +58,8 @@ class OidcLoginTest {
     static void start(@TempDir Path directory) throws Exception {
         fixture = new OidcFixture(directory);
         provider = fixture.provider;
-        node = fixture.node(Version.HTTP_2, null, "scopes: [openid, email], after-logout: /public/bye");
+        node = fixture.node(
+                Version.HTTP_2, null, "scopes: [openid, email], prompt: consent, after-logout: /public/bye");
         http1Node = fixture.node(Version.HTTP_1_1, null, "");
     }
 
@@ -86,6 +91,7 @@ class OidcLoginTest {
         String authorization = location(browser.navigate("/reports?year=2030"));
         assertThat(query(authorization))
                 .containsEntry("scope", "openid email")
+                .containsEntry("prompt", "consent")
                 .containsEntry("redirect_uri", origin() + "/oauth2/callback");
 
         HttpResponse<String> callback = browser.navigate(provider.authorize(authorization));
@@ -101,6 +107,45 @@ class OidcLoginTest {
             assertThat(saw(page, "x-team")).isEmpty();
             assertThat(saw(page, "authorization")).isEmpty();
         }
+    }
+
+    @Test
+    void noPromptIsRequestedByDefault() throws Exception {
+        assertThat(query(location(browser.at(http1Node).navigate("/")))).doesNotContainKey("prompt");
+    }
+
+    @Test
+    void theAccessLogMasksTheCodeAndTheState() throws Exception {
+        AuthTestbed logging = fixture.node(Version.HTTP_1_1, null, "");
+        List<String> log = new CopyOnWriteArrayList<>();
+        logging.proxy().logTo(batch -> log.add(new String(batch, StandardCharsets.ISO_8859_1)));
+
+        fixture.browser(logging).logIn();
+
+        Await.until("the callback's line", () -> log.toString().contains("/oauth2/callback"));
+        assertThat(log.toString()).contains("code=***&state=***&iss=");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{ path: /app }                     | no route matches /oauth2/callback, the callback path of",
+                "{ path: /oauth }                   | no route matches /oauth2/callback",
+                "{ path: /oauth2, method: [POST] }  | no route matches /oauth2/callback",
+                "{ path: /oauth2/callback }         | no route matches /oauth2/logout, the logout path of"
+            })
+    void aHostNeedsRoutesForTheCallbackAndTheLogout(String match, String error) throws Exception {
+        String yaml = fixture.yaml("").replace("- pool: app", "- { match: " + match + ", pool: app }");
+
+        assertThat(node.read(yaml).toString()).contains(error);
+        assertThat(node.read(yaml.replace(match, "{ path: /oauth2 }"))).isInstanceOf(ConfigResult.Valid.class);
+    }
+
+    @Test
+    void theAuthenticatorsOfAHostNeedDifferentPaths() throws Exception {
+        assertThat(node.read(fixture.yaml("logout: /other/callback")).toString())
+                .contains("authenticators login and other both use /other/callback");
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The settings of a login with OpenID Connect.
  *
  * @param authorities the CAs of the provider's certificate; empty for those of the system
+ * @param prompt the parameter {@code prompt} of authentication requests; null for none
  * @param headers the claim that each request header carries to endpoints, by the header's name in lower case
  * @param accessTokenHeader the header that carries the access token to endpoints, in lower case; null for none
  * @param outageGrace how long after its access token has expired a session is accepted while the provider is down
@@ -23,6 +24,7 @@ public record OidcConfig(
         Client client,
         Paths paths,
         List<String> scopes,
+        @Nullable String prompt,
         boolean fetchesUserInfo,
         String userClaim,
         Map<String, String> headers,

@@ -24,6 +24,10 @@ final class OidcReader {
     private static final TextRule SCOPE =
             new TextRule(Pattern.compile("[!#-\\[\\]-~]+"), 256, "one scope, such as email");
 
+    /** OpenID Connect Core, section 3.1.2.1. With {@code none}, no user could log in. */
+    private static final TextRule PROMPT =
+            new TextRule(Pattern.compile("consent|login|select_account"), 32, "consent, login or select_account");
+
     private static final TextRule PATH = new TextRule(
             Pattern.compile("/[A-Za-z0-9._~/-]*"), 256, "a path of letters, digits and -._~ such as /oauth2/callback");
 
@@ -47,6 +51,7 @@ final class OidcReader {
         var secret =
                 section.require("client-secret-file", value -> scope.files().secret(value));
         List<String> scopes = section.read("scopes", List.of(OPENID), OidcReader::scopes);
+        String prompt = section.read("prompt", value -> value.text(PROMPT));
         OidcConfig.Paths paths = paths(section);
         boolean fetchesUserInfo = section.flag("userinfo", false);
         String userClaim = ProviderReader.userClaim(section);
@@ -68,6 +73,7 @@ final class OidcReader {
                 new OidcConfig.Client(clientId, secret.content()),
                 paths,
                 scopes,
+                prompt,
                 fetchesUserInfo,
                 userClaim,
                 headers,

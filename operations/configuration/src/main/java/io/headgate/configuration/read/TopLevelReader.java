@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.auth.OidcPathValidator;
 import io.headgate.configuration.filter.auth.AuthValidator;
 import io.headgate.configuration.identity.IdentityValidator;
 import io.headgate.configuration.limits.LimitUseValidator;
@@ -98,6 +99,7 @@ public final class TopLevelReader {
 
         AuthValidator.validatePools(objects.entries(ObjectKind.AUTHENTICATORS), authenticators, poolConfigs);
         AuthValidator.validateHeaderUses(authenticators, hostNames, hostConfigs, objects.entries(ObjectKind.LIMITS));
+        OidcPathValidator.validate(authenticators, hostNames, hostConfigs);
         if (!top.has("dns")) {
             warnOfUnansweredHosts(hostNames);
         }

@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The user that a request has been authenticated as. Immutable, so one instance can serve many requests. Its texts may
@@ -11,15 +13,32 @@ import java.util.Map;
  *
  * @param name empty if the method of authentication does not name the user
  * @param claims the verified facts about the user, each with one or more values
+ * @param arrays the claims whose values are elements of an array, in which a comma separates nothing
  */
-public record AuthenticatedUser(String name, Map<String, List<String>> claims) {
+public record AuthenticatedUser(String name, Map<String, List<String>> claims, Set<String> arrays) {
     public AuthenticatedUser {
         claims = Map.copyOf(claims);
+        arrays = Set.copyOf(arrays);
+    }
+
+    public AuthenticatedUser(String name, Map<String, List<String>> claims) {
+        this(name, claims, Set.of());
     }
 
     /** Returns the values of a claim; none if the user lacks it. */
     public List<String> claim(String claimName) {
         return claims.getOrDefault(claimName, List.of());
+    }
+
+    /**
+     * Returns the values of a claim as one {@link #headerValue}, joined by commas. A comma inside an array's element is
+     * escaped, so that endpoints do not take the group {@code x,admin} for two.
+     */
+    public String claimHeader(String claimName) {
+        boolean isArray = arrays.contains(claimName);
+        return headerValue(claim(claimName).stream()
+                .map(value -> isArray ? value.replace(",", "%2C") : value)
+                .collect(Collectors.joining(",")));
     }
 
     /**

@@ -104,10 +104,9 @@ final class VariableValues {
         if (user == null) {
             return "";
         }
-        return AuthenticatedUser.headerValue(
-                reference.variable() == Variable.USER
-                        ? user.name()
-                        : String.join(",", user.claim(reference.argument())));
+        return reference.variable() == Variable.USER
+                ? AuthenticatedUser.headerValue(user.name())
+                : user.claimHeader(reference.argument());
     }
 
     private String certificate(Function<CertificateText, String> form) {
