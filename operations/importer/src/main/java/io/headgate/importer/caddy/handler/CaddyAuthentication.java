@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Translates {@code basic_auth} and {@code forward_auth} into authenticators. {@link #basic} and {@link #forward} return
- * the authenticator's name, and throw {@link NoEquivalentException} if there is no exact one. Stateless.
+ * Translates {@code basic_auth} and {@code forward_auth} into authenticators. {@link #basic} and {@link #forward}
+ * return the authenticator's name, and throw {@link NoEquivalentException} if there is no exact one. Stateless.
  */
 final class CaddyAuthentication {
     private static final String DEFAULT_REALM = "restricted";
