@@ -60,6 +60,16 @@ public enum CoordinationTable {
             "admit a request under a quota",
             "counts that are added to the store in batches",
             "continues with the known counts; the quota may be exceeded"),
+    BAN(
+            "ban or unban a key manually",
+            Needs.COMMITMENT,
+            "one transaction",
+            "only on the side with a quorum; existing bans stay active"),
+    CLAIM_REFRESH(
+            "refresh an OIDC session on only one node",
+            Needs.COMMITMENT,
+            "a transaction that claims the refresh",
+            "each node refreshes alone; the user may have to log in again"),
     SCALE(
             "scale a pool, also from zero",
             Needs.COMMITMENT,
@@ -140,7 +150,7 @@ public enum CoordinationTable {
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays readable", (a, b) -> a <= b);
             case COUNT -> new StateGuarantee<>(StandardObjects.growingCounter(), "stays used", (a, b) -> a <= b);
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
-            case WRITE, DIVIDE, SCALE, ORDER_CERTIFICATE, DRILL ->
+            case WRITE, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DRILL ->
                 ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
             case CONFIGURE -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.cli.coordination.CoordinationCommand;
 import io.headgate.cli.coordination.CoordinationTable;
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.yaml.ProblemCollector;
@@ -33,7 +35,11 @@ import io.headgate.fleet.usage.UsageSeries;
 import io.headgate.fleet.usage.UsageSyncLoop;
 import io.headgate.gossip.Gossip;
 import io.headgate.limit.RateShare;
+import io.headgate.limit.SecretHash;
 import io.headgate.limit.TokenClaims;
+import io.headgate.ratelimit.RateLimits;
+import io.headgate.ratelimit.control.LimitControl;
+import io.headgate.ratelimit.quota.Quotas;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.store.Bytes;
@@ -96,6 +102,9 @@ class CoordinationTableTest {
                 case ADMIT -> admits();
                 case DIVIDE -> divides(store);
                 case COUNT -> counts(store);
+                case BAN -> bans(store);
+                // A claim starts with its lease. OidcRefreshTest covers the refresh without one.
+                case CLAIM_REFRESH -> store.lease(Duration.ofMinutes(2)).isHeld();
                 case SCALE -> scales(store);
                 case SERVE_CERTIFICATE -> new IsolatedCertificateManager(folder).serves(store);
                 case ORDER_CERTIFICATE -> new IsolatedCertificateManager(folder).orders(store);
@@ -199,6 +208,26 @@ class CoordinationTableTest {
             assertThatThrownBy(usage::sync).isInstanceOf(IOException.class);
             UsageCounter counter = series.ledger(System.currentTimeMillis()).counter(new UsageKey(1, 1), 1);
             return counter != null && counter.tryAdd(1, /* limit= */ 1) && !counter.tryAdd(1, /* limit= */ 1);
+        }
+    }
+
+    private boolean bans(MemberStore store) throws Exception {
+        var valid = (ConfigResult.Valid) ConfigReader.read(Files.writeString(folder.resolve("front.yaml"), """
+            listeners: { web: { bind: "127.0.0.1:80" } }
+            limits: { api: { key: client, rate: 1/s } }
+            hosts: { "*": { routes: [{ limits: [api], respond: { status: 200 } }] } }
+            """));
+        var fleet = new LimitControl.Fleet("alone", () -> store, List::of);
+        try (var limits = new RateLimits(() -> new byte[SecretHash.SECRET_BYTES], System::nanoTime);
+                var usage = new UsageSyncLoop(_ -> store, folder, InstantSource.system(), _ -> {});
+                var control = new LimitControl(
+                        limits, new Quotas(usage, InstantSource.system()), folder, () -> "alone", fleet, _ -> {})) {
+            var _ = limits.prepare(valid.frontDoor());
+            limits.adopt(valid.frontDoor());
+            control.adopt(valid.frontDoor());
+            return control.ban("api", List.of("192.0.2.1"), Duration.ofHours(1)).banId() != null;
+        } catch (IOException _) {
+            return false;
         }
     }
 
