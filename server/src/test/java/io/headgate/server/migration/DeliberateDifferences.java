@@ -46,6 +46,9 @@ final class DeliberateDifferences {
     private static final Set<String> PART_OF_DEFAULT_BODY =
             Set.of("body", "response content-type", "response content-encoding", "response vary", "response allow");
 
+    /** The fact that only the request to an auth service has. */
+    private static final String AUTH_REQUEST = "request x-forwarded-method";
+
     private final boolean isCaddy;
     private final List<List<String>> balancedGroups;
     private final List<String> stickyCookies;
@@ -67,6 +70,8 @@ final class DeliberateDifferences {
                 || (FORWARDING.matcher(name).matches() && before.isEmpty())
                 || (name.equals("request SERVER_NAME") && before.isEmpty())
                 || (name.equals("response www-authenticate") && after.equals(before + ", charset=\"UTF-8\""))
+                || isHeaderForAuthService(key, imported, before, after)
+                || isUncachedRejection(name, imported)
                 || isPathGuard(probe, original, imported)
                 || isRejectedInHandshake(original, imported)
                 || isBodyOfErrorPage(probe, name, original)
@@ -84,6 +89,7 @@ final class DeliberateDifferences {
         String after = imported.getOrDefault(name, "");
         return isCaddysFastCgi(name, original, after)
                 || isHeaderOfErrorPage(name, original, after)
+                || isUpgradedByAuthService(original)
                 || isHeaderDownOnUpgrade(name, original, before)
                 || isBelowFile(probe, original, imported)
                 || isSystemMediaType(name, original, imported)
@@ -91,6 +97,31 @@ final class DeliberateDifferences {
                 // After a rewrite, Caddy may send a target without its leading slash, which is not valid HTTP.
                 || (name.equals("target") && after.equals("/" + before) && !before.startsWith("/"))
                 || (name.equals("response alt-svc") && before.startsWith("h3=") && after.isEmpty());
+    }
+
+    /** An auth service always gets the method, the target and the client, and never an offer to compress. */
+    private static boolean isHeaderForAuthService(
+            String key, Map<String, String> imported, String before, String after) {
+        return imported.containsKey(key.replaceFirst("request .*", AUTH_REQUEST))
+                && ((key.matches(".*request x-(forwarded-method|forwarded-uri|real-ip)") && before.isEmpty())
+                        || (key.endsWith("request accept-encoding") && after.isEmpty()));
+    }
+
+    private static boolean reachedApplication(Map<String, String> facts) {
+        return facts.containsKey(facts.containsKey(AUTH_REQUEST) ? "#2 backend" : "backend");
+    }
+
+    /** Caches must not store a response with which authentication rejects a request. */
+    private static boolean isUncachedRejection(String name, Map<String, String> imported) {
+        boolean reachedOnlyAuthService = imported.containsKey(AUTH_REQUEST) && !reachedApplication(imported);
+        return name.equals("response cache-control")
+                && "no-store".equals(imported.get(name))
+                && (reachedOnlyAuthService || "401".equals(imported.get("status")));
+    }
+
+    /** Caddy offers a client's upgrade to the auth service, and connects the two if it accepts. */
+    private static boolean isUpgradedByAuthService(Map<String, String> original) {
+        return "101".equals(original.get("status")) && original.containsKey(AUTH_REQUEST);
     }
 
     /** Headgate rejects a suspicious path, a hidden file, and a script that is missing or below another one. */
@@ -146,7 +177,7 @@ final class DeliberateDifferences {
                 && DEFAULT_BODY.matcher(original.getOrDefault("body", "")).matches()
                 && (HEADGATE_BODY.matcher(importedBody).matches()
                         || DEFAULT_BODY.matcher(importedBody).matches())
-                && !(probe.method().equals("HEAD") && original.containsKey("backend"));
+                && !(probe.method().equals("HEAD") && reachedApplication(original));
         boolean isUncached = name.equals("response cache-control") && "no-cache".equals(original.get(name));
         return isBuiltIn && (PART_OF_DEFAULT_BODY.contains(name) || isUncached);
     }
@@ -172,7 +203,7 @@ final class DeliberateDifferences {
 
     /** Caddy has further variables, drops the final slash of PATH_INFO, and passes the header Status to the client. */
     private static boolean isCaddysFastCgi(String name, Map<String, String> original, String after) {
-        return original.containsKey("request SCRIPT_FILENAME")
+        return (original.containsKey("request SCRIPT_FILENAME") || original.containsKey("#2 request SCRIPT_FILENAME"))
                 && ((name.matches("request (SSL_\\w+|PATH_TRANSLATED|CONTENT_TYPE)|response status") && after.isEmpty())
                         || (name.equals("request PATH_INFO") && after.equals(original.getOrDefault(name, "") + "/")));
     }

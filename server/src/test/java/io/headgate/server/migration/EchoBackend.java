@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  */
 final class EchoBackend extends ChannelInitializer<Channel> {
     static final String ID_HEADER = "probe-id";
-    /** Selects the response's status. 302 comes with a {@code Location}, and 201 with a cookie and caching headers. */
+    /** Selects the status. 302 and 401 come with a {@code Location}, and 201 with a cookie and caching headers. */
     static final String STATUS_HEADER = "probe-status";
     /** The example in RFC 6455. */
     static final String WEBSOCKET_KEY = "dGhlIHNhbXBsZSBub25jZQ==";
@@ -88,7 +88,7 @@ final class EchoBackend extends ChannelInitializer<Channel> {
         }
         int status = Integer.parseInt(headers.getOrDefault(STATUS_HEADER, "200"));
         FullHttpResponse response = response(status, "echo\n" + PADDING);
-        if (status == 302) {
+        if (status == 302 || status == 401) {
             response.headers().add("location", "http://" + headers.getOrDefault("host", "backend") + "/moved");
         } else if (status == 201) {
             response.headers()

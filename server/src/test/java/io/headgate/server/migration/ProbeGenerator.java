@@ -149,6 +149,9 @@ final class ProbeGenerator {
                 probe -> probe.withHeader(EchoBackend.STATUS_HEADER, "302"),
                 probe -> probe.withHeader(EchoBackend.STATUS_HEADER, "404"),
                 probe -> probe.withHeader(EchoBackend.STATUS_HEADER, "201")));
+        if (!source.find("\\b(auth_request|forward_auth)\\b").isEmpty()) {
+            variations.add(probe -> probe.withHeader(EchoBackend.STATUS_HEADER, "401"));
+        }
         clients().forEach(client -> variations.add(probe -> probe.from(client)));
         for (var header : conditions("headers", "(?:hdr\\w*\\(|\\$http_|^(?:@\\S+ )?header(?:_regexp)? (?=[A-Z]))")) {
             String name = header.getKey().replace('_', '-');
