@@ -85,6 +85,15 @@ class LimitPlansTest {
         }
     }
 
+    @Test
+    void anOverrideMayNameAKeyThatIsNotAscii() throws Exception {
+        try (var front = new RateLimitedProxy(HttpClient.Version.HTTP_1_1)) {
+            front.serve("a: { key: 'query:user', rate: 1/d, overrides: { Zoë: { rate: 0 } } }", "limits: [a]", "");
+            assertThat(front.get("/?user=Zoe").statusCode()).isEqualTo(200);
+            assertThat(front.get("/?user=Zo%C3%AB").statusCode()).isEqualTo(429);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void aRouteHasACostAndClientsSeeWhatIsLeft(HttpClient.Version version) throws Exception {

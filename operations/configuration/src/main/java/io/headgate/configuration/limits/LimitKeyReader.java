@@ -45,6 +45,9 @@ public final class LimitKeyReader {
     public static final TextRule VALUE =
             new TextRule(Pattern.compile("[!-~]([ -~]*[!-~])?"), 1_024, "printable ASCII without surrounding spaces");
 
+    private static final TextRule OVERRIDDEN =
+            new TextRule(Pattern.compile("(?! )\\P{Cc}+(?<! )"), 1_024, "printable text without surrounding spaces");
+
     private static final TextRule PARAMETER =
             new TextRule(Pattern.compile("[A-Za-z0-9._~$-]+"), 128, "up to 128 letters, digits and ._~$-");
     private static final TextRule CLAIM =
@@ -167,8 +170,9 @@ public final class LimitKeyReader {
         }
         Map<String, T> overrides = new LinkedHashMap<>();
         for (Named entry : value.named()) {
-            if (!VALUE.accepts(entry.name())) {
-                entry.refuseName(Kind.VALUE, YamlValue.shown(entry.name()) + " (expected: " + VALUE.expected() + ")");
+            if (!OVERRIDDEN.accepts(entry.name())) {
+                entry.refuseName(
+                        Kind.VALUE, YamlValue.shown(entry.name()) + " (expected: " + OVERRIDDEN.expected() + ")");
             } else if (key.getFirst() instanceof KeyPart.Client && NetworkReader.address(entry.name()) == null) {
                 entry.refuseName(
                         Kind.VALUE,
