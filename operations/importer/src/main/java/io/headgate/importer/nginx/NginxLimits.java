@@ -23,11 +23,18 @@ final class NginxLimits {
             "Write a limit whose key is the client, the host, the user, a header, a cookie or a query parameter.";
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-    private record Key(NginxDirective zone, OutputMap limit) {}
+    private static final String SERVER_NAME = "$server_name";
+
+    /**
+     * The counters of a zone that a location uses.
+     *
+     * @param server the value of {@code $server_name} if the zone's key has it, and otherwise empty
+     */
+    private record Counters(NginxDirective zone, String server) {}
 
     private final OutputConfig output;
     private final NginxScope top;
-    private final Map<Key, String> names = new HashMap<>();
+    private final Map<Counters, Map<OutputMap, String>> names = new HashMap<>();
 
     NginxLimits(OutputConfig output, NginxScope top) {
         this.output = output;
@@ -77,14 +84,33 @@ final class NginxLimits {
                 addKey(limit, zone, keyParts(use, zone, request));
                 addRejection(limit, use, scope);
                 use.use();
+                Map<OutputMap, String> limits = names.computeIfAbsent(counters(zone, request), _ -> new HashMap<>());
+                if (!limits.isEmpty() && !limits.containsKey(limit)) {
+                    use.entry().differs("Locations that use the zone with other parameters count separately.");
+                }
                 route.add(
                         "limits",
-                        names.computeIfAbsent(
-                                new Key(zone, limit),
-                                _ -> output.addLimit(
-                                        name, limit.source(zone.use().entry()))));
+                        limits.computeIfAbsent(
+                                limit, _ -> output.addLimit(name, limit.source(zone.use().entry()))));
             });
         }
+    }
+
+    /** {@code $server_name} is the server's first name, whichever host the client requests. */
+    private static Counters counters(NginxDirective zone, SymbolicRequest request) {
+        List<NginxDirective> serverNames = request.server.scope.own("server_name");
+        return new Counters(
+                zone,
+                variables(zone).contains(SERVER_NAME) && !serverNames.isEmpty()
+                        ? serverNames.getFirst().arg(0)
+                        : "");
+    }
+
+    private static List<String> variables(NginxDirective zone) {
+        return VARIABLE.matcher(zone.arg(0))
+                .results()
+                .map(found -> "$" + found.group(1))
+                .toList();
     }
 
     private static boolean mayRedirect(OutputMap route) {
@@ -128,6 +154,9 @@ final class NginxLimits {
             Duration wait = (rate.group(2).equals("s") ? Duration.ofSeconds(1) : Duration.ofMinutes(1))
                     .multipliedBy(burst - undelayed)
                     .dividedBy(Long.parseLong(rate.group(1)));
+            if (wait.compareTo(MAX_WAIT) > 0) {
+                use.entry().differs("Headgate rejects requests that would wait for more than a minute.");
+            }
             limit.put("max-wait", Duration.ofMillis(Math.clamp(wait.toMillis(), 1, MAX_WAIT.toMillis())));
         }
         return limit;
@@ -137,18 +166,17 @@ final class NginxLimits {
         return OutputMap.of("concurrency", NginxValues.number(use, use.arg(1)));
     }
 
-    /** Returns a part for each variable in the key of a zone. Text between them only separates their values. */
+    /** Returns a part for each variable in a zone's key that a request can change. Other text only separates them. */
     private static List<String> keyParts(NginxDirective use, NginxDirective zone, SymbolicRequest request) {
         List<String> parts = new ArrayList<>();
-        for (Matcher found = VARIABLE.matcher(zone.arg(0)); found.find(); ) {
-            String variable = "$" + found.group(1);
+        for (String variable : variables(zone)) {
             if (variable.equals("$remote_user") && request.identity.containsKey(PathCaptures.unknown(variable))) {
                 use.entry().differs("Headgate counts only requests whose password is correct.");
                 parts.add("user");
             } else if (variable.startsWith("$arg_")) {
-                use.entry().differs("The name of the parameter is case-sensitive.");
+                use.entry().differs("Headgate decodes the parameter, and counts each value if it is repeated.");
                 parts.add("query:" + variable.substring("$arg_".length()));
-            } else {
+            } else if (!variable.equals(SERVER_NAME)) {
                 parts.add(key(variable).orElseThrow(() -> new UntranslatableException(use, KEY_ADVICE)));
             }
         }

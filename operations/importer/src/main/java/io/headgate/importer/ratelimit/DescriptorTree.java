@@ -54,8 +54,8 @@ final class DescriptorTree {
         this.output = output;
     }
 
-    List<OutputMap> rules(RateLimitSetting document) {
-        addChildren(document, List.of());
+    List<OutputMap> rules(List<RateLimitSetting> documents) {
+        addAll(documents.stream().flatMap(document -> descriptors(document).stream()).toList(), List.of());
         return rules.entrySet().stream()
                 .map(rule -> OutputMap.of(
                                 "descriptor",
@@ -64,11 +64,14 @@ final class DescriptorTree {
                 .toList();
     }
 
-    /** Adds the rules below a node, and returns their descriptors. */
-    private List<List<Entry>> addChildren(RateLimitSetting parent, List<Entry> path) {
+    private static List<RateLimitSetting> descriptors(RateLimitSetting parent) {
+        return parent.use("descriptors").map(RateLimitSetting::children).orElse(List.of());
+    }
+
+    /** Adds the rules of sibling nodes and of all nodes below them, and returns their descriptors. */
+    private List<List<Entry>> addAll(List<RateLimitSetting> siblings, List<Entry> path) {
         Map<Entry, List<List<Entry>>> below = new LinkedHashMap<>();
-        for (RateLimitSetting node :
-                parent.use("descriptors").map(RateLimitSetting::children).orElse(List.of())) {
+        for (RateLimitSetting node : siblings) {
             Optional<Entry> entry = entry(node);
             if (entry.isPresent() && below.put(entry.get(), add(node, append(path, entry.get()))) != null) {
                 throw node.invalid("the descriptor " + entry.get() + " is defined twice");
@@ -145,7 +148,7 @@ final class DescriptorTree {
             rules.put(path, output.addLimit(name, limit));
             added.add(path);
         });
-        added.addAll(addChildren(node, path));
+        added.addAll(addAll(descriptors(node), path));
         return added;
     }
 

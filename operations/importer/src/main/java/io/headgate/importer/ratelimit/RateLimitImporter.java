@@ -9,11 +9,12 @@ import io.headgate.importer.source.Ledger;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
-/** Translates the files of envoyproxy/ratelimit, each of which defines one domain. Stateless. */
+/** Translates the files of envoyproxy/ratelimit, each of which belongs to one domain. Stateless. */
 public final class RateLimitImporter {
     /** The original's port for gRPC. Any other address needs a restriction of access, which only the user knows. */
     private static final String BIND = "127.0.0.1:8081";
@@ -28,18 +29,21 @@ public final class RateLimitImporter {
     public static OutputConfig translate(List<Path> sources, SourceFiles files, Ledger ledger) {
         var output = new OutputConfig();
         var domains = new OutputMap();
-        Set<String> seen = new HashSet<>();
+        Map<String, List<RateLimitSetting>> byDomain = new LinkedHashMap<>();
         for (Path source : sources) {
             RateLimitSetting document = RateLimitSetting.of(parse(source, files), ledger);
             RateLimitSetting domain = document.require("domain");
-            if (!seen.add(domain.text())) {
-                throw domain.invalid("the domain " + domain.text() + " is defined twice");
-            }
+            List<RateLimitSetting> documents = byDomain.computeIfAbsent(domain.text(), _ -> new ArrayList<>());
             domain.entry()
-                    .differs("Its limits are token buckets, not fixed windows, and each node counts by itself. With"
-                            + " several nodes, add scope: global to them.");
-            new DescriptorTree(domain.text(), output).rules(document).forEach(rule -> domains.add(domain.text(), rule));
+                    .differs(
+                            documents.isEmpty()
+                                    ? "Its limits are token buckets, not fixed windows, and each node counts by itself."
+                                            + " With several nodes, add scope: global to them."
+                                    : "The files of this domain are merged, as with MERGE_DOMAIN_CONFIG.");
+            documents.add(document);
         }
+        byDomain.forEach((domain, documents) ->
+                new DescriptorTree(domain, output).rules(documents).forEach(rule -> domains.add(domain, rule)));
         OutputMap listener = OutputMap.of("bind", BIND)
                 .put("protocol", "rate-limit")
                 .put("domains", domains)

@@ -351,6 +351,29 @@ final class NginxImporterTest {
     }
 
     @Test
+    void aLimitByServerNameCountsAllNamesOfAServerTogether() throws IOException {
+        ImportResult result = imported("""
+                limit_conn_zone $server_name zone=site:1m;
+                limit_conn site 9;
+                server { server_name a *.a; location / { %1$s } }
+                server { server_name b; location / { %1$s } }
+                """.formatted(PASS));
+
+        assertThat(output(result)).contains("site: { concurrency: 9 }", "site-2: { concurrency: 9 }");
+    }
+
+    @Test
+    void aZoneThatBecomesTwoLimitsIsReportedAndSoIsAShorterWait() throws IOException {
+        ImportResult result = imported("""
+                limit_req_zone $binary_remote_addr zone=ip:1m rate=1r/m;
+                location /a { limit_req zone=ip burst=5 nodelay; %1$s }
+                location /b { limit_req zone=ip burst=5; %1$s }
+                """.formatted(PASS));
+
+        assertThat(result.findings().toString()).contains("count separately", "more than a minute");
+    }
+
+    @Test
     void aLocationThatServesFilesHasItsLimits() throws IOException {
         ImportResult result = imported("""
                 limit_req_zone $binary_remote_addr zone=ip:1m rate=1r/s;

@@ -63,7 +63,16 @@ final class RateLimitImporterTest {
                 .contains("a: [{ descriptor: [remote_address], limit: a-remote_address }]", "b: [{ descriptor:");
         assertThatThrownBy(() -> imported(domain("a", rateLimit), domain("a", rateLimit)))
                 .isInstanceOf(SourceException.class)
-                .hasMessageContaining("1.yaml:1: the domain a is defined twice");
+                .hasMessageContaining("1.yaml:1: the descriptor remote_address is defined twice");
+    }
+
+    @Test
+    void theFilesOfOneDomainAreMerged() throws IOException {
+        ImportResult result = imported(
+                domain("a", "unit: day, requests_per_unit: 1"),
+                "{ domain: a, descriptors: [{ key: remote_address, value: 192.0.2.7 }] }");
+
+        assertThat(output(result)).contains("[remote_address], limit: a-remote", "=192.0.2.7], limit: a-unlimited");
     }
 
     @Test
