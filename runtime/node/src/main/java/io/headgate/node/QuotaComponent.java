@@ -84,7 +84,8 @@ public final class QuotaComponent implements NodeComponent {
                     node == null ? null : node.store(),
                     context.data().resolve("quotas").resolve(context.stateName()),
                     InstantSource.system(),
-                    this::publish);
+                    this::publish,
+ message -> context.events().publish(NodeEvent.Kind.LIMIT, message));
             running = new Quotas(usage, InstantSource.system());
             quotas = running;
         }

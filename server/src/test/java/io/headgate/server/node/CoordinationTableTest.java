@@ -203,7 +203,7 @@ class CoordinationTableTest {
 
     /** A node that has never reached the store admits a key up to its quota. */
     private boolean counts(MemberStore store) {
-        try (var usage = new UsageSyncLoop(_ -> store, folder, InstantSource.system(), _ -> {})) {
+        try (var usage = new UsageSyncLoop(_ -> store, folder, InstantSource.system(), _ -> {}, _ -> {})) {
             UsageSeries series = usage.open(_ -> new UsagePeriod("api", 0, Integer.MAX_VALUE * 2L));
             assertThatThrownBy(usage::sync).isInstanceOf(IOException.class);
             UsageCounter counter = series.ledger(System.currentTimeMillis()).counter(new UsageKey(1, 1), 1);
@@ -219,7 +219,7 @@ class CoordinationTableTest {
             """));
         var fleet = new LimitControl.Fleet("alone", () -> store, List::of);
         try (var limits = new RateLimits(() -> new byte[SecretHash.SECRET_BYTES], System::nanoTime);
-                var usage = new UsageSyncLoop(_ -> store, folder, InstantSource.system(), _ -> {});
+                var usage = new UsageSyncLoop(_ -> store, folder, InstantSource.system(), _ -> {}, _ -> {});
                 var control = new LimitControl(
                         limits, new Quotas(usage, InstantSource.system()), folder, () -> "alone", fleet, _ -> {})) {
             var _ = limits.prepare(valid.frontDoor());

@@ -52,6 +52,7 @@ public final class UsageSyncLoop implements AutoCloseable {
     private final String place;
     private final InstantSource clock;
     private final Consumer<String> problems;
+    private final Consumer<String> recoveries;
     private final UsageSync sync;
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
     private final Thread thread;
@@ -69,8 +70,10 @@ public final class UsageSyncLoop implements AutoCloseable {
      * @param store null on a single node, which keeps the counts in {@code directory}
      * @param directory with a store it has only a copy of the secret, for a start during an outage
      * @param problems receives messages for operators, on the thread
+     * @param recoveries receives a message when a failure that was reported has ended, on the thread
      */
-    public UsageSyncLoop(@Nullable StoreAddress store, Path directory, InstantSource clock, Consumer<String> problems) {
+    public UsageSyncLoop(@Nullable StoreAddress store, Path directory, InstantSource clock, Consumer<String> problems, Consumer<String> recoveries) {
+        this.recoveries = recoveries;
         this.clock = clock;
         this.problems = problems;
         local = new DirectoryUsageStorage(directory);
@@ -196,6 +199,9 @@ public final class UsageSyncLoop implements AutoCloseable {
             }
             request.done().complete(true);
             storage.reclaim(System.nanoTime());
+            if (failures >= REPORTED_FAILURES) {
+                recoveries.accept("Quota counts are synchronised with " + place + " again.");
+            }
             failures = 0;
             return true;
         } catch (IOException | RuntimeException e) {
@@ -210,7 +216,7 @@ public final class UsageSyncLoop implements AutoCloseable {
     private String describe(Throwable failure) {
         // The message of a file system's exception is often just the path.
         boolean isPlain = failure.getClass() == IOException.class;
-        return "could not keep usage in " + place + ": " + (isPlain ? failure.getMessage() : failure.toString());
+        return "could not synchronise quota counts with " + place + ": " + (isPlain ? failure.getMessage() : failure.toString());
     }
 
     private void saveSecret() {

@@ -16,6 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -90,20 +91,45 @@ class UsageStorageTest {
         }
     }
 
-    @Test
-    void countsOfANodeThatStartsDuringAnOutageAreStoredAfterIt() throws IOException {
-        var isDown = new AtomicBoolean();
-        StoreAddress address = timeout -> {
+    private StoreAddress unreachableWhile(AtomicBoolean isDown) {
+        return timeout -> {
             if (isDown.get()) {
                 throw new IOException("connection refused");
             }
             return new MemberStore(member, timeout);
         };
+    }
+
+    @Test
+    void anOutageAndItsEndAreEachReportedOnce() throws IOException {
+        var isDown = new AtomicBoolean(true);
+        List<String> problems = new CopyOnWriteArrayList<>();
+        List<String> recoveries = new CopyOnWriteArrayList<>();
+        try (var loop = new UsageSyncLoop(
+                unreachableWhile(isDown), directory, InstantSource.system(), problems::add, recoveries::add)) {
+            var _ = loop.open(UsageProcess::day);
+            for (int i = 0; i < 5; i++) {
+                assertThatThrownBy(loop::sync).hasMessageContaining("connection refused");
+            }
+            assertThat(recoveries).isEmpty();
+            isDown.set(false);
+            for (int i = 0; i < 3; i++) {
+                loop.trySync(Duration.ofSeconds(20));
+            }
+        }
+        assertThat(problems).singleElement().asString().startsWith("Quotas count only this process's requests");
+        assertThat(recoveries).containsExactly("Quota counts are synchronised with the store again.");
+    }
+
+    @Test
+    void countsOfANodeThatStartsDuringAnOutageAreStoredAfterIt() throws IOException {
+        var isDown = new AtomicBoolean();
+        StoreAddress address = unreachableWhile(isDown);
         InstantSource clock = InstantSource.fixed(Instant.ofEpochMilli(UsageProcess.TODAY_MILLIS));
         UsageKey key = UsageProcess.key(1);
         for (int start = 1; start <= 3; start++) {
             isDown.set(start == 2);
-            try (var loop = new UsageSyncLoop(address, directory, clock, _ -> {})) {
+            try (var loop = new UsageSyncLoop(address, directory, clock, _ -> {}, _ -> {})) {
                 UsageSeries series = loop.open(UsageProcess::day);
                 loop.trySync(Duration.ofSeconds(20));
                 UsageLedger ledger = series.ledger(clock.millis());

@@ -56,7 +56,7 @@ final class QuotaTestbed implements AutoCloseable {
 
     QuotaTestbed(HttpClient.Version version, Path directory) throws Exception {
         InstantSource clock = () -> Objects.requireNonNull(now.get());
-        quotas = new Quotas(new UsageSyncLoop(/* store= */ null, directory, clock, _ -> {}), clock);
+        quotas = new Quotas(new UsageSyncLoop(/* store= */ null, directory, clock, _ -> {}, _ -> {}), clock);
         FilterProvider provider = new FilterProvider() {
             @Override
             public FilterPosition position() {
@@ -97,7 +97,8 @@ final class QuotaTestbed implements AutoCloseable {
                   web:
                     bind: "127.0.0.1:%d"
                     protocol: https
-                    certificates: [{ cert: ../configuration/src/test/resources/io/headgate/configuration/shop-with-key.pem }]
+                    certificates:
+                      - cert: ../configuration/src/test/resources/io/headgate/configuration/shop-with-key.pem
                 pools: { slow: { endpoints: ["127.0.0.1:%d"] } }
                 limits: { %s }
                 hosts: { "*": { %s } }
