@@ -100,7 +100,9 @@ public final class Main {
             return commandLine();
         }
         boolean isOfStore = name.equals("store") && arguments.length > 1;
-        return with(Map.of(name, isOfStore ? () -> StoreCommand.commandLine(arguments[1]) : named));
+        // The key of a limit may begin with @, which picocli would read as the name of a file of arguments.
+        return with(Map.of(name, isOfStore ? () -> StoreCommand.commandLine(arguments[1]) : named))
+                .setExpandAtFiles(!name.equals("limit"));
     }
 
     /** With every command: manual pages and completion are made from it, too. */

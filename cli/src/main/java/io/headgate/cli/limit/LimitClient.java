@@ -20,15 +20,11 @@ import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Sends a request about one limit to {@link LimitApi}, and prints the response. A picocli mixin. */
 final class LimitClient {
-    /** More than the head of a request can hold. */
-    private static final int MAX_KEY_BYTES = 1 << 20;
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
@@ -51,24 +47,9 @@ final class LimitClient {
         return print(admin -> admin.get(path), type, text);
     }
 
-    /** Sends a key, which is read from standard input if it is {@code -}. Returns the exit code. */
+    /** Sends a key. Returns the exit code. */
     <T> int post(String path, List<String> key, Class<T> type, Function<T, String> text) {
-        var body = new LimitApi.KeyBody(key.equals(List.of("-")) ? readKey() : key);
-        return print(admin -> admin.post(path, Json.line(body)), type, text);
-    }
-
-    private List<String> readKey() {
-        try {
-            byte[] input = System.in.readNBytes(MAX_KEY_BYTES + 1);
-            if (input.length == 0 || input.length > MAX_KEY_BYTES) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "standard input is empty or too long (expected: one line for each part of the key)");
-            }
-            return new String(input, UTF_8).lines().toList();
-        } catch (IOException e) {
-            throw new ParameterException(spec.commandLine(), "cannot read standard input: " + e.getMessage(), e);
-        }
+        return print(admin -> admin.post(path, Json.line(new LimitApi.KeyBody(key))), type, text);
     }
 
     @FunctionalInterface

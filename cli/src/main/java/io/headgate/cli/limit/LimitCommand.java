@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 /** {@code headgate limit}: shows the rate limits of a running node and the keys that they reject. */
 @Command(
         name = "limit",
-        description = "Inspect and change rate limits and concurrency limits.",
+        description = "Inspect and change rate limits, quotas and concurrency limits.",
         subcommands = {
             LimitCommand.ListLimits.class,
             LimitCommand.Show.class,
@@ -62,13 +62,15 @@ public final class LimitCommand implements Runnable {
             return ask(limits -> print(text.apply(limits)));
         }
 
-        /** Prints {@code text} of the limit of that name. */
-        int show(String name, Function<RowCells, String> text) {
-            return ask(limits -> limits.stream()
-                    .filter(limit -> limit.text("name").equals(name))
-                    .findFirst()
-                    .map(limit -> print(text.apply(limit)))
-                    .orElseGet(() -> CommandError.say(spec, unknown(name, limits))));
+        /** Prints {@code text} of the limit of that name and of its plans, which have rows of their own. */
+        int show(String name, Function<List<RowCells>, String> text) {
+            return ask(limits -> {
+                List<RowCells> rows = limits.stream()
+                        .filter(limit -> limit.text("name").equals(name)
+                                || limit.text("name").startsWith(name + ":"))
+                        .toList();
+                return rows.isEmpty() ? CommandError.say(spec, unknown(name, limits)) : print(text.apply(rows));
+            });
         }
 
         private static String unknown(String name, List<RowCells> limits) {
@@ -113,7 +115,19 @@ public final class LimitCommand implements Runnable {
         }
     }
 
-    /** Who is refused most often: keys, or priorities; empty if nobody is. */
+    /** Joins the texts of a limit and its plans that are not empty. With plans, each is headed by its name. */
+    private static String byPlan(List<RowCells> rows, Function<RowCells, String> text) {
+        List<String> parts = new ArrayList<>();
+        for (RowCells row : rows) {
+            String part = text.apply(row);
+            if (!part.isEmpty()) {
+                parts.add(rows.size() == 1 ? part : row.text("name") + "\n" + part);
+            }
+        }
+        return String.join("\n", parts);
+    }
+
+    /** Returns the keys or priorities that are rejected most often; empty if there are none. */
     private static String top(RowCells limit) {
         LimitKind kind = LimitKind.of(limit);
         if (kind == LimitKind.QUOTA) {
@@ -169,22 +183,26 @@ public final class LimitCommand implements Runnable {
 
         @Override
         public Integer call() {
-            return node.show(name, limit -> {
-                String top = top(limit);
+            return node.show(name, rows -> {
+                RowCells limit = rows.getFirst();
+                String top = byPlan(rows, LimitCommand::top);
                 LimitKind kind = LimitKind.of(limit);
-                RowCells share = kind == LimitKind.RATE ? limit.part("share") : null;
-                return TextTable.of(List.of(limit)).render()
+                return TextTable.of(rows).render()
                         + (limit.flag("shadow") ? "shadow mode: requests are counted but not rejected\n" : "")
                         + (kind == LimitKind.CONCURRENCY && limit.flag("resting")
                                 ? "backing off: endpoints sent Retry-After\n"
                                 : "")
-                        + (share == null ? "" : share(share))
+                        + byPlan(rows, Show::share)
                         + (top.isEmpty() ? "" : "\n" + top);
             });
         }
 
-        /** Why a node refuses a client that is within the limit: it has a part of that. */
-        private static String share(RowCells share) {
+        /** Describes the node's share of a global limit; empty for other limits. */
+        private static String share(RowCells limit) {
+            RowCells share = LimitKind.of(limit) == LimitKind.RATE ? limit.part("share") : null;
+            if (share == null) {
+                return "";
+            }
             List<RowCells> keys = share.rows("keys");
             return "global limit: this node has " + TextTable.decimal(share.decimal("partPercent"), 1)
                     + "% of each key's rate"
@@ -209,8 +227,8 @@ public final class LimitCommand implements Runnable {
 
         @Override
         public Integer call() {
-            return node.show(name, limit -> {
-                String top = top(limit);
+            return node.show(name, rows -> {
+                String top = byPlan(rows, LimitCommand::top);
                 return top.isEmpty() ? "no requests have been rejected\n" : top;
             });
         }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Formats the results of {@link LimitKeyCommands} for a terminal. Stateless. */
 final class LimitKeyText {
     private static final String DEFAULT_PLAN = "(default)";
-    private static final String APPLIED_LATER = "; the change applies there once the node reaches the store";
+    private static final String APPLIED_LATER =
+            "; the change applies there once the node reaches the store and runs a release with manual bans";
 
     private LimitKeyText() {}
 
@@ -96,7 +97,8 @@ final class LimitKeyText {
     }
 
     static String unbanned(Change change) {
-        return "unbanned " + subject(change) + "\n" + silent(change.silent(), APPLIED_LATER);
+        return (change.banId() == null ? "found no ban of " : "unbanned ") + subject(change) + "\n"
+                + silent(change.silent(), APPLIED_LATER);
     }
 
     private static String subject(Change change) {

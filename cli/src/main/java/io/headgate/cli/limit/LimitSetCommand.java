@@ -13,14 +13,15 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code headgate limit set}: changes a limit's quota on all nodes. */
+/** {@code headgate limit set}: changes the numbers of a limit or a plan on all nodes. */
 @Command(
         name = "set",
-        description = "Change the rate or burst of a limit in the shared configuration.",
+        description = "Change the rate, burst or quota of a limit in the shared configuration.",
         mixinStandardHelpOptions = true)
 final class LimitSetCommand implements Callable<Integer> {
     private static final String RATE = "rate=";
     private static final String BURST = "burst=";
+    private static final String QUOTA = "quota=";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -28,34 +29,42 @@ final class LimitSetCommand implements Callable<Integer> {
     @Mixin
     private ConfigCommit commit = new ConfigCommit();
 
-    @Parameters(index = "0", paramLabel = "LIMIT", description = "Name of the limit.")
+    @Parameters(
+            index = "0",
+            paramLabel = "LIMIT",
+            description = "Name of the limit, or LIMIT:PLAN for one of its plans.")
     private String name = "";
 
     @Parameters(
             index = "1..*",
             arity = "1..2",
-            paramLabel = "rate=RATE|burst=BURST",
-            description = "New values, such as rate=100/s burst=50. An omitted value is unchanged.")
-    private List<String> quota = List.of();
+            paramLabel = "NAME=VALUE",
+            description =
+                    "New values, such as rate=100/s burst=50, or quota=1000/month. An omitted value is unchanged.")
+    private List<String> values = List.of();
 
     @Override
     public Integer call() throws InterruptedException {
         String rate = null;
         Integer burst = null;
-        for (String each : quota) {
+        String quota = null;
+        for (String each : values) {
             if (each.startsWith(RATE) && rate == null) {
                 rate = each.substring(RATE.length());
             } else if (each.startsWith(BURST) && burst == null) {
                 burst = burst(each.substring(BURST.length()));
+            } else if (each.startsWith(QUOTA) && quota == null) {
+                quota = each.substring(QUOTA.length());
             } else {
                 throw new ParameterException(
-                        spec.commandLine(), each + " (expected: rate=RATE and burst=BURST, each at most once)");
+                        spec.commandLine(),
+                        each + " (expected: rate=RATE, burst=BURST or quota=QUOTA, each at most once)");
             }
         }
-        var change = new ConfigChange.Quota(name, rate, burst);
+        var change = new ConfigChange.Quota(name, rate, burst, quota);
         return commit.run(
                 Path.of("").toAbsolutePath(),
-                "limit set " + name + " " + String.join(" ", quota),
+                "limit set " + name + " " + String.join(" ", values),
                 (editor, signature) -> editor.apply(List.of(change), commit.force(), signature));
     }
 

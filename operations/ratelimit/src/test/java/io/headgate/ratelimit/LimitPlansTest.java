@@ -19,10 +19,12 @@ class LimitPlansTest {
     @EnumSource
     void aClaimSelectsThePlanAndAnOverridePrevails(HttpClient.Version version) throws Exception {
         try (var front = new RateLimitedProxy(version)) {
-            front.serve("""
-        a: { key: user, rate: 1/d, plan: "claim:tier",
-             plans: { pro: { rate: 3/d, burst: 3 }, internal: { rate: unlimited }, closed: { rate: 0 } },
-             overrides: { vip: { rate: 2/d, burst: 2 }, thief: { rate: 0 }, admin: { rate: unlimited } } }""", AUTH + ", limits: [a]", "");
+            String limits = """
+                    a: { key: user, rate: 1/d, plan: "claim:tier",
+                         plans: { pro: { rate: 3/d, burst: 3 }, internal: { rate: unlimited }, closed: { rate: 0 } },
+                         overrides: { vip: { rate: 2/d, burst: 2 }, thief: { rate: 0 }, admin: { rate: unlimited } } }\
+                    """;
+            front.serve(limits, AUTH + ", limits: [a]", "");
             assertThat(front.statuses(2, "/", "x-user", "ann")).isEqualTo(Map.of(200, 1, 429, 1));
             assertThat(front.statuses(2, "/", "x-user", "bob", "x-tier", "unknown"))
                     .isEqualTo(Map.of(200, 1, 429, 1));

@@ -85,7 +85,7 @@ public final class QuotaComponent implements NodeComponent {
                     context.data().resolve("quotas").resolve(context.stateName()),
                     InstantSource.system(),
                     this::publish,
- message -> context.events().publish(NodeEvent.Kind.LIMIT, message));
+                    message -> context.events().publish(NodeEvent.Kind.LIMIT, message));
             running = new Quotas(usage, InstantSource.system());
             quotas = running;
         }

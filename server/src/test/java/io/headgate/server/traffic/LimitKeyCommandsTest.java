@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.model.AdminConfig;
+import io.headgate.server.Main;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
@@ -14,6 +15,8 @@ import io.headgate.testkit.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,6 +49,9 @@ final class LimitKeyCommandsTest {
               global: { rate: 1/d, burst: 8, key: "header:x-key", ban: 1h, scope: global }
               pair: { rate: 1/d, burst: 2, key: [client, "header:x-key"] }
               monthly: { quota: 2/month, key: "header:x-key" }
+              tiers:
+                { rate: 1/d, burst: 1, key: "header:x-key", plan: "query:plan",
+                  plans: { pro: { rate: 2/d, burst: 2 }, free: { rate: unlimited } } }
             hosts:
               "*":
                 routes:
@@ -54,6 +60,7 @@ final class LimitKeyCommandsTest {
                   - { match: { path: /global }, respond: { body: ok }, limits: [global] }
                   - { match: { path: /pair }, respond: { body: ok }, limits: [pair] }
                   - { match: { path: /monthly }, respond: { body: ok }, limits: [monthly] }
+                  - { match: { path: /tiers }, respond: { body: ok }, limits: [tiers] }
             """;
 
     @TempDir
@@ -131,9 +138,13 @@ final class LimitKeyCommandsTest {
             return client.send(request, HttpResponse.BodyHandlers.ofString());
         }
 
-        Run run(String arguments) {
+        String[] commandLine(String arguments) {
             String all = "limit " + arguments + " --admin 127.0.0.1:" + admin + " --token-file " + home + "/token";
-            return RunningStore.headgate(all.split(" ", -1));
+            return all.split(" ", -1);
+        }
+
+        Run run(String arguments) {
+            return RunningStore.headgate(commandLine(arguments));
         }
 
         /** Returns the output with single spaces. */
@@ -215,6 +226,38 @@ final class LimitKeyCommandsTest {
     }
 
     @Test
+    void commandsCoverAllPlansOfALimit() throws Exception {
+        Node node = new Node("alone", LIMITS).start();
+        assertThat(node.get("tiers?plan=pro", 3)).containsExactly(200, 200, 429);
+        assertThat(node.limit("top tiers")).isEqualTo("tiers:pro\nKEY REFUSED\nk7f2... 1\n");
+        assertThat(node.limit("show tiers")).contains("tiers 1/d", "tiers:pro 2/d", "k7f2... 1");
+        assertThat(node.limit("usage tiers " + KEY)).contains("(default) 1/d 1.0", "pro 2/d 0.0");
+        node.limit("reset tiers " + KEY);
+
+        List<String> plans = List.of("tiers", "tiers?plan=pro", "tiers?plan=free");
+        node.limit("ban tiers " + KEY + " --for 1h");
+        assertThat(node.limit("unban tiers mistyped")).isEqualTo("found no ban of mist... in tiers\n");
+        for (String plan : plans) {
+            assertThat(node.get(plan, KEY)).as(plan).isEqualTo(429);
+        }
+        assertThat(node.limit("unban tiers " + KEY)).isEqualTo("unbanned k7f2... in tiers\n");
+        for (String plan : plans) {
+            assertThat(node.get(plan, KEY)).as(plan).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aKeyIsTakenLiterallyOrRejected() throws Exception {
+        Node node = new Node("alone", LIMITS).start();
+        String key = "@" + node.home.resolve("token");
+        String[] ban = node.commandLine("ban plain " + key + " --for 1h");
+        var program = Main.commandLine(ban).setOut(new PrintWriter(new StringWriter()));
+        assertThat(program.execute(ban)).isZero();
+        assertThat(node.get("plain", key)).isEqualTo(429);
+        assertThat(node.run("usage plain m" + Character.toString(0xFFFD)).err()).contains("Use a UTF-8 locale");
+    }
+
+    @Test
     void aKeyWithTwoPartsIsReadFromStandardInput() throws Exception {
         Node node = new Node("alone", LIMITS).start();
         InputStream before = System.in;
@@ -281,7 +324,7 @@ final class LimitKeyCommandsTest {
 
         assertThat(two.get("strict", 3)).containsExactly(200, 200, 429);
         assertThat(one.limit("bans strict")).contains("k7f2... automatic two");
-        one.limit("unban strict " + KEY);
+        assertThat(one.limit("unban strict " + KEY)).startsWith("unbanned");
         assertThat(two.limit("bans strict")).isEqualTo("no bans\n");
 
         assertThat(two.get("global", 12)).endsWith(429);
@@ -293,6 +336,27 @@ final class LimitKeyCommandsTest {
         one.start();
         assertThat(one.limit("bans global")).as("the batch is read again").startsWith("no bans\n");
         assertNoFileHasTheKey();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void quotasAreShownResetAndChangedInAFleet() throws Exception {
+        RunningStore store = configuredStore();
+        Node one = member("one", store).start();
+        Node two = member("two", store).start();
+        assertThat(one.get("monthly", 3)).containsExactly(200, 200, 429);
+        Await.until(
+                "the count has spread", () -> two.limit("usage monthly " + KEY).startsWith("2 used"));
+        assertThat(two.get("monthly", KEY)).isEqualTo(429);
+
+        Run set = RunningStore.headgate("limit", "set", "monthly", "quota=3/month", "--endpoints", store.endpoint);
+        assertThat(set.exitCode()).as(set.toString()).isZero();
+        Await.until("the quota is raised", () -> two.get("monthly", KEY) == 200);
+        assertThat(two.limit("usage monthly " + KEY)).startsWith("3 used");
+
+        one.limit("reset monthly " + KEY);
+        assertThat(two.limit("usage monthly " + KEY)).startsWith("0 used");
+        assertThat(two.get("monthly", 4)).containsExactly(200, 200, 200, 429);
     }
 
     @Test

@@ -49,16 +49,33 @@ public sealed interface ConfigChange {
     }
 
     /**
-     * Changes how much a limit lets through.
+     * Changes the numbers of a limit or of one of its plans. A null value stays unchanged.
      *
-     * @param rate such as {@code 100/s}; null: as it was
-     * @param burst null: as it was
+     * @param limit the name of a limit, or {@code LIMIT:PLAN}
+     * @param rate such as {@code 100/s}
+     * @param quota such as {@code 1000/month}
      */
     record Quota(
-            String limit, @Nullable String rate, @Nullable Integer burst) implements ConfigChange {
+            String limit,
+            @Nullable String rate,
+            @Nullable Integer burst,
+            @Nullable String quota) implements ConfigChange {
+        /** Changes a rate limit. */
+        public Quota(String limit, @Nullable String rate, @Nullable Integer burst) {
+            this(limit, rate, burst, /* quota= */ null);
+        }
+
         @Override
         public ConfigObjectId object() {
-            return new ConfigObjectId("limits", limit);
+            int colon = limit.indexOf(':');
+            return new ConfigObjectId("limits", colon < 0 ? limit : limit.substring(0, colon));
+        }
+
+        /** Returns null if the change is to the limit itself. */
+        @Nullable
+        String plan() {
+            int colon = limit.indexOf(':');
+            return colon < 0 ? null : limit.substring(colon + 1);
         }
     }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies a {@link ConfigChange} to one configuration object. Stateless. */
 final class ConfigChangeApplier {
     private static final String ENDPOINTS = "endpoints";
+    private static final String PLANS = "plans";
 
     private ConfigChangeApplier() {}
 
@@ -69,7 +70,28 @@ final class ConfigChangeApplier {
     }
 
     private static Member with(ConfigChange.Quota wanted, Member limit) {
+        String name = wanted.plan();
+        if (name == null) {
+            return withNumbers(wanted, limit);
+        }
+        Mapping object = (Mapping) limit.value();
+        Member plans = object.members().get(PLANS);
+        if (plans == null || !(plans.value() instanceof Mapping byName)) {
+            throw new ConfigRejectedException(List.of("limit " + wanted.object().name() + " has no plans"));
+        }
+        Member plan = byName.members().get(name);
+        if (plan == null || !(plan.value() instanceof Mapping)) {
+            throw new ConfigRejectedException(List.of("plan " + name + " not found (expected: one of "
+                    + String.join(", ", byName.members().keySet()) + ")"));
+        }
+        return with(PLANS, with(name, withNumbers(wanted, plan), plans, byName), limit, object);
+    }
+
+    private static Member withNumbers(ConfigChange.Quota wanted, Member limit) {
         Member next = limit;
+        if (wanted.quota() != null) {
+            next = with("quota", scalar(ScalarKind.TEXT, wanted.quota(), limit), next, (Mapping) next.value());
+        }
         if (wanted.rate() != null) {
             next = with("rate", scalar(ScalarKind.TEXT, wanted.rate(), limit), next, (Mapping) next.value());
         }

@@ -72,7 +72,12 @@ public final class UsageSyncLoop implements AutoCloseable {
      * @param problems receives messages for operators, on the thread
      * @param recoveries receives a message when a failure that was reported has ended, on the thread
      */
-    public UsageSyncLoop(@Nullable StoreAddress store, Path directory, InstantSource clock, Consumer<String> problems, Consumer<String> recoveries) {
+    public UsageSyncLoop(
+            @Nullable StoreAddress store,
+            Path directory,
+            InstantSource clock,
+            Consumer<String> problems,
+            Consumer<String> recoveries) {
         this.recoveries = recoveries;
         this.clock = clock;
         this.problems = problems;
@@ -216,7 +221,8 @@ public final class UsageSyncLoop implements AutoCloseable {
     private String describe(Throwable failure) {
         // The message of a file system's exception is often just the path.
         boolean isPlain = failure.getClass() == IOException.class;
-        return "could not synchronise quota counts with " + place + ": " + (isPlain ? failure.getMessage() : failure.toString());
+        return "could not synchronise quota counts with " + place + ": "
+                + (isPlain ? failure.getMessage() : failure.toString());
     }
 
     private void saveSecret() {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -140,6 +141,25 @@ class ConfigChangeTest {
                 .hasMessageContaining("7/w (expected: a rate such as");
         assertThatThrownBy(() -> change(new ConfigChange.Quota("per-kee", "7/s", null)))
                 .hasMessage("limit per-kee not found (expected: one of per-key)");
+    }
+
+    @Test
+    void aQuotaAndItsPlansAreChangedSeparately() {
+        write("[\"127.0.0.1:1\"]");
+        var limit = new LinkedHashMap<String, @Nullable Object>();
+        limit.put("quota", "1/day");
+        limit.put("plan", "header:x-plan");
+        limit.put("plans", Map.of("pro", Map.of("quota", "2/day")));
+        change(new ConfigChange.Put(new ConfigObjectId("limits", "daily"), limit));
+
+        change(new ConfigChange.Quota("daily", null, null, "0"));
+        change(new ConfigChange.Quota("daily:pro", null, null, "9/day"));
+
+        assertThat(text("limits/daily")).contains("{\"quota\":\"0\",", "\"pro\":{\"quota\":\"9/day\"}");
+        assertThatThrownBy(() -> change(new ConfigChange.Quota("daily:gold", null, null, "9/day")))
+                .hasMessage("plan gold not found (expected: one of pro)");
+        assertThatThrownBy(() -> change(new ConfigChange.Quota("per-key:pro", "9/s", null)))
+                .hasMessage("limit per-key has no plans");
     }
 
     @Test

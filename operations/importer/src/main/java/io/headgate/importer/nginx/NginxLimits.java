@@ -91,7 +91,9 @@ final class NginxLimits {
                 route.add(
                         "limits",
                         limits.computeIfAbsent(
-                                limit, _ -> output.addLimit(name, limit.source(zone.use().entry()))));
+                                limit,
+                                _ -> output.addLimit(
+                                        name, limit.source(zone.use().entry()))));
             });
         }
     }

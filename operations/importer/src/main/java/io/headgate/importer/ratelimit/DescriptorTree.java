@@ -55,7 +55,11 @@ final class DescriptorTree {
     }
 
     List<OutputMap> rules(List<RateLimitSetting> documents) {
-        addAll(documents.stream().flatMap(document -> descriptors(document).stream()).toList(), List.of());
+        addAll(
+                documents.stream()
+                        .flatMap(document -> descriptors(document).stream())
+                        .toList(),
+                List.of());
         return rules.entrySet().stream()
                 .map(rule -> OutputMap.of(
                                 "descriptor",

@@ -42,7 +42,8 @@ final class KeyLabels {
         } else if (IPV6_NETWORK.matcher(value).matches()) {
             shown = value.length() / 2;
         } else {
-            shown = Math.min(SHOWN_CHARACTERS, value.length() / 2);
+            shown = value.offsetByCodePoints(
+                    0, Math.min(SHOWN_CHARACTERS, value.codePointCount(0, value.length()) / 2));
         }
         return value.substring(0, shown) + ELLIPSIS;
     }

@@ -191,8 +191,19 @@ public final class LimitControl implements AutoCloseable {
         }
         LimitTarget target = target(name, key);
         UnaryOperator<BanOrders> lift = lift(name, target);
+        String id = activeBanId(name, target);
         var _ = update(before -> lift.apply(before.without(name, KeyLabels.banId(target.banHash(before)))));
-        return confirm(name, target.label(), /* banId= */ null);
+        return confirm(name, target.label(), id);
+    }
+
+    /** Returns the id of one of a key's bans, or null if neither this node nor those that reply know of any. */
+    private @Nullable String activeBanId(String name, LimitTarget target) throws IOException, InterruptedException {
+        BanOrders orders = agent.orders();
+        List<Ban> bans = manualBans(name, orders, ban -> ban.hash().equals(target.banHash(orders)));
+        if (bans.isEmpty() && !rateLimit(name).bans().isEmpty()) {
+            bans = merge(name, orders, _ -> false, ask(Kind.USAGE, name, target));
+        }
+        return bans.isEmpty() ? null : bans.getFirst().id();
     }
 
     private Change unbanById(String name, String id) throws IOException, InterruptedException {
@@ -201,7 +212,7 @@ public final class LimitControl implements AutoCloseable {
                 .findFirst();
         if (manual.isPresent()) {
             var _ = update(before -> before.without(name, id));
-            return confirm(name, manual.get().key(), /* banId= */ null);
+            return confirm(name, manual.get().key(), id);
         }
         Replies replies = channel.ask(_ -> new KeyQuery(Kind.BANS, name, KeyHashes.NONE, id));
         AutomaticBan ban = replies.byNode().values().stream()
@@ -212,7 +223,7 @@ public final class LimitControl implements AutoCloseable {
                         name + " has no ban " + id + (replies.silent().isEmpty() ? "" : " on the nodes that replied"),
                         List.of()));
         var _ = update(lift(name, limit, ban.key()));
-        return confirm(name, ban.label().isEmpty() ? id : ban.label(), /* banId= */ null);
+        return confirm(name, ban.label().isEmpty() ? id : ban.label(), id);
     }
 
     /** Returns the manual and automatic bans of a rate limit, those that end last first. */
@@ -298,7 +309,10 @@ public final class LimitControl implements AutoCloseable {
         }
         throw new LimitControlException(
                 Reason.NOT_APPLICABLE,
-                name + (limit instanceof QuotaConfig ? " is a quota, which has no bans" : " is a concurrency limit"),
+                name
+                        + (limit instanceof QuotaConfig
+                                ? " is a quota, which has no bans"
+                                : " is a concurrency limit, which keeps neither usage nor bans"),
                 List.of("a rate limit"));
     }
 

@@ -58,6 +58,10 @@ public final class LimitResults {
     /** The bans of a rate limit. They are {@code incomplete} if a node has more automatic bans than it lists. */
     public record Bans(String limit, List<Ban> bans, boolean incomplete, List<String> silent) {}
 
-    /** A completed reset, ban or unban. Only a ban has a {@code banId}. */
+    /**
+     * A completed reset, ban or unban.
+     *
+     * @param banId the ban that was added or lifted; null for a reset, and for an unban that found no ban
+     */
     public record Change(String limit, String key, @Nullable String banId, List<String> silent) {}
 }

@@ -14,6 +14,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.handover.HandoverLink;
 import io.headgate.handover.HandoverLink.MessageType;
 import io.headgate.handover.InheritedSockets;
+import io.headgate.ratelimit.LimitAccess;
 import io.headgate.ratelimit.RateLimits;
 import io.headgate.ratelimit.envoy.EnvoyClient.Answer;
 import io.headgate.ratelimit.envoy.EnvoyClient.Said;
@@ -98,6 +99,30 @@ class EnvoyRateLimitTest {
             assertThat(envoy.ask("shop", Said.of("user", "thief")).code()).isEqualTo(OVER_LIMIT);
             for (int i = 0; i < 12; i++) {
                 assertThat(envoy.ask("shop", Said.of("user", "admin")).code()).isEqualTo(OK);
+            }
+        }
+    }
+
+    @Test
+    void aManualBanRejectsOnlyItsKeyEvenIfThatIsUnlimited() throws Exception {
+        serve(
+                "a: { key: user, rate: 9/s, overrides: { admin: { rate: unlimited } } }",
+                "{ descriptor: [user], limit: a }");
+        var access = new LimitAccess(limits);
+        var secret = new byte[16];
+        long untilNanos = System.nanoTime() + Duration.ofHours(1).toNanos();
+        try (EnvoyClient envoy = envoy()) {
+            for (String user : List.of("ann", "admin")) {
+                long key = access.find("a")
+                        .orElseThrow()
+                        .hash(List.of(user), secret)
+                        .orElseThrow();
+                access.setManualBans(secret, Map.of("a", Map.of(key, untilNanos)));
+                assertThat(envoy.ask("shop", Said.of("user", user)).code()).isEqualTo(OVER_LIMIT);
+                assertThat(envoy.ask("shop", Said.of("user", "bob")).code()).isEqualTo(OK);
+
+                access.setManualBans(secret, Map.of());
+                assertThat(envoy.ask("shop", Said.of("user", user)).code()).isEqualTo(OK);
             }
         }
     }

@@ -275,12 +275,14 @@ public final class ConfigApi implements NodeComponent {
                 AdminRoute.post(
                         "/v1/limit",
                         AdminRole.ADMIN,
-                        "Change the rate or burst of a rate limit",
+                        "Change the rate, burst or quota of a limit",
                         Applied.class,
                         request -> with(store -> limit(store, request)),
-                        Parameter.required("limit", Form.TEXT, "Name of a limit in the shared configuration."),
+                        Parameter.required(
+                                "limit", Form.TEXT, "Name of a limit in the shared configuration, or LIMIT:PLAN."),
                         Parameter.optional("rate", Form.TEXT, "New rate, such as 100/s (default: unchanged)."),
                         Parameter.optional("burst", Form.NUMBER, "New burst size (default: unchanged)."),
+                        Parameter.optional("quota", Form.TEXT, "New quota, such as 1000/month (default: unchanged)."),
                         MESSAGE));
     }
 
@@ -438,10 +440,12 @@ public final class ConfigApi implements NodeComponent {
         String limit = request.parameter("limit");
         String rate = request.parameter("rate");
         Long burst = request.number("burst");
+        String quota = request.parameter("quota");
         var change = new ConfigChange.Quota(
                 limit,
                 rate.isEmpty() ? null : rate,
-                burst == null ? null : (Integer) (int) Math.min(burst, Integer.MAX_VALUE));
+                burst == null ? null : (Integer) (int) Math.min(burst, Integer.MAX_VALUE),
+                quota.isEmpty() ? null : quota);
         return tidied(
                 store, editor(store).apply(List.of(change), /* force= */ false, signed(request, "set limit " + limit)));
     }
