@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -146,7 +145,7 @@ class ConfigChangeTest {
     @Test
     void aQuotaAndItsPlansAreChangedSeparately() {
         write("[\"127.0.0.1:1\"]");
-        var limit = new LinkedHashMap<String, @Nullable Object>();
+        var limit = new LinkedHashMap<String, Object>();
         limit.put("quota", "1/day");
         limit.put("plan", "header:x-plan");
         limit.put("plans", Map.of("pro", Map.of("quota", "2/day")));
