@@ -55,6 +55,7 @@
     <module>operations/systables</module>
     <module>operations/certificates</module>
     <module>operations/auth</module>
+    <module>operations/kubernetes</module>
     <module>operations/importer</module>
     <module>recovery/failover</module>
     <module>recovery/sandbox</module>
@@ -174,6 +175,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-importer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-systables</artifactId><version>${project.version}</version></dependency>
