@@ -85,6 +85,9 @@ public final class Authenticators implements FilterProvider, AutoCloseable {
                     : byHost.computeIfAbsent(
                             host,
                             _ -> AuthRule.authenticatorsOf(host).stream()
+                                    .filter(name -> Objects.requireNonNull(instances.get(name), name)
+                                            .config
+                                            .hasOwnPaths())
                                     .map(byName)
                                     .toList());
             AuthCheck check = route.filter(AuthRule.class)
@@ -92,7 +95,7 @@ public final class Authenticators implements FilterProvider, AutoCloseable {
                     .orElse(null);
             return check == null && ofHost.isEmpty()
                     ? null
-                    : new AuthFilter(host.pattern() + " " + route.name(), ofHost, check);
+                    : new AuthFilter(host.id() + " " + route.name(), ofHost, check);
         };
     }
 

@@ -20,7 +20,7 @@ public final class LimitRequest {
 
     /** Returns the value of the key part {@code route}. */
     public static byte[] routeKey(HostConfig host, RouteConfig route) {
-        return (host.pattern() + "/" + route.name()).getBytes(ISO_8859_1);
+        return (host.id() + "/" + route.name()).getBytes(ISO_8859_1);
     }
 
     /** Shows another request, whose route has the {@link #routeKey} {@code route}. */

@@ -72,9 +72,8 @@ public record CertificateExpiry(String file, String use, Instant due, Instant en
         List<CertificateExpiry> ends = new ArrayList<>();
         for (ListenerConfig listener : frontDoor.listeners()) {
             if (listener instanceof ListenerConfig.Http http
-                    && http.transport()
-                            instanceof ListenerConfig.Transport.Tls(var certificates, var _, var _, var _, var _)) {
-                certificates.forEach(certificate -> ends.add(of(certificate, "listener " + http.name())));
+                    && http.transport() instanceof ListenerConfig.Transport.Tls tls) {
+                tls.certificates().forEach(certificate -> ends.add(of(certificate, "listener " + http.name())));
             } else if (listener instanceof ListenerConfig.RateLimit inquiries && inquiries.tls() != null) {
                 ends.add(of(inquiries.tls().certificate(), "listener " + inquiries.name()));
             }
@@ -83,7 +82,7 @@ public record CertificateExpiry(String file, String use, Instant due, Instant en
         Set<Path> endpointCas = new HashSet<>();
         for (PoolConfig pool : frontDoor.pools()) {
             if (pool.tls() != null
-                    && pool.tls().verify()
+                    && pool.tls().usesCaFile()
                     && endpointCas.add(pool.tls().ca())) {
                 ends.addAll(read(/* shown= */ null, pool.tls().ca(), "pool " + pool.name()));
             }

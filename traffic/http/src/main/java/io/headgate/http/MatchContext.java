@@ -5,6 +5,11 @@ public interface MatchContext {
     /** Returns the client's address, 4 or 16 bytes. */
     byte[] address();
 
+    /** Returns a random number that is the same throughout the lookup. Only a {@link TextMatch} may use it. */
+    default long randomBits() {
+        return 0;
+    }
+
     /** Returns the mark of the internal redirect that is being routed; empty if there is none. */
     default String mark() {
         return "";

@@ -33,7 +33,7 @@ public enum RequestMethod {
     }
 
     /** The method spelled by {@code octets[from..to)}, case-sensitively; {@link #OTHER} if it is none of these. */
-    static RequestMethod of(byte[] octets, int from, int to) {
+    public static RequestMethod of(byte[] octets, int from, int to) {
         return switch (to - from) {
             case 3 -> GET.spelledBy(octets, from) ? GET : PUT.orOther(octets, from);
             case 4 -> POST.spelledBy(octets, from) ? POST : HEAD.orOther(octets, from);

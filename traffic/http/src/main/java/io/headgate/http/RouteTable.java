@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,26 @@ public final class RouteTable<T> {
         boolean bypasses(T winner, @Nullable T other);
     }
 
+    /** A route with its conditions compiled. Tables can share it, so that a change compiles only the changed route. */
+    public static final class CompiledRoute<T> {
+        private final RouteMatch match;
+        private final RouteConditions conditions;
+        private final @Nullable BoundedRegex regex;
+        private final T target;
+
+        public CompiledRoute(RouteMatch match, T target) {
+            this.match = match;
+            this.target = target;
+            conditions = new RouteConditions(match);
+            regex = match.path() instanceof PathMatch.Regex(var pattern) ? new BoundedRegex(pattern) : null;
+        }
+
+        /** Returns the same route with no condition but its path. */
+        public CompiledRoute<T> byPathAlone() {
+            return new CompiledRoute<>(new RouteMatch(match.path(), Set.of(), List.of(), List.of()), target);
+        }
+    }
+
     /** @param rank the route's place in the order of precedence; every list of routes is sorted by it */
     private record RankedRoute<T>(int rank, RouteConditions conditions, T target) {
         boolean precedes(@Nullable RankedRoute<T> other) {
@@ -94,30 +115,29 @@ public final class RouteTable<T> {
     private record PrefixRoutes<T>(
             List<RankedRoute<T>> routes, @Nullable PrefixRoutes<T> shorter) {}
 
-    private RouteTable(List<Map.Entry<RouteMatch, T>> routes, boolean inOrder, @Nullable Restrictions<T> restrictions) {
+    private RouteTable(List<CompiledRoute<T>> routes, boolean inOrder, @Nullable Restrictions<T> restrictions) {
         var byPath = new HashMap<String, List<RankedRoute<T>>>();
         var byRegex = new ArrayList<RegexRoute<T>>();
         var byPrefix = new HashMap<String, List<RankedRoute<T>>>();
         var byStart = new HashMap<String, List<RankedRoute<T>>>();
         int rank = 0;
         boolean anyTexts = false;
-        for (int index : inPrecedence(routes.stream().map(Map.Entry::getKey).toList(), inOrder)) {
-            RouteMatch match = routes.get(index).getKey();
+        for (CompiledRoute<T> compiled : inOrder ? routes : inPrecedence(routes)) {
+            RouteMatch match = compiled.match;
             anyTexts |= match.hasTexts();
-            var route = new RankedRoute<>(
-                    rank++, new RouteConditions(match), routes.get(index).getValue());
+            var route = new RankedRoute<>(rank++, compiled.conditions, compiled.target);
             switch (match.path()) {
                 case PathMatch.Exact(var path) -> add(byPath, path, route);
                 case PathMatch.Prefix(var path) -> add(byPrefix, prefixKey(path), route);
                 case PathMatch.StartsWith(var path) -> add(byStart, path, route);
                 case PathMatch.Regex regex ->
-                    byRegex.add(new RegexRoute<>(new BoundedRegex(regex.pattern()), regex.namesEscapes(), route));
+                    byRegex.add(new RegexRoute<>(Objects.requireNonNull(compiled.regex), regex.namesEscapes(), route));
             }
         }
         this.inOrder = inOrder;
         hasTexts = anyTexts;
         this.restrictions = restrictions;
-        all = routes.stream().map(Map.Entry::getValue).toList();
+        all = routes.stream().map(route -> route.target).toList();
         exact = new ByteSliceMap<>(byPath, /* foldCase= */ false, ByteSliceMap.Order.FORWARD);
         regexes = List.copyOf(byRegex);
         prefixes = linked(byPrefix, /* wholeSegments= */ true);
@@ -126,7 +146,7 @@ public final class RouteTable<T> {
     }
 
     private static <R> void add(Map<String, List<R>> routes, String key, R route) {
-        routes.computeIfAbsent(key, _ -> new ArrayList<>()).add(route);
+        routes.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(route);
     }
 
     /** Builds a table in which the most specific route that matches wins. */
@@ -136,7 +156,7 @@ public final class RouteTable<T> {
 
     /** Like {@link #of(List)}, but a path is ambiguous if its winner bypasses one of the {@code restrictions}. */
     public static <T> RouteTable<T> of(List<Map.Entry<RouteMatch, T>> routes, @Nullable Restrictions<T> restrictions) {
-        return new RouteTable<>(routes, /* inOrder= */ false, restrictions);
+        return ofCompiled(compile(routes), restrictions);
     }
 
     /** Builds a table in which the first route that matches wins. */
@@ -147,7 +167,24 @@ public final class RouteTable<T> {
     /** Like {@link #inOrder(List)}, but a path is ambiguous if its winner bypasses one of the {@code restrictions}. */
     public static <T> RouteTable<T> inOrder(
             List<Map.Entry<RouteMatch, T>> routes, @Nullable Restrictions<T> restrictions) {
+        return ofCompiledInOrder(compile(routes), restrictions);
+    }
+
+    /** Like {@link #of(List, Restrictions)}, for routes that are already compiled. */
+    public static <T> RouteTable<T> ofCompiled(List<CompiledRoute<T>> routes, @Nullable Restrictions<T> restrictions) {
+        return new RouteTable<>(routes, /* inOrder= */ false, restrictions);
+    }
+
+    /** Like {@link #inOrder(List, Restrictions)}, for routes that are already compiled. */
+    public static <T> RouteTable<T> ofCompiledInOrder(
+            List<CompiledRoute<T>> routes, @Nullable Restrictions<T> restrictions) {
         return new RouteTable<>(routes, /* inOrder= */ true, restrictions);
+    }
+
+    private static <T> List<CompiledRoute<T>> compile(List<Map.Entry<RouteMatch, T>> routes) {
+        return routes.stream()
+                .map(route -> new CompiledRoute<>(route.getKey(), route.getValue()))
+                .toList();
     }
 
     /** Every target, in the order of declaration; not for the hot path. */
@@ -160,16 +197,15 @@ public final class RouteTable<T> {
         return hasTexts;
     }
 
-    /** Returns the indexes of the routes, in the order of precedence. */
-    private static List<Integer> inPrecedence(List<RouteMatch> routes, boolean inOrder) {
+    private static <T> List<CompiledRoute<T>> inPrecedence(List<CompiledRoute<T>> routes) {
         var order = new ArrayList<Integer>();
         var keys = new ArrayList<int[]>();
         for (int i = 0; i < routes.size(); i++) {
             order.add(i);
-            keys.add(inOrder ? new int[] {i} : sortKey(routes.get(i), i));
+            keys.add(sortKey(routes.get(i).match, i));
         }
         order.sort((one, other) -> Arrays.compare(keys.get(one), keys.get(other)));
-        return order;
+        return order.stream().map(routes::get).toList();
     }
 
     /** What decides between two routes: the first number in which they differ, the smaller one wins. */

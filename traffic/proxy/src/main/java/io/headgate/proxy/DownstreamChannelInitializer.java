@@ -3,6 +3,8 @@ package io.headgate.proxy;
 import io.headgate.proxy.http1.Http1Downstream;
 import io.headgate.proxy.http2.Http2DownstreamConnection;
 import io.headgate.proxy.io.HttpChannelOptions;
+import io.headgate.proxy.l4.Layer4Listeners;
+import io.headgate.proxy.l4.TlsPassthrough;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.SocketFile;
 import io.headgate.proxy.stats.ListenerStats;
@@ -22,6 +24,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslCompletionEvent;
@@ -35,9 +38,14 @@ import org.jspecify.annotations.Nullable;
 /** Builds the Netty pipeline of a client connection: TLS if the listener uses it, then HTTP/2 or HTTP/1. */
 final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
     private final Function<EventLoop, ProxyWorker> workers;
+    private final Function<ProxyWorker, Layer4Listeners> layer4;
     private final String listenerName;
 
-    DownstreamChannelInitializer(Function<EventLoop, ProxyWorker> workers, String listenerName) {
+    DownstreamChannelInitializer(
+            Function<EventLoop, ProxyWorker> workers,
+            Function<ProxyWorker, Layer4Listeners> layer4,
+            String listenerName) {
+        this.layer4 = layer4;
         this.workers = workers;
         this.listenerName = listenerName;
     }
@@ -82,16 +90,22 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
     }
 
     /** @param client the peer's address, or the one in a trusted peer's PROXY header */
-    private static void install(
-            ProxyWorker worker, HttpWorkerListener listener, Channel channel, InetSocketAddress client) {
+    private void install(ProxyWorker worker, HttpWorkerListener listener, Channel channel, InetSocketAddress client) {
         InetSocketAddress local = inet(channel.localAddress());
         ServerTls tls = listener.listener().tls();
         if (tls == null) {
             var connection = new DownstreamConnection(listener, client, local, /* tls= */ null, worker.requestPath());
             channel.pipeline().addLast(new Http1Downstream(worker, listener, connection));
         } else {
+            if (listener.listener().passthrough() != null && channel instanceof EpollSocketChannel socket) {
+                channel.pipeline().addLast(new TlsPassthrough(layer4.apply(worker), listener, socket, client));
+            }
             var planner = new HandshakePlanner(
-                    tls, name -> listener.listener().hostTls(name), worker.managedCertificates(), local.getAddress());
+                    tls,
+                    () -> listener.listener().serverNames(),
+                    name -> listener.listener().hostTls(name),
+                    worker.managedCertificates(),
+                    local.getAddress());
             var hello = new ClientHelloHandler(planner, listener.headTimeoutNanos() / 1_000_000);
             channel.pipeline().addLast(hello, new ProtocolChoice(worker, listener, channel, client, hello));
         }

@@ -271,7 +271,7 @@ final class ListenSocketFactory {
                 .group(worker.loop(), transport.sharesPorts() ? worker.loop() : group)
                 .channelFactory(channels)
                 .option(ChannelOption.AUTO_READ, false)
-                .childHandler(new DownstreamChannelInitializer(this::workerOf, listener.name()));
+                .childHandler(new DownstreamChannelInitializer(this::workerOf, this::layer4, listener.name()));
         if (listener.socketFile() != null) {
             return bootstrap;
         }

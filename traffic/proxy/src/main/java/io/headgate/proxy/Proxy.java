@@ -11,8 +11,10 @@ import io.headgate.proxy.health.HealthProber;
 import io.headgate.proxy.health.HealthUpdate;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.UdpSessionHandover;
+import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.UdpListener;
@@ -227,6 +229,10 @@ public final class Proxy implements AutoCloseable {
             sockets.files().retain(before.listeners());
             throw e;
         }
+        if (transport.servesLayer4() && next.listeners().stream().anyMatch(Proxy::passesThrough)) {
+            // Linking takes tens of milliseconds the first time, which no event loop has.
+            var _ = new TcpSyscalls();
+        }
         onEachWorker(worker -> {
             worker.adopt(next);
             layer4(worker).adopt(next);
@@ -255,6 +261,10 @@ public final class Proxy implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static boolean passesThrough(Listener listener) {
+        return listener instanceof HttpListener http && http.passthrough() != null;
     }
 
     /** A port of UDP is another than that of TCP. */

@@ -14,6 +14,7 @@ import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.template.Template;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,9 @@ final class AuthRequestWriter {
 
     private static final List<String> FORWARDING_HEADERS = List.of("x-scheme", "x-replaced-path");
 
-    private static final byte[] GET = ascii("GET ");
+    private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
+
+    private static final byte[] EMPTY_BODY = ascii("content-length: 0\r\n");
     private static final byte[] VERSION_AND_HOST = ascii(" HTTP/1.1\r\nhost: ");
     private static final byte[] METHOD = ascii("x-forwarded-method: ");
     private static final byte[] PROTO = ascii("x-forwarded-proto: ");
@@ -42,12 +45,16 @@ final class AuthRequestWriter {
     private static final byte[] REAL_IP = ascii("x-real-ip: ");
     private static final byte[] REQUEST_ID = ascii("x-request-id: ");
 
+    private final byte[] methodAndSpace;
+    private final boolean sendsLength;
     private final Template target;
     private final @Nullable Template host;
     /** Drops the headers that a client has no right to send to the service. */
     private final HeaderEdits forged;
 
     AuthRequestWriter(ForwardAuthConfig config) {
+        methodAndSpace = ascii(config.requestMethod() + " ");
+        sendsLength = METHODS_WITH_BODY.contains(config.requestMethod());
         target = config.path().compile();
         TemplateConfig configuredHost = config.host();
         host = configuredHost == null ? null : configuredHost.compile();
@@ -78,7 +85,7 @@ final class AuthRequestWriter {
         }
         RequestHead head = request.head();
         var out = new ByteSink(head.headersEnd() - head.methodStart() + edits.appended().length + GENERATED_BYTES);
-        out.put(GET);
+        out.put(methodAndSpace);
         out.put(expandedTarget);
         out.put(VERSION_AND_HOST);
         if (expandedHost == null) {
@@ -94,6 +101,9 @@ final class AuthRequestWriter {
         }
         putTarget(out, request, path, edits);
         putClient(out, request, edits);
+        if (sendsLength) {
+            out.put(EMPTY_BODY);
+        }
         out.put(edits.appended());
         out.putCrlf();
         return out;

@@ -93,6 +93,15 @@ final class AuthResponseReader {
                 responses == Responses.PASS ? passed(head, reason) : statusOnly(head, reason), !asksForLogin);
     }
 
+    /** Returns the decision that sends the client to {@code location} to log in, with the service's cookies. */
+    AuthDecision redirect(ResponseHead head, String location) {
+        LocalResponse response = LocalResponse.empty(302, AuthDecision.REQUIRED).with("location", location);
+        for (Field field : copy(head, toClient)) {
+            response = response.with(field.name(), field.value());
+        }
+        return new AuthDecision.Deny(response, /* hasCredentials= */ false);
+    }
+
     /** Returns {@code decision} with the body of the service's response. */
     static AuthDecision withBody(AuthDecision decision, byte[] body) {
         if (body.length == 0) {

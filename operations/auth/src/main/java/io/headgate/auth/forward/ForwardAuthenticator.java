@@ -5,6 +5,7 @@ import io.headgate.auth.spi.Authenticator;
 import io.headgate.configuration.auth.ForwardAuthConfig;
 import io.headgate.configuration.template.TemplateFilters;
 import io.headgate.http.HeaderId;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.Subrequest;
@@ -12,6 +13,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.template.HeaderTemplates;
+import io.headgate.proxy.template.Template;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ public final class ForwardAuthenticator implements Authenticator {
     private static final AuthDecision BAD_VARIABLE = new AuthDecision.Fail(LocalResponse.error(400, "bad-variable"));
 
     private final ForwardAuthConfig config;
+    private final RequestMethod method;
     private final HeaderTemplates requestHeaders;
     private final AuthRequestWriter writer;
     private final AuthResponseReader reader;
@@ -39,6 +42,10 @@ public final class ForwardAuthenticator implements Authenticator {
 
     public ForwardAuthenticator(ForwardAuthConfig config) {
         this.config = config;
+        method = RequestMethod.of(
+                ByteSink.ascii(config.requestMethod()),
+                0,
+                config.requestMethod().length());
         requestHeaders = TemplateFilters.compile(config.requestHeaders());
         writer = new AuthRequestWriter(config);
         reader = new AuthResponseReader(config);
@@ -53,12 +60,14 @@ public final class ForwardAuthenticator implements Authenticator {
         }
         HeaderEdits edits = requestHeaders.expand(request);
         ByteSink head = edits == null ? null : writer.write(request, path, edits);
-        if (edits == null || head == null) {
+        Template signIn = config.signIn();
+        String signInUrl = signIn == null ? null : signIn.expand(request);
+        if (edits == null || head == null || (signIn != null && signInUrl == null)) {
             return BAD_VARIABLE;
         }
-        var call = new Call(request.head().find(HeaderId.AUTHORIZATION) >= 0);
-        request.subrequest(
-                new Subrequest(config.pool(), head, edits, config.timeout().toNanos(), MAX_BODY_BYTES, call));
+        var call = new Call(request.head().find(HeaderId.AUTHORIZATION) >= 0, signInUrl);
+        request.subrequest(new Subrequest(
+                config.pool(), method, head, edits, config.timeout().toNanos(), MAX_BODY_BYTES, call));
         return new AuthDecision.Pending(call.result, decisionTimeout);
     }
 
@@ -84,16 +93,22 @@ public final class ForwardAuthenticator implements Authenticator {
         final CompletableFuture<AuthDecision> result = new CompletableFuture<>();
 
         private final boolean hasAuthorization;
+        private final @Nullable String signInUrl;
         private AuthDecision decision = AuthDecision.UNAVAILABLE;
         private int status;
 
-        Call(boolean hasAuthorization) {
+        Call(boolean hasAuthorization, @Nullable String signInUrl) {
+            this.signInUrl = signInUrl;
             this.hasAuthorization = hasAuthorization;
         }
 
         @Override
         public boolean onHead(ResponseHead head) {
             status = head.status();
+            if (status == 401 && signInUrl != null) {
+                decision = reader.redirect(head, signInUrl);
+                return false;
+            }
             decision = reader.read(head, hasAuthorization);
             return reader.passesBody(status);
         }

@@ -33,6 +33,11 @@ public record BasicAuthConfig(
     }
 
     @Override
+    public boolean hasOwnPaths() {
+        return false;
+    }
+
+    @Override
     public List<String> identityHeaders() {
         return userHeader == null ? List.of() : List.of(userHeader);
     }

@@ -4,6 +4,8 @@ import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigKeyword;
+import io.headgate.configuration.yaml.TextRule;
+import io.headgate.proxy.template.Template;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param requestHeaders the edits of that request's headers
  * @param userHeader the service's response header that names the user; null if none does
  * @param clientHeaders the service's response headers that the client gets
+ * @param requestMethod of the request to the service, which never has a body. Has no YAML key.
+ * @param signIn the location to which a 401 of the service redirects the client; null: none. Has no YAML key.
  */
 public record ForwardAuthConfig(
         String name,
@@ -28,12 +32,45 @@ public record ForwardAuthConfig(
         @Nullable String userHeader,
         List<CopiedHeader> copyHeaders,
         List<String> clientHeaders,
-        Duration timeout)
+        Duration timeout,
+        String requestMethod,
+        @Nullable Template signIn)
         implements AuthenticatorConfig {
 
     public ForwardAuthConfig {
         copyHeaders = List.copyOf(copyHeaders);
         clientHeaders = List.copyOf(clientHeaders);
+        if (!TextRule.TOKEN.accepts(requestMethod) || requestMethod.equals("CONNECT")) {
+            throw new IllegalArgumentException(
+                    "requestMethod: " + requestMethod + " (expected: a method other than CONNECT)");
+        }
+    }
+
+    /** Creates settings that ask with GET, and redirect no client themselves. */
+    public ForwardAuthConfig(
+            String name,
+            String pool,
+            TemplateConfig path,
+            @Nullable TemplateConfig host,
+            Responses responses,
+            HeaderEditsConfig requestHeaders,
+            @Nullable String userHeader,
+            List<CopiedHeader> copyHeaders,
+            List<String> clientHeaders,
+            Duration timeout) {
+        this(
+                name,
+                pool,
+                path,
+                host,
+                responses,
+                requestHeaders,
+                userHeader,
+                copyHeaders,
+                clientHeaders,
+                timeout,
+                "GET",
+                /* signIn= */ null);
     }
 
     /** The treatment of the service's responses other than 2xx. */
@@ -55,6 +92,11 @@ public record ForwardAuthConfig(
     @Override
     public String method() {
         return "forward";
+    }
+
+    @Override
+    public boolean hasOwnPaths() {
+        return false;
     }
 
     @Override

@@ -8,13 +8,14 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 
 /**
  * Parses the lines {@code USER:HASH[:COMMENT]} of an htpasswd file. Its messages quote nothing from the file, because
  * any part of a malformed line may be a password. Used for one file.
  */
-final class HtpasswdParser {
+public final class HtpasswdParser {
     // Any client can make the node compute a hash. At these bounds, that takes about two seconds.
     private static final int MAX_BCRYPT_COST = 15;
     private static final int MAX_CRYPT_ROUNDS = 1_000_000;
@@ -24,7 +25,8 @@ final class HtpasswdParser {
 
     private static final String ADVICE = ". Set the password again with htpasswd -B.";
 
-    private final YamlValue file;
+    private final Consumer<String> errorSink;
+    private final Consumer<String> warningSink;
     private final Map<String, PasswordHash> users = new HashMap<>();
     /** The first line of each user, including the locked ones. */
     private final Map<String, Integer> firstLines = new HashMap<>();
@@ -32,20 +34,32 @@ final class HtpasswdParser {
     private int lineNumber;
     private int errors;
 
-    private HtpasswdParser(YamlValue file) {
-        this.file = file;
+    private HtpasswdParser(Consumer<String> errorSink, Consumer<String> warningSink) {
+        this.errorSink = errorSink;
+        this.warningSink = warningSink;
     }
 
     /** Returns the users that can log in, and reports problems at {@code file}, the value that names the file. */
     static Map<String, PasswordHash> parse(byte[] content, YamlValue file) {
-        var parser = new HtpasswdParser(file);
+        var parser = new HtpasswdParser(
+                message -> file.error(Kind.FILE, file.shown() + ", " + message),
+                message -> file.warning(Kind.DUPLICATE, file.shown() + ", " + message));
+        return parser.users(content);
+    }
+
+    /** Returns the users that can log in. Each message for {@code errors} names its line. */
+    public static Map<String, PasswordHash> parse(byte[] content, Consumer<String> errors) {
+        return new HtpasswdParser(errors, _ -> {}).users(content);
+    }
+
+    private Map<String, PasswordHash> users(byte[] content) {
         try {
-            parser.parseLines(TextFile.decode(content).lines().toList());
+            parseLines(TextFile.decode(content).lines().toList());
         } catch (TextFile.Undecodable e) {
             // Its message has the line, and shows one byte.
-            file.error(Kind.FILE, file.shown() + ", " + e.getMessage());
+            errorSink.accept(String.valueOf(e.getMessage()));
         }
-        return parser.users;
+        return users;
     }
 
     private void parseLines(List<String> lines) {
@@ -67,7 +81,7 @@ final class HtpasswdParser {
         String hash = fields[1];
         boolean isLocked = hash.startsWith("!") || hash.startsWith("*");
         if (first != null) {
-            file.warning(Kind.DUPLICATE, place() + "ignored, because line " + first + " has the same user");
+            warningSink.accept(place() + "ignored, because line " + first + " has the same user");
         } else if (!isLocked) {
             Arrays.stream(Scheme.values())
                     .filter(scheme -> hash.startsWith(scheme.prefix()))
@@ -97,10 +111,10 @@ final class HtpasswdParser {
 
     private void error(String message) {
         errors++;
-        file.error(Kind.FILE, place() + message);
+        errorSink.accept(place() + message);
     }
 
     private String place() {
-        return file.shown() + ", line " + lineNumber + ": ";
+        return "line " + lineNumber + ": ";
     }
 }

@@ -106,6 +106,11 @@ public record JwtConfig(
     }
 
     @Override
+    public boolean hasOwnPaths() {
+        return false;
+    }
+
+    @Override
     public List<String> identityHeaders() {
         return List.copyOf(headers.keySet());
     }

@@ -4,16 +4,21 @@ import io.headgate.configuration.model.ClientAuthConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.HostTlsConfig;
 import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ListenerConfig.TlsNames;
+import io.headgate.pki.CertifiedKey;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.tls.ClientAuthPolicy;
 import io.headgate.proxy.tls.HostTls;
+import io.headgate.proxy.tls.ServerNameTable;
 import io.headgate.proxy.tls.ServerTls;
 import io.headgate.proxy.tls.TlsParameters;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,18 +30,25 @@ final class ListenerTlsCompiler {
 
     private final Map<String, ServerTls> previousListeners;
     private final Map<ClientAuthPolicy.Id, ClientAuthPolicy> previousPolicies;
+    private final Map<String, TlsNames> previousNames;
     private final Map<String, ServerTls> listeners = new HashMap<>();
+    private final Map<String, TlsNames> names = new HashMap<>();
     private final Map<ClientAuthPolicy.Id, ClientAuthPolicy> policies = new HashMap<>();
     /** By the name of each https listener; 0 if its port is not known in advance, or it has none. */
     private final Map<String, Integer> httpsPorts = new HashMap<>();
 
     ListenerTlsCompiler(List<ListenerConfig> configs, @Nullable ListenerTlsCompiler previous) {
         previousListeners = previous == null ? Map.of() : previous.listeners;
+        previousNames = previous == null ? Map.of() : previous.names;
         previousPolicies = previous == null ? Map.of() : previous.policies;
         for (ListenerConfig config : configs) {
             if (config instanceof ListenerConfig.Http http
                     && http.transport() instanceof ListenerConfig.Transport.Tls) {
-                httpsPorts.put(http.name(), http.bind().getPort());
+                httpsPorts.put(
+                        http.name(),
+                        http.externalPort() > 0
+                                ? http.externalPort()
+                                : http.bind().getPort());
             }
         }
     }
@@ -47,14 +59,31 @@ final class ListenerTlsCompiler {
             case TLS_1_3 -> ServerTls.MinVersion.TLS_1_3;
         };
         ServerTls tls = ServerTls.of(
-                transport.certificates().stream()
-                        .map(ListenerConfig.Certificate::served)
-                        .toList(),
-                TlsParameters.forHttp(minVersion, config.http2(), transport.ciphers(), transport.groups()),
-                policy(transport.clientAuth()),
-                previousListeners.get(config.name()));
+                        transport.certificates().stream()
+                                .map(ListenerConfig.Certificate::served)
+                                .toList(),
+                        TlsParameters.forHttp(minVersion, config.http2(), transport.ciphers(), transport.groups()),
+                        policy(transport.clientAuth()),
+                        previousListeners.get(config.name()))
+                .withNames(table(config.name(), transport.names()));
         listeners.put(config.name(), tls);
         return tls;
+    }
+
+    private ServerNameTable table(String listener, TlsNames config) {
+        names.put(listener, config);
+        ServerTls before = previousListeners.get(listener);
+        ServerNameTable previous = before == null ? ServerNameTable.EMPTY : before.names();
+        if (config.equals(previousNames.getOrDefault(listener, TlsNames.NONE))) {
+            return previous;
+        }
+        Map<String, List<CertifiedKey>> keys =
+                HashMap.newHashMap(config.certificates().size());
+        config.certificates().forEach(named -> keys.putIfAbsent(named.pattern().toString(), named.keys()));
+        Set<String> passthrough = config.passthrough().stream()
+                .map(name -> name.pattern().toString())
+                .collect(Collectors.toSet());
+        return previous.next(keys, passthrough, config.isolated());
     }
 
     /** Returns {@code routes} with the settings that apply to the host on that listener. */

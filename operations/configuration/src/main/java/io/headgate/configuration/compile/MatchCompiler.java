@@ -13,6 +13,8 @@ import io.headgate.proxy.template.TemplateText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +71,23 @@ public final class MatchCompiler {
         if (match.text() instanceof MatchConfig.TextMatch(var template, var regex)) {
             texts.add(new TextMatch(new TemplateText(template), new ValueMatch.Regex(regex)));
         }
+        MatchConfig.Chance chance = match.chance();
+        if (chance != null) {
+            texts.add(draw(chance));
+        }
         return texts;
+    }
+
+    /** The outcome depends only on the request's random number, so that all readings of a path get the same. */
+    private static TextMatch draw(MatchConfig.Chance chance) {
+        long salt = ThreadLocalRandom.current().nextLong();
+        List<String> won = List.of("won");
+        return new TextMatch(
+                context -> new SplittableRandom(context.randomBits() ^ salt).nextInt(chance.denominator())
+                                < chance.numerator()
+                        ? won
+                        : List.of(),
+                new ValueMatch.Exact(won.getFirst()));
     }
 
     /** Returns the alternatives of each condition on the client's certificate. */

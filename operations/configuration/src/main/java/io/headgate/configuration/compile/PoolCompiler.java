@@ -46,10 +46,10 @@ final class PoolCompiler {
 
     private final String ownSite;
     private final PersistenceSecretSource secret;
-    private final Function<EndpointAddress, EndpointDestination> named;
+    private final Function<EndpointConfig, EndpointDestination> named;
 
-    /** @param named where an endpoint is that has a name instead of an address */
-    PoolCompiler(String ownSite, PersistenceSecretSource secret, Function<EndpointAddress, EndpointDestination> named) {
+    /** @param named returns the destination of an endpoint that {@link #needsLookup} */
+    PoolCompiler(String ownSite, PersistenceSecretSource secret, Function<EndpointConfig, EndpointDestination> named) {
         this.ownSite = ownSite;
         this.secret = secret;
         this.named = named;
@@ -69,7 +69,7 @@ final class PoolCompiler {
             String id = endpoint.id();
             specs.add(new EndpointSpec(
                     id, site, endpoint.weight(), newWork(endpoint, drainedSites), endpoint.backupLevel()));
-            endpoints.add(new Pool.Endpoint(id, site, destination(endpoint.address()), endpoint.healthPort()));
+            endpoints.add(new Pool.Endpoint(id, site, destination(endpoint), endpoint.healthPort()));
         }
         // An endpoint whose name has no address is out of use as if a check had failed.
         boolean isJudged = config.health() != null
@@ -109,8 +109,9 @@ final class PoolCompiler {
                 protocol,
                 tls == null ? null : tls(tls, config, protocol, contexts),
                 header(config.proxyProtocol()),
-                config.persistence() instanceof PersistenceConfig.Cookie(var name, var ttl)
-                        ? new Pool.Persistence.SignedCookie(name, ttl, secret.secrets())
+                config.persistence() instanceof PersistenceConfig.Cookie(var name, var ttl, var attributes)
+                        ? new Pool.Persistence.SignedCookie(
+                                name, ttl, secret.secrets(), attributes.text(), attributes.alwaysSecure())
                         : null,
                 health(config, protocol, contexts),
                 new Pool.Timeouts(config.timeouts().connect(), config.timeouts().idle(), defaults.response()),
@@ -129,7 +130,30 @@ final class PoolCompiler {
             certificate = pool.tls().certificate();
         }
         CertifiedKey clientKey = certificate == null ? null : certificate.served();
-        return contexts.load(settings.ca(), settings.serverName(), settings.verify(), clientKey, protocol);
+        UpstreamTlsLoader.Verification verification = null;
+        if (settings.usesCaFile()) {
+            verification = contexts.trusting(settings.ca(), settings.sans());
+        } else if (settings.verify()) {
+            verification =
+                    new UpstreamTlsLoader.Verification(/* file= */ null, settings.authorities(), settings.sans());
+        }
+        return contexts.load(verification, settings.serverName(), clientKey, protocol);
+    }
+
+    /** Returns whether compiling {@code config} again would give the same pool. CA files may change while it does not. */
+    static boolean isCurrent(Pool pool, PoolConfig config, UpstreamTlsLoader contexts) throws IOException {
+        if (pool.tls() != null
+                && config.tls() != null
+                && !contexts.isCurrent(pool.tls(), config.tls().ca())) {
+            return false;
+        }
+        if (pool.health() != null
+                && pool.health().tls() instanceof HealthCheck.TlsMode.Own(var loaded)
+                && config.health() != null
+                && config.health().target().tls() instanceof HealthCheckConfig.TlsMode.Own(var own)) {
+            return contexts.isCurrent(loaded, own.ca());
+        }
+        return true;
     }
 
     private static Pool.CertificateForwarding certificateForwarding(
@@ -152,14 +176,21 @@ final class PoolCompiler {
                 : NewWorkPolicy.ALWAYS;
     }
 
-    private EndpointDestination destination(EndpointAddress address) {
+    /** Returns whether an endpoint has a name, or an untrusted address, which is checked like that of a name. */
+    static boolean needsLookup(EndpointConfig endpoint) {
+        EndpointAddress address = endpoint.address();
+        return endpoint.isUntrusted() || (!address.isSocket() && AddressReader.unbracketed(address.host()) == null);
+    }
+
+    private EndpointDestination destination(EndpointConfig endpoint) {
+        EndpointAddress address = endpoint.address();
         Path socket = address.socket();
         if (socket != null) {
             return new EndpointDestination.Unix(UnixDomainSocketAddress.of(socket));
         }
         InetAddress ip = AddressReader.unbracketed(address.host());
-        return ip == null
-                ? named.apply(address)
+        return ip == null || endpoint.isUntrusted()
+                ? named.apply(endpoint)
                 : new EndpointDestination.Fixed(new InetSocketAddress(ip, address.port()));
     }
 

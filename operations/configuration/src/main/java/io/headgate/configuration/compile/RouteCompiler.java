@@ -17,6 +17,7 @@ import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
+import io.headgate.http.RouteTable.CompiledRoute;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.route.Route;
@@ -24,7 +25,6 @@ import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.template.RedirectTemplateFilter;
 import io.headgate.proxy.template.Template;
-import io.headgate.proxy.upstream.Pool;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,45 +46,40 @@ final class RouteCompiler {
      * @param byName the variant for internal redirects that name it
      * @param byMatch a variant for each of its paths
      */
-    private record Variants(RouteConfig config, Route byName, List<Map.Entry<RouteMatch, Route>> byMatch) {
-        List<Map.Entry<RouteMatch, Route>> byPathAlone() {
-            return byMatch.stream()
-                    .map(entry -> Map.entry(
-                            new RouteMatch(entry.getKey().path(), Set.of(), List.of(), List.of()), entry.getValue()))
-                    .toList();
+    record Variants(RouteConfig config, Route byName, List<CompiledRoute<Route>> byMatch) {
+        private List<CompiledRoute<Route>> byPathAlone() {
+            return byMatch.stream().map(CompiledRoute::byPathAlone).toList();
         }
     }
 
     private RouteCompiler() {}
 
-    static CompiledHost host(HostConfig host, Map<String, Pool> pools, List<FilterProvider.Factory> factories) {
-        List<Variants> routes = new ArrayList<>();
-        for (RouteConfig route : host.routes()) {
-            routes.add(variants(route, route(host, route, pools).withFilters(filters(host, route, factories))));
-        }
+    /** Builds the tables of a host from its compiled routes. */
+    static CompiledHost host(HostConfig host, List<Variants> routes) {
         Map<String, VirtualHost> byListener = new HashMap<>();
         for (RouteConfig route : host.routes()) {
             for (String listener : route.listeners()) {
                 byListener.computeIfAbsent(listener, _ -> virtualHost(host, routes, listener));
             }
         }
-        return new CompiledHost(virtualHost(host, routes, /* listener= */ null), byListener);
+        return new CompiledHost(virtualHost(host, routes, /* listener= */ null), Map.copyOf(byListener));
     }
 
-    private static Variants variants(RouteConfig config, Route route) {
-        List<Map.Entry<RouteMatch, Route>> byMatch = new ArrayList<>(1);
+    static Variants variants(HostConfig host, RouteConfig config, List<FilterProvider.Factory> factories) {
+        Route route = route(host, config).withFilters(filters(host, config, factories));
+        List<CompiledRoute<Route>> byMatch = new ArrayList<>(1);
         if (config.visibility() != RouteConfig.Visibility.BY_NAME) {
             for (MatchConfig alternative : config.match().alternatives()) {
                 RouteMatch match = MatchCompiler.compile(alternative);
-                byMatch.add(Map.entry(match, route.withMatchedPath(MatchedPath.of(match.path()))));
+                byMatch.add(new CompiledRoute<>(match, route.withMatchedPath(MatchedPath.of(match.path()))));
             }
         }
-        return new Variants(config, route, byMatch);
+        return new Variants(config, route, List.copyOf(byMatch));
     }
 
     /** Collects the routes that are on every listener, and those that name {@code listener}. */
     private static VirtualHost virtualHost(HostConfig host, List<Variants> routes, @Nullable String listener) {
-        List<Map.Entry<RouteMatch, Route>> byMatch = new ArrayList<>();
+        List<CompiledRoute<Route>> byMatch = new ArrayList<>();
         Map<String, Route> byName = new HashMap<>();
         Map<String, RouteTable<Route>> pathsByName = new HashMap<>();
         Set<String> targets = new HashSet<>();
@@ -102,16 +97,14 @@ final class RouteCompiler {
             }
         }
         RouteTable.Restrictions<Route> restrictions = host.strictPaths() ? new RouteRestrictions(host) : null;
-        return new VirtualHost(host.pattern().toString(), table(host, byMatch, restrictions), byName, pathsByName);
+        return new VirtualHost(host.id(), table(host, byMatch, restrictions), byName, pathsByName);
     }
 
     private static RouteTable<Route> table(
-            HostConfig host,
-            List<Map.Entry<RouteMatch, Route>> routes,
-            RouteTable.@Nullable Restrictions<Route> restrictions) {
+            HostConfig host, List<CompiledRoute<Route>> routes, RouteTable.@Nullable Restrictions<Route> restrictions) {
         return switch (host.routeOrder()) {
-            case SPECIFIC -> RouteTable.of(routes, restrictions);
-            case FILE -> RouteTable.inOrder(routes, restrictions);
+            case SPECIFIC -> RouteTable.ofCompiled(routes, restrictions);
+            case FILE -> RouteTable.ofCompiledInOrder(routes, restrictions);
         };
     }
 
@@ -147,7 +140,7 @@ final class RouteCompiler {
     }
 
     /** Compiles a route that has matched no part of the path, without filters and thus with literal values only. */
-    private static Route route(HostConfig host, RouteConfig route, Map<String, Pool> pools) {
+    private static Route route(HostConfig host, RouteConfig route) {
         ActionConfig.Forwarding forwarding = route.action().forwarding();
         var options = new Route.Options(
                 route.visibility() != RouteConfig.Visibility.PUBLIC,
@@ -155,9 +148,9 @@ final class RouteCompiler {
                         ? RouteTimeouts.DEFAULT_TUNNEL
                         : forwarding.timeouts().tunnel());
         var compiled = new Route(
-                host.pattern().toString(),
+                host.id(),
                 route.name(),
-                action(route.action(), pools),
+                action(route.action()),
                 /* matchedPrefixLength= */ 0,
                 forwarding == null ? null : rewrite(forwarding),
                 edits(route.headers().request().literal()),
@@ -168,18 +161,18 @@ final class RouteCompiler {
         return compiled.withOptions(options);
     }
 
-    private static RouteAction action(ActionConfig action, Map<String, Pool> pools) {
+    private static RouteAction action(ActionConfig action) {
         return switch (action) {
-            case ActionConfig.ToPool(var pool, var _) -> new RouteAction.ToPool(SnapshotCompiler.named(pools, pool));
+            case ActionConfig.ToPool(var pool, var _) -> new RouteAction.ToPool(pool);
             case ActionConfig.Split(var split, var _) ->
                 new RouteAction.Split(
-                        split.stream()
-                                .map(weighted -> SnapshotCompiler.named(pools, weighted.pool()))
-                                .toList(),
+                        split.stream().map(ActionConfig.WeightedPool::pool).toList(),
                         split.stream().map(ActionConfig.WeightedPool::weight).toList());
             case ActionConfig.RedirectTo(var redirect) -> redirect(redirect);
-            case ActionConfig.Respond(var status, var body, var contentType) ->
-                new RouteAction.Respond(status, contentType, body.getBytes(UTF_8));
+            case ActionConfig.Respond(var status, var body, var contentType, var reason) ->
+                reason == null
+                        ? new RouteAction.Respond(status, contentType, body.getBytes(UTF_8))
+                        : new RouteAction.Reject(status, reason);
             case ActionConfig.ByFilter _ -> NOT_FOUND;
         };
     }
@@ -221,6 +214,9 @@ final class RouteCompiler {
     }
 
     private static HeaderEdits edits(HeaderEditsConfig literal) {
+        if (literal.isEmpty()) {
+            return HeaderEdits.NONE;
+        }
         Map<String, String> set = new LinkedHashMap<>();
         literal.set().forEach(field -> set.put(field.name(), field.value().text()));
         return new HeaderEdits(

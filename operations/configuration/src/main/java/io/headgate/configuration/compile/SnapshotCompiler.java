@@ -1,19 +1,13 @@
 package io.headgate.configuration.compile;
 
-import io.headgate.configuration.filter.FilterTypes;
-import io.headgate.configuration.filter.auth.IdentityHeaderScope;
 import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.identity.IdentityHeaders;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
-import io.headgate.configuration.model.NamedLimit;
-import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
-import io.headgate.configuration.model.RouteConfig;
-import io.headgate.configuration.model.ScalingConfig;
 import io.headgate.configuration.model.SiteConfig;
-import io.headgate.configuration.read.AddressReader;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.http.HostTable;
 import io.headgate.proxy.resolve.EndpointDestination;
@@ -21,23 +15,21 @@ import io.headgate.proxy.resolve.HostNameResolver;
 import io.headgate.proxy.resolve.ResolvedHost;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
-import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.UpstreamTlsLoader;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +47,7 @@ public final class SnapshotCompiler {
     private final String ownSite;
     private final HostNameResolver names;
     private final PoolCompiler poolCompiler;
-    private final List<FilterProvider> providers;
+    private final HostCompiler hostCompiler;
 
     /**
      * Endpoints' names of the last compilation. Held here, so that they are not looked for again if it does not come
@@ -63,7 +55,7 @@ public final class SnapshotCompiler {
      */
     private List<ResolvedHost> lastNames = List.of();
 
-    /** Pools of the last compilation that another one would not change, by the very configuration they came from. */
+    /** Pools of the last compilation, by the very configuration they came from. */
     private IdentityHashMap<PoolConfig, Pool> known = new IdentityHashMap<>();
 
     /** Those of the last compilation by their names. */
@@ -72,17 +64,8 @@ public final class SnapshotCompiler {
     /** Null before the first compilation. */
     private @Nullable ListenerTlsCompiler lastTls;
 
-    /** Hosts of the last compilation, by the very routes they came from. */
-    private IdentityHashMap<List<RouteConfig>, CompiledHost> knownHosts = new IdentityHashMap<>();
-
-    /** What {@link #knownHosts} go by, besides their routes and pools. */
-    private List<ScalingConfig> scaling = List.of();
-
-    /** The authenticators, and the identity headers that are removed for each pool. */
-    private List<?> authInputs = List.of();
-
-    /** Likewise, by their names. */
-    private Map<String, NamedLimit> limits = Map.of();
+    /** The host tables of the last compilation, by the names of their listeners. */
+    private Map<String, ListenerHosts> lastHosts = Map.of();
 
     /** What {@link #known} goes by. */
     private Set<String> drainedSites = Set.of();
@@ -110,14 +93,15 @@ public final class SnapshotCompiler {
                 new PoolCompiler(
                         ownSite,
                         secret,
-                        address -> new EndpointDestination.Named(names.name(address.host()), address.port())));
+                        endpoint -> new EndpointDestination.Named(
+                                lookUp(names, endpoint), endpoint.address().port())));
     }
 
     private SnapshotCompiler(
             String ownSite, HostNameResolver names, List<FilterProvider> providers, PoolCompiler poolCompiler) {
         this.ownSite = ownSite;
         this.names = names;
-        this.providers = providers;
+        hostCompiler = new HostCompiler(providers);
         this.poolCompiler = poolCompiler;
     }
 
@@ -139,8 +123,8 @@ public final class SnapshotCompiler {
         var pools = new PoolCompiler(
                 "",
                 PersistenceSecretSource.lasting(new byte[32]),
-                address -> new EndpointDestination.Fixed(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port())));
+                endpoint -> new EndpointDestination.Fixed(new InetSocketAddress(
+                        InetAddress.getLoopbackAddress(), endpoint.address().port())));
         try {
             new SnapshotCompiler("", HostNameResolver.ofMachine(), List.of(), pools)
                     .compileParts(frontDoor, /* revision= */ 1);
@@ -151,46 +135,42 @@ public final class SnapshotCompiler {
     }
 
     private ProxySnapshot compileParts(Configuration frontDoor, long revision) throws ConfigCompileException {
-        Map<String, Pool> pools = new LinkedHashMap<>();
-        Set<String> drained = drainedElsewhere(frontDoor.sites());
-        if (!drained.equals(drainedSites)) {
-            drainedSites = drained;
-            known.clear();
-        }
-        IdentityHashMap<PoolConfig, Pool> used = new IdentityHashMap<>();
-        var contexts = new UpstreamTlsLoader(lastPools.values());
-        for (PoolConfig config : frontDoor.pools()) {
-            Pool before = known.get(config);
-            Pool pool = before != null
-                    ? before
-                    : ConfigCompileException.or(
-                            config.source(),
-                            "pools." + config.name(),
-                            () -> poolCompiler.pool(config, drainedSites, contexts));
-            pools.put(config.name(), pool);
-            if (before != null || !config.usesTls()) { // files of TLS may change
-                used.put(config, pool);
+        Map<String, Pool> pools = pools(frontDoor);
+        IdentityHashMap<HostConfig, CompiledHost> compiled = hostCompiler.compile(frontDoor);
+        Map<String, List<HostConfig>> hostsByListener = new HashMap<>();
+        for (HostConfig host : frontDoor.hosts()) {
+            for (String listener : host.listeners()) {
+                hostsByListener
+                        .computeIfAbsent(listener, _ -> new ArrayList<>())
+                        .add(host);
             }
         }
-        known = used;
-        IdentityHashMap<List<RouteConfig>, CompiledHost> hosts = hosts(frontDoor, pools);
-        lastPools = pools;
-        knownHosts = hosts;
         List<Listener> listeners = new ArrayList<>();
+        Map<String, ListenerHosts> tables = new HashMap<>();
         var tls = new ListenerTlsCompiler(frontDoor.listeners(), lastTls);
+        Function<ListenerConfig.Http, HostTable<VirtualHost>> hostsOf = http -> {
+            List<HostConfig> hosts = hostsByListener.getOrDefault(http.name(), List.of());
+            var served = ListenerHosts.of(
+                    hosts,
+                    host -> tls.host(
+                            host,
+                            http,
+                            Objects.requireNonNull(compiled.get(host)).on(http.name())),
+                    lastHosts.get(http.name()));
+            tables.put(http.name(), served);
+            return served.table();
+        };
+        var compiler = new ListenerCompiler(pools.keySet(), frontDoor.drain(), tls);
         for (ListenerConfig config : frontDoor.listeners()) {
             // Packets that the kernel forwards do not come by; their pool is among the others, for its health.
             // Inquiries are answered outside the data plane.
-            if (config instanceof ListenerConfig.Kernel || config instanceof ListenerConfig.RateLimit) {
-                continue;
+            if (!(config instanceof ListenerConfig.Kernel || config instanceof ListenerConfig.RateLimit)) {
+                listeners.add(ConfigCompileException.or(
+                        config.source(), "listeners." + config.name(), () -> compiler.listener(config, hostsOf)));
             }
-            Listener listener = ConfigCompileException.or(
-                    config.source(),
-                    "listeners." + config.name(),
-                    () -> listener(config, frontDoor, hosts, pools, tls));
-            listeners.add(listener);
         }
         lastTls = tls;
+        lastHosts = tables;
         return new ProxySnapshot(
                 revision,
                 listeners,
@@ -199,57 +179,40 @@ public final class SnapshotCompiler {
                 SecretParameters.of(frontDoor));
     }
 
-    private static Listener listener(
-            ListenerConfig config,
-            Configuration frontDoor,
-            IdentityHashMap<List<RouteConfig>, CompiledHost> hosts,
-            Map<String, Pool> pools,
-            ListenerTlsCompiler tls)
-            throws IOException {
-        return switch (config) {
-            case ListenerConfig.Http http ->
-                ListenerCompiler.listener(http, servedOn(http, frontDoor, hosts, tls), tls);
-            case ListenerConfig.Tcp tcp -> ListenerCompiler.listener(tcp, pools, frontDoor.drain());
-            case ListenerConfig.Udp udp ->
-                new UdpListener(
-                        udp.name(),
-                        udp.bind(),
-                        named(pools, udp.pool()),
-                        udp.idleTimeout(),
-                        udp.sessions(),
-                        frontDoor.drain());
-            case ListenerConfig.Kernel _, ListenerConfig.RateLimit _ ->
-                throw new IllegalArgumentException(config + " (expected: a listener of the data plane)");
-        };
-    }
-
-    /** Returns the hosts of a listener under all their names. */
-    private static HostTable<VirtualHost> servedOn(
-            ListenerConfig.Http listener,
-            Configuration frontDoor,
-            IdentityHashMap<List<RouteConfig>, CompiledHost> compiled,
-            ListenerTlsCompiler tls) {
-        Map<String, VirtualHost> byName = new LinkedHashMap<>();
-        for (HostConfig host : frontDoor.hosts()) {
-            if (host.listeners().contains(listener.name())) {
-                VirtualHost routes = tls.host(
-                        host,
-                        listener,
-                        Objects.requireNonNull(compiled.get(host.routes())).on(listener.name()));
-                host.names().forEach(name -> byName.put(name.toString(), routes));
-            }
+    private Map<String, Pool> pools(Configuration frontDoor) throws ConfigCompileException {
+        Set<String> drained = drainedElsewhere(frontDoor.sites());
+        if (!drained.equals(drainedSites)) {
+            drainedSites = drained;
+            known.clear();
         }
-        return HostTable.of(byName);
+        Map<String, Pool> pools =
+                LinkedHashMap.newLinkedHashMap(frontDoor.pools().size());
+        var used = new IdentityHashMap<PoolConfig, Pool>(frontDoor.pools().size());
+        var contexts = new UpstreamTlsLoader(lastPools.values());
+        for (PoolConfig config : frontDoor.pools()) {
+            Pool before = known.get(config);
+            Pool pool = before != null && !config.usesTls()
+                    ? before
+                    : ConfigCompileException.or(
+                            config.source(),
+                            "pools." + config.name(),
+                            () -> before != null && PoolCompiler.isCurrent(before, config, contexts)
+                                    ? before
+                                    : poolCompiler.pool(config, drainedSites, contexts));
+            pools.put(config.name(), pool);
+            used.put(config, pool);
+        }
+        known = used;
+        lastPools = pools;
+        return pools;
     }
 
     private void lookForNames(Configuration frontDoor) {
         lastNames = frontDoor.pools().stream()
+                .filter(pool -> !known.containsKey(pool))
                 .flatMap(pool -> pool.endpoints().stream())
-                .filter(endpoint -> !endpoint.address().isSocket())
-                .map(endpoint -> endpoint.address().host())
-                .filter(host -> AddressReader.unbracketed(host) == null)
-                .distinct()
-                .map(names::name)
+                .filter(PoolCompiler::needsLookup)
+                .map(endpoint -> lookUp(names, endpoint))
                 .toList();
         try {
             HostNameResolver.awaitFirstLooks(lastNames, FIRST_LOOKS);
@@ -258,69 +221,9 @@ public final class SnapshotCompiler {
         }
     }
 
-    /** Compiles those whose routes, or a pool of theirs, are others than before. */
-    private IdentityHashMap<List<RouteConfig>, CompiledHost> hosts(Configuration frontDoor, Map<String, Pool> pools)
-            throws ConfigCompileException {
-        Set<String> changed = new HashSet<>();
-        pools.forEach((name, pool) -> {
-            if (!isSame(pool, lastPools.get(name))) {
-                changed.add(name);
-            }
-        });
-        List<FilterProvider.Factory> filters = ConfigCompileException.or(
-                frontDoor.source(), ObjectKind.AUTHENTICATORS.key(), () -> FilterTypes.factories(frontDoor, providers));
-        forgetHostsWithStaleFilters(frontDoor);
-        IdentityHashMap<List<RouteConfig>, CompiledHost> hosts = new IdentityHashMap<>();
-        for (HostConfig config : frontDoor.hosts()) {
-            if (config.routes().isEmpty()) {
-                continue; // only DNS answers for it
-            }
-            CompiledHost before = knownHosts.get(config.routes());
-            boolean isKept = before != null
-                    && before.common().name().equals(config.pattern().toString())
-                    && config.routes().stream()
-                            .flatMap(route -> route.pools().stream())
-                            .noneMatch(changed::contains);
-            hosts.put(
-                    config.routes(),
-                    isKept
-                            ? before
-                            : ConfigCompileException.or(
-                                    config.source(),
-                                    "hosts." + config.pattern(),
-                                    () -> RouteCompiler.host(config, pools, filters)));
-        }
-        return hosts;
-    }
-
-    /** Forgets all compiled hosts if their filters change although their routes do not. */
-    private void forgetHostsWithStaleFilters(Configuration frontDoor) {
-        boolean isOther = !frontDoor.all(ObjectKind.SCALING).equals(scaling);
-        Map<String, NamedLimit> named = new HashMap<>();
-        for (NamedLimit limit : frontDoor.all(ObjectKind.LIMITS)) {
-            named.put(limit.name(), limit);
-            isOther |= !hasSamePlace(limit, limits.getOrDefault(limit.name(), limit));
-        }
-        var auth = List.of(frontDoor.all(ObjectKind.AUTHENTICATORS), IdentityHeaderScope.of(frontDoor));
-        isOther |= !auth.equals(authInputs);
-        authInputs = auth;
-        scaling = frontDoor.all(ObjectKind.SCALING);
-        limits = named;
-        if (isOther) {
-            knownHosts = new IdentityHashMap<>();
-        }
-    }
-
-    /** Returns whether two versions of a limit are enforced by the same step of a route's filters. */
-    private static boolean hasSamePlace(NamedLimit limit, NamedLimit before) {
-        return limit.getClass() == before.getClass()
-                && limit.needsIdentity() == before.needsIdentity()
-                && limit.keyParts().isEmpty() == before.keyParts().isEmpty();
-    }
-
-    @SuppressWarnings("ReferenceEquality") // one that was compiled again is another one
-    private static boolean isSame(Pool pool, @Nullable Pool before) {
-        return pool == before;
+    private static ResolvedHost lookUp(HostNameResolver names, EndpointConfig endpoint) {
+        String host = endpoint.address().host();
+        return endpoint.isUntrusted() ? names.untrusted(host) : names.name(host);
     }
 
     /** Sites that are being emptied; not this node's, whose own clients may stay. */
@@ -330,13 +233,5 @@ public final class SnapshotCompiler {
                 .map(SiteConfig::name)
                 .filter(site -> !site.equals(ownSite))
                 .collect(Collectors.toSet());
-    }
-
-    static Pool named(Map<String, Pool> pools, String name) {
-        Pool pool = pools.get(name);
-        if (pool == null) {
-            throw new IllegalArgumentException("pool: " + name + " (expected: one of " + pools.keySet() + ")");
-        }
-        return pool;
     }
 }

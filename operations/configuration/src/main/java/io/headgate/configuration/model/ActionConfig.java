@@ -46,8 +46,14 @@ public sealed interface ActionConfig {
      *
      * @param status {@code 200..599}
      * @param body sent in UTF-8; may be empty
+     * @param reason unless null, the response is Headgate's own error with this reason in the access log, and the body
+     *     and content type are unused. Has no YAML key.
      */
-    record Respond(int status, String body, String contentType) implements ActionConfig {
+    record Respond(
+            int status,
+            String body,
+            String contentType,
+            @Nullable String reason) implements ActionConfig {
         public static final IntRange STATUS = new IntRange(200, 599);
         public static final int MAX_BODY_CHARACTERS = 64 << 10;
         public static final int DEFAULT_STATUS = 200;
@@ -59,6 +65,15 @@ public sealed interface ActionConfig {
                 throw new IllegalArgumentException(
                         "body: " + body.length() + " characters (expected: at most " + MAX_BODY_CHARACTERS + ")");
             }
+        }
+
+        public Respond(int status, String body, String contentType) {
+            this(status, body, contentType, /* reason= */ null);
+        }
+
+        /** Returns an error response with a reason for the access log, such as {@code invalid-backend}. */
+        public static Respond error(int status, String reason) {
+            return new Respond(status, "", DEFAULT_CONTENT_TYPE, reason);
         }
     }
 

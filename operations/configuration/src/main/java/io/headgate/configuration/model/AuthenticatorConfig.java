@@ -12,6 +12,11 @@ public interface AuthenticatorConfig {
     /** Returns the key that selects the method, such as {@code basic}. */
     String method();
 
+    /** Returns whether it may respond on paths of its own, such as a callback, on every route of a host that uses it. */
+    default boolean hasOwnPaths() {
+        return true;
+    }
+
     /** Returns the request headers, in lower case, that it sets for endpoints and that clients must not send. */
     List<String> identityHeaders();
 

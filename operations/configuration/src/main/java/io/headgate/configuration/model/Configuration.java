@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param tunnelDrain the same for WebSockets and other upgraded connections, {@code drain..24h}
  * @param dns null: no DNS is served
  * @param listeners at least one unless there is {@code dns}, no two on overlapping addresses
- * @param hosts no two with the same pattern
+ * @param hosts no two with the same {@link HostConfig#id}, or with the same name on one listener
  * @param pools names are unique
  */
 public record Configuration(

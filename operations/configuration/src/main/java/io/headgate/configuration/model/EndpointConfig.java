@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param drain true: keeps the clients it has by persistence, gets no new ones
  * @param backupLevel 0 for a primary; a backup is used only while no endpoint of a lower level is available
  * @param healthPort the port of its health checks; null for that of the pool's check
+ * @param isUntrusted whether someone other than the operator has chosen the address. It then never leads to a loopback,
+ *     link-local, unspecified or multicast address, or to one of this machine. Has no YAML key.
  */
 public record EndpointConfig(
         SourcePosition source,
@@ -21,7 +23,8 @@ public record EndpointConfig(
         int weight,
         boolean drain,
         int backupLevel,
-        @Nullable Integer healthPort) {
+        @Nullable Integer healthPort,
+        boolean isUntrusted) {
 
     public static final IntRange WEIGHT = new IntRange(1, 1_000);
     public static final int DEFAULT_WEIGHT = 1;
@@ -30,6 +33,21 @@ public record EndpointConfig(
     public EndpointConfig {
         WEIGHT.check("weight", weight);
         BACKUP_LEVEL.check("backupLevel", backupLevel);
+        if (isUntrusted && address.isSocket()) {
+            throw new IllegalArgumentException("address: " + address + " (expected: a host and port, if untrusted)");
+        }
+    }
+
+    /** Creates an endpoint whose address the operator has chosen. */
+    public EndpointConfig(
+            SourcePosition source,
+            EndpointAddress address,
+            @Nullable String site,
+            int weight,
+            boolean drain,
+            int backupLevel,
+            @Nullable Integer healthPort) {
+        this(source, address, site, weight, drain, backupLevel, healthPort, /* isUntrusted= */ false);
     }
 
     /** Creates a primary endpoint without a health port of its own. */
@@ -44,7 +62,14 @@ public record EndpointConfig(
 
     /** The same, but it gets no new clients. */
     public EndpointConfig leaving() {
-        return new EndpointConfig(source, address, site, weight, /* drain= */ true, backupLevel, healthPort);
+        return new EndpointConfig(
+                source, address, site, weight, /* drain= */ true, backupLevel, healthPort, isUntrusted);
+    }
+
+    /** Returns the same endpoint with {@link #isUntrusted} set. */
+    public EndpointConfig untrusted() {
+        return new EndpointConfig(
+                source, address, site, weight, drain, backupLevel, healthPort, /* isUntrusted= */ true);
     }
 
     /**

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a virtual host. It has routes for HTTP requests, or it is only a name that DNS answers, for
  * layer 4 clients, which send no host name.
  *
- * @param pattern its main name, which identifies it in the status and in metrics
+ * @param pattern its main name
  * @param aliases its other names
  * @param listeners names of the listeners it is served on; none without routes, and on a node that only answers DNS
  * @param tls null: the listeners' settings apply
@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param routes in the order of the file
  * @param pools names of the pools behind a name without routes, none with them: where they have no endpoint that is
  *     alive the name is down
+ * @param qualifier tells apart hosts that have the same pattern on different listeners; null: none. Has no YAML key.
+ * @param oneLabelWildcards whether its wildcards match exactly one label instead of one or more. Has no YAML key.
  */
 public record HostConfig(
         SourcePosition source,
@@ -35,7 +37,9 @@ public record HostConfig(
         RouteOrder routeOrder,
         boolean strictPaths,
         List<RouteConfig> routes,
-        List<String> pools) {
+        List<String> pools,
+        @Nullable String qualifier,
+        boolean oneLabelWildcards) {
     public HostConfig {
         aliases = List.copyOf(aliases);
         listeners = List.copyOf(listeners);
@@ -46,6 +50,72 @@ public record HostConfig(
                     + ", pools " + pools + (dns == null ? ", no dns" : "")
                     + " (expected: routes without pools, or dns without listeners)");
         }
+    }
+
+    /** Creates a host that its pattern identifies, and whose wildcards match one or more labels. */
+    public HostConfig(
+            SourcePosition source,
+            HostPattern pattern,
+            List<HostPattern> aliases,
+            List<String> listeners,
+            @Nullable HostTlsConfig tls,
+            @Nullable SteeredHost dns,
+            RouteOrder routeOrder,
+            boolean strictPaths,
+            List<RouteConfig> routes,
+            List<String> pools) {
+        this(
+                source,
+                pattern,
+                aliases,
+                listeners,
+                tls,
+                dns,
+                routeOrder,
+                strictPaths,
+                routes,
+                pools,
+                /* qualifier= */ null,
+                /* oneLabelWildcards= */ false);
+    }
+
+    /** Returns the same host with this {@link #qualifier}. */
+    public HostConfig withQualifier(String text) {
+        return new HostConfig(
+                source,
+                pattern,
+                aliases,
+                listeners,
+                tls,
+                dns,
+                routeOrder,
+                strictPaths,
+                routes,
+                pools,
+                text,
+                oneLabelWildcards);
+    }
+
+    /** Returns the same host with {@link #oneLabelWildcards} set. */
+    public HostConfig withOneLabelWildcards() {
+        return new HostConfig(
+                source,
+                pattern,
+                aliases,
+                listeners,
+                tls,
+                dns,
+                routeOrder,
+                strictPaths,
+                routes,
+                pools,
+                qualifier,
+                /* oneLabelWildcards= */ true);
+    }
+
+    /** Returns its unique name in the status, metrics and logs: {@code PATTERN} or {@code PATTERN@QUALIFIER}. */
+    public String id() {
+        return qualifier == null ? pattern.toString() : pattern + "@" + qualifier;
     }
 
     /** The rule that chooses among the routes that match a request. */

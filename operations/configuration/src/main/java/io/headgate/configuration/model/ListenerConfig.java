@@ -65,6 +65,9 @@ public sealed interface ListenerConfig {
      * @param http2 whether HTTP/2 is spoken beside HTTP/1.1: by ALPN under TLS, by prior knowledge in clear text
      * @param trustedProxies peers whose {@code Forwarded} and {@code X-Forwarded-*} are believed
      * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
+     * @param externalPort the port that clients connect to, if something translates it to that of {@code bind}; else
+     *     0. Redirects to HTTPS and {@code ${port}} use it, and endpoints get it in {@code X-Forwarded-Port}. Has no
+     *     YAML key.
      */
     record Http(
             SourcePosition source,
@@ -76,7 +79,8 @@ public sealed interface ListenerConfig {
             List<CidrBlock> trustedProxies,
             boolean proxyProtocol,
             Timeouts timeouts,
-            Limits limits)
+            Limits limits,
+            int externalPort)
             implements ListenerConfig {
 
         public Http {
@@ -84,6 +88,51 @@ public sealed interface ListenerConfig {
             if (proxyProtocol && trustedProxies.isEmpty()) {
                 throw new IllegalArgumentException("trustedProxies: none (expected: at least one with proxyProtocol)");
             }
+            if (externalPort != 0) {
+                EndpointAddress.PORT.check("externalPort", externalPort);
+            }
+        }
+
+        /** Creates a listener that clients reach on its own port. */
+        public Http(
+                SourcePosition source,
+                String name,
+                InetSocketAddress bind,
+                @Nullable SocketFile socketFile,
+                Transport transport,
+                boolean http2,
+                List<CidrBlock> trustedProxies,
+                boolean proxyProtocol,
+                Timeouts timeouts,
+                Limits limits) {
+            this(
+                    source,
+                    name,
+                    bind,
+                    socketFile,
+                    transport,
+                    http2,
+                    trustedProxies,
+                    proxyProtocol,
+                    timeouts,
+                    limits,
+                    /* externalPort= */ 0);
+        }
+
+        /** Returns the same listener with this {@link #externalPort}. */
+        public Http withExternalPort(int port) {
+            return new Http(
+                    source,
+                    name,
+                    bind,
+                    socketFile,
+                    transport,
+                    http2,
+                    trustedProxies,
+                    proxyProtocol,
+                    timeouts,
+                    limits,
+                    port);
         }
 
         @Override
@@ -209,6 +258,18 @@ public sealed interface ListenerConfig {
             }
         }
 
+        /** Each to one of several pools, drawn by weight. Has no YAML key. */
+        record Split(List<Share> shares) implements Target {
+            public Split {
+                shares = List.copyOf(shares);
+            }
+
+            @Override
+            public Set<String> pools() {
+                return Share.pools(shares);
+            }
+        }
+
         /**
          * To the pool of the name that a TLS client asks for, which is read and not decrypted.
          *
@@ -227,7 +288,7 @@ public sealed interface ListenerConfig {
             @Override
             public Set<String> pools() {
                 Set<String> pools = new LinkedHashSet<>();
-                names.forEach(name -> pools.add(name.pool()));
+                names.forEach(name -> pools.addAll(Share.pools(name.shares())));
                 if (otherwise != null) {
                     pools.add(otherwise);
                 }
@@ -236,23 +297,70 @@ public sealed interface ListenerConfig {
         }
     }
 
-    /** Who is asked for, never {@link HostPattern.Any}, and the pool that answers. */
-    record ServerName(HostPattern pattern, String pool) {}
+    /** A name that TLS clients ask for, and the pools that get their connections. YAML can express only one pool. */
+    record ServerName(HostPattern pattern, List<Share> shares) {
+        public ServerName {
+            shares = List.copyOf(shares);
+        }
+
+        public ServerName(HostPattern pattern, String pool) {
+            this(pattern, List.of(new Share(pool, 1)));
+        }
+    }
+
+    /**
+     * A share of the connections or UDP sessions. If no share of a list has a weight, all clients are rejected.
+     *
+     * @param pool null: the clients of this share are rejected
+     * @param weight {@code 0..1000000}
+     */
+    record Share(@Nullable String pool, int weight) {
+        public Share {
+            ActionConfig.WeightedPool.WEIGHT.check("weight", weight);
+        }
+
+        private static Set<String> pools(List<Share> shares) {
+            Set<String> pools = new LinkedHashSet<>();
+            for (Share share : shares) {
+                if (share.pool != null) {
+                    pools.add(share.pool);
+                }
+            }
+            return pools;
+        }
+    }
 
     /**
      * Datagrams.
      *
+     * @param shares where sessions go; YAML can express only one pool
      * @param idleTimeout how long a client keeps its endpoint without a datagram in either direction
      * @param sessions clients that have an endpoint, at a time
      */
     record Udp(
-            SourcePosition source, String name, InetSocketAddress bind, String pool, Duration idleTimeout, int sessions)
+            SourcePosition source,
+            String name,
+            InetSocketAddress bind,
+            List<Share> shares,
+            Duration idleTimeout,
+            int sessions)
             implements Layer4 {
         public static final Duration DEFAULT_IDLE = Duration.ofSeconds(30);
 
         public Udp {
+            shares = List.copyOf(shares);
             IDLE.check("idleTimeout", idleTimeout);
             CONNECTIONS.check("sessions", sessions);
+        }
+
+        public Udp(
+                SourcePosition source,
+                String name,
+                InetSocketAddress bind,
+                String pool,
+                Duration idleTimeout,
+                int sessions) {
+            this(source, name, bind, List.of(new Share(pool, 1)), idleTimeout, sessions);
         }
 
         @Override
@@ -262,7 +370,7 @@ public sealed interface ListenerConfig {
 
         @Override
         public Set<String> pools() {
-            return Set.of(pool);
+            return Share.pools(shares);
         }
     }
 
@@ -394,19 +502,64 @@ public sealed interface ListenerConfig {
          * @param ciphers IANA names of the TLS 1.2 suites, in order of preference; empty: the defaults
          * @param groups names from {@link TlsAlgorithms#groups}, in order of preference; empty: the defaults
          * @param clientAuth the policy of hosts without their own; null: clients are not asked for certificates
+         * @param names what applies to particular SNI names, before {@code certificates}
          */
         record Tls(
                 List<Certificate> certificates,
                 TlsVersion minVersion,
                 List<String> ciphers,
                 List<String> groups,
-                @Nullable ClientAuthConfig clientAuth)
+                @Nullable ClientAuthConfig clientAuth,
+                TlsNames names)
                 implements Transport {
             public Tls {
                 certificates = List.copyOf(certificates);
                 ciphers = List.copyOf(ciphers);
                 groups = List.copyOf(groups);
             }
+
+            /** Creates settings under which the names in the certificates decide which one is served. */
+            public Tls(
+                    List<Certificate> certificates,
+                    TlsVersion minVersion,
+                    List<String> ciphers,
+                    List<String> groups,
+                    @Nullable ClientAuthConfig clientAuth) {
+                this(certificates, minVersion, ciphers, groups, clientAuth, TlsNames.NONE);
+            }
+
+            /** Returns the same settings with these {@link #names}. */
+            public Tls withNames(TlsNames others) {
+                return new Tls(certificates, minVersion, ciphers, groups, clientAuth, others);
+            }
+        }
+    }
+
+    /**
+     * What an https listener does for particular SNI names. The most exact pattern of both lists decides; of equal
+     * ones, the first that is passed through, and else the first. Has no YAML key.
+     *
+     * @param passthrough names whose connections are relayed without being decrypted. Requests for them get 421.
+     * @param isolated whether a request also gets 421 if its host selects another pattern than its SNI name does
+     */
+    record TlsNames(List<NamedCertificate> certificates, List<ServerName> passthrough, boolean isolated) {
+        public static final TlsNames NONE = new TlsNames(List.of(), List.of(), /* isolated= */ false);
+
+        public TlsNames {
+            certificates = List.copyOf(certificates);
+            passthrough = List.copyOf(passthrough);
+        }
+    }
+
+    /**
+     * The certificates for an SNI name, whichever names they contain. A key keeps its TLS sessions for as long as it is
+     * the same instance.
+     *
+     * @param keys a client gets the first that it can verify; with none, its handshake is rejected
+     */
+    record NamedCertificate(HostPattern pattern, List<CertifiedKey> keys) {
+        public NamedCertificate {
+            keys = List.copyOf(keys);
         }
     }
 
@@ -438,6 +591,11 @@ public sealed interface ListenerConfig {
             Path cert,
             Path key,
             @Nullable CertifiedKey certified) {
+        /** Returns a certificate that has no files. Status and messages show {@code name} in their place. */
+        public static Certificate inMemory(SourcePosition source, String name, CertifiedKey certified) {
+            return new Certificate(source, Path.of(name), Path.of(name), certified);
+        }
+
         /**
          * What clients are shown.
          *

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientCertificate null: every request, with or without a certificate
  * @param all each of these must match too
  * @param not none of these may match
+ * @param chance the share of the otherwise matching requests that match; null: all. Has no YAML key.
  */
 public record MatchConfig(
         List<PathMatch> paths,
@@ -32,7 +33,8 @@ public record MatchConfig(
         @Nullable String mark,
         @Nullable CertificateMatch clientCertificate,
         List<MatchConfig> all,
-        List<MatchConfig> not) {
+        List<MatchConfig> not,
+        @Nullable Chance chance) {
 
     public MatchConfig {
         if (paths.isEmpty()) {
@@ -45,6 +47,21 @@ public record MatchConfig(
         client = List.copyOf(client);
         all = List.copyOf(all);
         not = List.copyOf(not);
+    }
+
+    /** Creates a match that leaves nothing to chance. */
+    public MatchConfig(
+            List<PathMatch> paths,
+            Set<String> methods,
+            List<FieldMatch> headers,
+            List<FieldMatch> query,
+            List<CidrBlock> client,
+            @Nullable TextMatch text,
+            @Nullable String mark,
+            @Nullable CertificateMatch clientCertificate,
+            List<MatchConfig> all,
+            List<MatchConfig> not) {
+        this(paths, methods, headers, query, client, text, mark, clientCertificate, all, not, /* chance= */ null);
     }
 
     /** Creates a match with one path, for every client, without nested conditions. */
@@ -76,7 +93,13 @@ public record MatchConfig(
     }
 
     private MatchConfig withPath(PathMatch path) {
-        return new MatchConfig(List.of(path), methods, headers, query, client, text, mark, clientCertificate, all, not);
+        return new MatchConfig(
+                List.of(path), methods, headers, query, client, text, mark, clientCertificate, all, not, chance);
+    }
+
+    /** Returns a match for that share of this match's requests. The others go on to the following routes. */
+    public MatchConfig withChance(Chance share) {
+        return new MatchConfig(paths, methods, headers, query, client, text, mark, clientCertificate, all, not, share);
     }
 
     /**
@@ -139,6 +162,16 @@ public record MatchConfig(
     public record FieldMatch(String name, ValueMatch value, QueryOptions options) {
         public FieldMatch(String name, ValueMatch value) {
             this(name, value, QueryOptions.DEFAULT);
+        }
+    }
+
+    /** A probability. It is drawn once for each request and path, independently of those of other routes. */
+    public record Chance(int numerator, int denominator) {
+        public Chance {
+            if (denominator < 1 || numerator < 0 || numerator > denominator) {
+                throw new IllegalArgumentException(
+                        "chance: " + numerator + "/" + denominator + " (expected: a fraction from 0 to 1)");
+            }
         }
     }
 

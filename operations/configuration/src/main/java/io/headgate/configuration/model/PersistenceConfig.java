@@ -13,12 +13,50 @@ public sealed interface PersistenceConfig {
      *
      * @param ttl the cookie's Max-Age, {@code 1s..8760h, a year}; null: until the browser ends
      */
-    record Cookie(String name, @Nullable Duration ttl) implements PersistenceConfig {
+    record Cookie(String name, @Nullable Duration ttl, Attributes attributes) implements PersistenceConfig {
         public static final DurationBounds TTL = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(365));
 
         public Cookie {
             if (ttl != null) {
                 TTL.check("ttl", ttl);
+            }
+        }
+
+        public Cookie(String name, @Nullable Duration ttl) {
+            this(name, ttl, Attributes.DEFAULT);
+        }
+
+        /**
+         * The attributes of the cookie, which is always {@code HttpOnly}. They have no YAML keys.
+         *
+         * @param domain null: none, like {@code sameSite}
+         * @param alwaysSecure false: it is {@code Secure} only for clients that use HTTPS
+         */
+        public record Attributes(
+                String path,
+                @Nullable String domain,
+                @Nullable String sameSite,
+                boolean alwaysSecure) {
+            public static final Attributes DEFAULT =
+                    new Attributes("/", /* domain= */ null, "Lax", /* alwaysSecure= */ false);
+
+            public Attributes {
+                check("path", path);
+                check("domain", domain);
+                check("sameSite", sameSite);
+            }
+
+            private static void check(String name, @Nullable String value) {
+                if (value != null && !value.chars().allMatch(c -> c > ' ' && c < 0x7F && c != ';')) {
+                    throw new IllegalArgumentException(
+                            name + ": " + value + " (expected: visible ASCII characters other than ;)");
+                }
+            }
+
+            /** Returns the attributes other than {@code Secure}, as they follow the cookie's value. */
+            public String text() {
+                return "; Path=" + path + (domain == null ? "" : "; Domain=" + domain) + "; HttpOnly"
+                        + (sameSite == null ? "" : "; SameSite=" + sameSite);
             }
         }
     }

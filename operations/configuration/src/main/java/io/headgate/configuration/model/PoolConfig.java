@@ -6,6 +6,7 @@ import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.proxy.upstream.Pool.RetryBudgetPolicy;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     0: never
  * @param closeWhenDown whether an endpoint's connections are closed when it turns unhealthy
  * @param rateLimits names of the limits on what all endpoints together get
- * @param endpoints no address twice; at least one, unless its replicas bring their own
+ * @param endpoints no address twice; without any, requests get 503 and connections are closed
  */
 public record PoolConfig(
         SourcePosition source,
@@ -184,9 +185,39 @@ public record PoolConfig(
      * @param serverName sent as SNI and checked against the certificate; null: the endpoint's own host
      * @param verify false accepts any certificate
      * @param certificate presented to endpoints that ask for one; null: none, or for a health check the pool's
+     * @param authorities trusted instead of those in {@code ca}, unless empty. Has no YAML key.
+     * @param sans unless empty, the certificate must have one of these names instead of {@code serverName}, which is
+     *     then only sent. Each starts with {@code DNS:} or {@code URI:}. Has no YAML key.
      */
     public record Tls(
-            Path ca, @Nullable String serverName, boolean verify, ListenerConfig.@Nullable Certificate certificate) {}
+            Path ca,
+            @Nullable String serverName,
+            boolean verify,
+            ListenerConfig.@Nullable Certificate certificate,
+            List<X509Certificate> authorities,
+            List<String> sans) {
+        public Tls {
+            authorities = List.copyOf(authorities);
+            sans = List.copyOf(sans);
+            if (!sans.stream().allMatch(san -> san.startsWith("DNS:") || san.startsWith("URI:"))) {
+                throw new IllegalArgumentException("sans: " + sans + " (expected: DNS:NAME or URI:URI)");
+            }
+        }
+
+        /** Creates settings that trust the CAs in a file, and verify the server name. */
+        public Tls(
+                Path ca,
+                @Nullable String serverName,
+                boolean verify,
+                ListenerConfig.@Nullable Certificate certificate) {
+            this(ca, serverName, verify, certificate, List.of(), List.of());
+        }
+
+        /** Returns whether {@link #ca} is read. */
+        public boolean usesCaFile() {
+            return verify && authorities.isEmpty();
+        }
+    }
 
     /**
      * Taking out an endpoint whose answers fail.

@@ -31,7 +31,8 @@ final class PoolReferences {
                     forwarded
                             .computeIfAbsent(kernel.pool(), _ -> new ArrayList<>())
                             .add(kernel);
-                case ListenerConfig.Udp udp -> datagrams.putIfAbsent(udp.pool(), "udp listener " + udp.name());
+                case ListenerConfig.Udp udp ->
+                    udp.pools().forEach(pool -> datagrams.putIfAbsent(pool, "udp listener " + udp.name()));
             }
         }
         for (HostConfig host : hosts) {

@@ -60,7 +60,8 @@ final class RouteCombinations {
 
     private static boolean mirrorsToItsPool(RouteConfig route) {
         return route.filter(MirrorPolicy.class)
-                .filter(mirror -> route.pools().equals(List.of(mirror.pool())))
+                .filter(mirror ->
+                        route.pools().equals(List.of(mirror.targets().getFirst().pool())))
                 .isPresent();
     }
 

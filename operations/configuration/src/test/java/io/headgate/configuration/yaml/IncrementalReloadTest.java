@@ -111,14 +111,15 @@ class IncrementalReloadTest {
         for (VirtualHost host :
                 ((HttpListener) snapshot.listeners().getFirst()).hosts().all()) {
             for (Route route : host.routes().all()) {
-                List<Pool> named = switch (route.action()) {
+                List<String> named = switch (route.action()) {
                     case RouteAction.ToPool(var pool) -> List.of(pool);
                     case RouteAction.Split split -> split.pools();
                     default -> List.of();
                 };
-                assertThat(named).allSatisfy(pool -> assertThat(pool).isSameAs(pools.get(pool.name())));
+                assertThat(pools.keySet()).containsAll(named);
                 shown.add(host.name() + " " + route.name() + " "
                         + named.stream()
+                                .map(pools::get)
                                 .map(pool -> pool.plan().endpoints().toString())
                                 .toList());
             }
@@ -135,6 +136,8 @@ class IncrementalReloadTest {
         put(objects, "hosts/b.example", ROUTES.get(1));
         assertThat(host(objects, "a.example")).isSameAs(first);
         put(objects, "pools/p0", POOLS.get(1));
+        assertThat(host(objects, "a.example")).isSameAs(first);
+        put(objects, "pools/p0", "{\"protocol\":\"uwsgi\",\"endpoints\":[\"127.0.0.1:3\"]}");
         assertThat(host(objects, "a.example")).isNotSameAs(first);
     }
 

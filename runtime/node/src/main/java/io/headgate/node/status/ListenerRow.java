@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,10 +201,11 @@ public record ListenerRow(String name, @Nullable ListenerConfig config, Listener
 
     private @Nullable Instant certificateEnd() {
         return config instanceof ListenerConfig.Http http
-                        && http.transport()
-                                instanceof ListenerConfig.Transport.Tls(var certificates, var _, var _, var _, var _)
-                ? certificates.stream()
-                        .map(each -> each.served().leaf().getNotAfter().toInstant())
+                        && http.transport() instanceof ListenerConfig.Transport.Tls tls
+                ? Stream.concat(
+                                tls.certificates().stream().map(ListenerConfig.Certificate::served),
+                                tls.names().certificates().stream().flatMap(named -> named.keys().stream()))
+                        .map(each -> each.leaf().getNotAfter().toInstant())
                         .min(Comparator.naturalOrder())
                         .orElse(null)
                 : null;

@@ -88,7 +88,7 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
     static List<RouteRow> of(Configuration frontDoor, ProxyStats stats) {
         List<RouteRow> rows = new ArrayList<>();
         for (HostConfig host : frontDoor.hosts()) {
-            String name = host.pattern().toString();
+            String name = host.id();
             Map<String, RouteStats> counted = stats.routes().getOrDefault(name, Map.of());
             host.routes()
                     .forEach(route -> rows.add(new RouteRow(name, route, counted.getOrDefault(route.name(), NOTHING))));
@@ -110,7 +110,7 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
                                 .collect(Collectors.joining(" "));
             case ActionConfig.RedirectTo _ -> "redirect";
             case ActionConfig.ByFilter(var key) -> key;
-            case ActionConfig.Respond(var status, var _, var _) -> "respond " + status;
+            case ActionConfig.Respond respond -> "respond " + respond.status();
         };
     }
 

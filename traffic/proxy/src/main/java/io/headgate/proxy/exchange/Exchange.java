@@ -165,10 +165,14 @@ public final class Exchange {
 
     private void follow(Route found, HttpWorkerListener at, RequestHead request, DownstreamConnection client) {
         enter(found);
-        Pool pool = poolOf(found, request, client);
-        if (found.filters().length > 0) {
+        String poolName = poolOf(found, request, client);
+        WorkerPool pool = poolName == null ? null : worker.findPool(poolName);
+        if (poolName != null && pool == null) {
+            // A reload has removed the listener, and the pool with it.
+            reply(LocalResponse.error(503, "no-endpoint"));
+        } else if (found.filters().length > 0) {
             filtered = new FilteredRequest(worker, this, forwarding, at, client, front.protocol(request), startNanos);
-            filtered.run(found, pool, request, startNanos);
+            filtered.run(found, poolName, request, startNanos);
         } else if (pool == null) {
             reply(localResponse(found, request, client));
         } else {
@@ -196,14 +200,14 @@ public final class Exchange {
     }
 
     @Nullable
-    Pool poolOf(Route found, RequestHead request, DownstreamConnection client) {
+    String poolOf(Route found, RequestHead request, DownstreamConnection client) {
         return switch (found.action()) {
             case RouteAction.ToPool toPool -> toPool.pool();
             case RouteAction.Split split -> {
-                Pool bound = client.boundPool(split, found, request);
+                String bound = client.boundPool(worker.pools(), split, found, request);
                 yield bound == null ? split.choose(worker.random()) : bound;
             }
-            case RouteAction.Respond _, RouteAction.Redirect _ -> null;
+            case RouteAction.Respond _, RouteAction.Reject _, RouteAction.Redirect _ -> null;
         };
     }
 
@@ -211,6 +215,7 @@ public final class Exchange {
         return switch (route.action()) {
             case RouteAction.Respond respond ->
                 LocalResponse.fixed(respond.status(), respond.contentType(), respond.body());
+            case RouteAction.Reject reject -> LocalResponse.error(reject.status(), reject.reason());
             case RouteAction.Redirect redirect -> Redirects.answer(redirect, client, request, route.matchedPath());
             case RouteAction.ToPool _, RouteAction.Split _ ->
                 throw new IllegalArgumentException(route.name() + " has a pool");

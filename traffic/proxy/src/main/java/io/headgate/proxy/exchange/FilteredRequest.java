@@ -25,13 +25,14 @@ import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.headgate.proxy.worker.RequestIdentity;
 import io.netty.buffer.ByteBuf;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The part of an {@link Exchange} that only routes with filters need. Runs the filters and carries out their decisions:
- * suspensions, internal redirects, a body limit, a mirror, or a response from a {@link ResponseSource}. As a predicate,
+ * suspensions, internal redirects, a body limit, mirrors, or a response from a {@link ResponseSource}. As a predicate,
  * it tells the response phase which replacements are possible. Confined to one event loop; serves one request.
  */
 final class FilteredRequest implements Predicate<ResponseReplacement> {
@@ -56,7 +57,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     private @Nullable ExchangeListener listener;
     private @Nullable FilterChain suspended;
     private @Nullable RunningSubrequest subrequest;
-    private @Nullable MirroredRequest mirror;
+    private List<MirroredRequest> mirrors = List.of();
     private @Nullable SourcedResponse source;
     private long maxBodyBytes = FilterChain.UNLIMITED;
 
@@ -104,10 +105,10 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
             suspended = null;
         }
         cancelSubrequest();
-        if (mirror != null) {
-            mirror.skip();
-            mirror = null;
+        for (int i = 0; i < mirrors.size(); i++) {
+            mirrors.get(i).skip();
         }
+        mirrors = List.of();
         SourcedResponse ended = source;
         if (ended != null) {
             source = null;
@@ -124,7 +125,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     // The request phase.
 
     /** Runs the filters of {@code route}, and then its action. */
-    void run(Route route, @Nullable Pool pool, RequestHead request, long nowNanos) {
+    void run(Route route, @Nullable String pool, RequestHead request, long nowNanos) {
         FilterChain chain = worker.filterChain();
         apply(chain.run(route, worker.routeStats(route), pool, request, client, identity, nowNanos), chain);
     }
@@ -183,18 +184,18 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
 
     /** Takes the route's action, after the last filter. */
     private void act(FilterChain chain) {
-        Pool pool = chain.pool();
+        String pool = chain.poolName();
         if (pool == null) {
             exchange.reply(Exchange.localResponse(chain.route(), chain.head(), client));
         } else if (bodyBytes > maxBodyBytes) {
             // That much arrived during a suspension.
             rejectBody();
         } else {
-            forward(pool, chain);
+            forward(worker.pool(pool), chain);
         }
     }
 
-    private void forward(Pool pool, FilterChain chain) {
+    private void forward(WorkerPool pool, FilterChain chain) {
         FilterResult.Hold hold = chain.hold();
         beginForwarding(chain, /* isHeld= */ hold != null);
         forwarding.clear();
@@ -202,13 +203,15 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         isBodyConsumed = true;
         identity.ensureId(worker);
         ByteSink head = exchange.writeHead(chain.route(), chain.head(), client, identity.idHigh(), identity.idLow());
-        MirroredRequest copy = mirrorOf(chain, head);
-        boolean decodesBody = copy != null || maxBodyBytes != FilterChain.UNLIMITED;
+        mirrors = chain.mirrorPools().isEmpty()
+                ? List.of()
+                : chain.mirrorPools().stream()
+                        .map(target -> mirrorTo(target, chain, head))
+                        .toList();
+        boolean decodesBody = !mirrors.isEmpty() || maxBodyBytes != FilterChain.UNLIMITED;
         forwarding.target(pool, chain.route(), chain.head(), client, head, decodesBody);
-        if (copy != null && forwarding.requestComplete()) {
-            copy.send();
-        } else {
-            mirror = copy;
+        if (forwarding.requestComplete()) {
+            sendMirrors();
         }
         if (hold == null) {
             forwarding.depart(chain.nowNanos());
@@ -217,11 +220,15 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         }
     }
 
-    private @Nullable MirroredRequest mirrorOf(FilterChain chain, ByteSink head) {
-        String pool = chain.mirrorPool();
-        if (pool == null) {
-            return null;
+    private void sendMirrors() {
+        List<MirroredRequest> copies = mirrors;
+        mirrors = List.of();
+        for (int i = 0; i < copies.size(); i++) {
+            copies.get(i).send();
         }
+    }
+
+    private MirroredRequest mirrorTo(String pool, FilterChain chain, ByteSink head) {
         RequestHead request = chain.head();
         var copy = new MirroredRequest(
                 worker, chain.counters(), pool, request, mirroredHead(pool, request, head), chain.cgiVariables());
@@ -291,19 +298,15 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
             rejectBody();
             return false;
         }
-        if (mirror != null) {
-            mirror.add(data);
+        for (int i = 0; i < mirrors.size(); i++) {
+            mirrors.get(i).add(data);
         }
         return true;
     }
 
     /** Returns whether the end of the body is to be forwarded. */
     boolean admitsBodyEnd() {
-        MirroredRequest copy = mirror;
-        if (copy != null) {
-            mirror = null;
-            copy.send();
-        }
+        sendMirrors();
         return !discardsBody;
     }
 
@@ -391,10 +394,10 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     }
 
     private void enter(Route found, RequestHead request, boolean onlyInternal) {
-        Pool pool = exchange.poolOf(found, request, client);
+        String pool = exchange.poolOf(found, request, client);
         if (onlyInternal && !found.isInternal()) {
             exchange.reply(LocalResponse.error(502, "redirect-not-internal"));
-        } else if (pool != null && worker.findPool(pool.name()) == null) {
+        } else if (pool != null && worker.findPool(pool) == null) {
             // A reload has removed the listener, and the pool with it.
             exchange.reply(LocalResponse.error(503, "no-endpoint"));
         } else {

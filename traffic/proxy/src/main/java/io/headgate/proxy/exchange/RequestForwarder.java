@@ -19,6 +19,7 @@ import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HeldQueue;
@@ -254,7 +255,7 @@ public final class RequestForwarder extends TimerWheel.Timer implements Upstream
      * @param decodesBody whether the exchange needs the body without its chunk framing
      */
     void target(
-            Pool pool,
+            WorkerPool pool,
             Route route,
             RequestHead request,
             DownstreamConnection client,
@@ -264,10 +265,10 @@ public final class RequestForwarder extends TimerWheel.Timer implements Upstream
                 && !isDeferred
                 && !decodesBody
                 && front.takesRawChunks()
-                && pool.protocol() == Pool.Protocol.HTTP1;
-        ClientCertHeaders.add(out, pool, client, request);
+                && pool.pool().protocol() == Pool.Protocol.HTTP1;
+        ClientCertHeaders.add(out, pool.pool(), client, request);
         head.keep(out);
-        choice.begin(worker.pool(pool), route.requestEdits(), request, client, isDeferred);
+        choice.begin(pool, route.requestEdits(), request, client, isDeferred);
     }
 
     /** Sets out for the first endpoint. */

@@ -29,6 +29,7 @@ final class RequestHeadWriter {
     private static final byte[] FORWARDED_FOR = ascii("x-forwarded-for: ");
     private static final byte[] FORWARDED_PROTO = ascii("x-forwarded-proto: ");
     private static final byte[] FORWARDED_HOST = ascii("x-forwarded-host: ");
+    private static final byte[] FORWARDED_PORT = ascii("x-forwarded-port: ");
     private static final byte[] FORWARDED = ascii("forwarded: ");
     private static final byte[] REQUEST_ID = ascii("x-request-id: ");
     private static final byte[] CHUNKED = ascii("transfer-encoding: chunked\r\n");
@@ -237,6 +238,14 @@ final class RequestHeadWriter {
         if (!(client.isPeerTrusted() && head.find(HeaderId.X_FORWARDED_PROTO) >= 0) && keeps(edits, FORWARDED_PROTO)) {
             out.put(FORWARDED_PROTO);
             out.put(client.scheme());
+            out.putCrlf();
+        }
+        // The client of a trusted proxy has connected to a port of that proxy.
+        if (client.externalPort() > 0
+                && client.words() == RequestOrigin.HeaderStyle.NONE
+                && keeps(edits, FORWARDED_PORT)) {
+            out.put(FORWARDED_PORT);
+            out.putDecimal(client.externalPort());
             out.putCrlf();
         }
         if (!(client.isPeerTrusted() && head.find(HeaderId.X_FORWARDED_HOST) >= 0) && keeps(edits, FORWARDED_HOST)) {

@@ -81,7 +81,7 @@ final class Router {
                 ? findForPreflight(worker, host, request, client, exchange)
                 : null;
         if (route == null) {
-            route = find(host, request, client, exchange);
+            route = find(worker, host, request, client, exchange);
         }
         return checked(route, path, at, exchange);
     }
@@ -109,7 +109,7 @@ final class Router {
         if (!admitOrReply(host, at, client, exchange)) {
             return null;
         }
-        var context = new RoutingContext(request, client, identity, target.mark());
+        var context = new RoutingContext(request, client, identity, target.mark(), worker.random());
         String name = target.route();
         Route route = name == null
                 ? host.routes().find(request, path, context)
@@ -136,9 +136,14 @@ final class Router {
 
     /** Matches a client's request. Allocates nothing unless the host has conditions on texts. */
     private static @Nullable Route find(
-            VirtualHost host, RequestHead request, DownstreamConnection client, Exchange exchange) {
+            ProxyWorker worker, VirtualHost host, RequestHead request, DownstreamConnection client, Exchange exchange) {
         MatchContext context = host.routes().hasTexts()
-                ? new RoutingContext(request, client, new RequestIdentity(exchange.protocol(request)), /* mark= */ "")
+                ? new RoutingContext(
+                        request,
+                        client,
+                        new RequestIdentity(exchange.protocol(request)),
+                        /* mark= */ "",
+                        worker.random())
                 : client.client();
         return host.routes().find(request, client.path(), context);
     }
@@ -165,7 +170,7 @@ final class Router {
         if (announced == null) {
             return null;
         }
-        Route route = find(host, announced, client, exchange);
+        Route route = find(worker, host, announced, client, exchange);
         if (route != null && Arrays.stream(route.filters()).anyMatch(HttpFilter::respondsToPreflights)) {
             return route;
         }

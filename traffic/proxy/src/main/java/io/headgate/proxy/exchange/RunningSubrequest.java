@@ -104,7 +104,7 @@ final class RunningSubrequest extends SecondaryRequest {
 
     @Override
     public RequestMethod method() {
-        return RequestMethod.GET;
+        return request.method();
     }
 
     @Override

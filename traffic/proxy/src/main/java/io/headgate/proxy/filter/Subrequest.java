@@ -1,14 +1,16 @@
 package io.headgate.proxy.filter;
 
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 
 /**
- * A {@code GET} request that a filter sends to a pool on behalf of a client's request. The pool chooses the endpoint
+ * A request without a body that a filter sends to a pool on behalf of a client's request. The pool chooses the endpoint
  * and the connection as it would for the client's request. If there is no response because a connection fails, the
  * request is sent once more.
  *
+ * @param method the one in {@code head}
  * @param head the complete HTTP/1.1 head. It belongs to the subrequest from now on
  * @param edits the edits with which {@code head} was made from the client's headers. They decide whether it has
  *     credentials that authenticate a connection, which other clients must then not share
@@ -16,7 +18,18 @@ import io.headgate.proxy.message.HeaderEdits;
  * @param maxBodyBytes the limit of a response body that the handler wants
  */
 public record Subrequest(
-        String pool, ByteSink head, HeaderEdits edits, long timeoutNanos, int maxBodyBytes, Handler handler) {
+        String pool,
+        RequestMethod method,
+        ByteSink head,
+        HeaderEdits edits,
+        long timeoutNanos,
+        int maxBodyBytes,
+        Handler handler) {
+    /** Creates a {@code GET} request. */
+    public Subrequest(
+            String pool, ByteSink head, HeaderEdits edits, long timeoutNanos, int maxBodyBytes, Handler handler) {
+        this(pool, RequestMethod.GET, head, edits, timeoutNanos, maxBodyBytes, handler);
+    }
 
     /**
      * Receives the result, on the request's event loop: either {@link #onComplete} or {@link #onFailure} is called

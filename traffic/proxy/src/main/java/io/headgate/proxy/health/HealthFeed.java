@@ -124,6 +124,10 @@ public final class HealthFeed {
 
     /** These pools are in force and no others: of all other endpoints nothing is known any more. */
     public void cover(Collection<Pool> pools) {
+        change(board -> board.cover(pools, located(board.uncovered(pools))));
+    }
+
+    private static Set<HealthPeers.Endpoint> located(Collection<Pool> pools) {
         Set<HealthPeers.Endpoint> located = new HashSet<>();
         for (Pool pool : pools) {
             for (Pool.Endpoint endpoint : pool.endpoints()) {
@@ -132,7 +136,7 @@ public final class HealthFeed {
                 }
             }
         }
-        change(board -> board.cover(pools, located));
+        return located;
     }
 
     /**

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 final class HealthTable<L> {
     private final Map<HealthPeers.Endpoint, EndpointStatus> standings = new HashMap<>();
 
+    /** The pools that {@link #standings} is about, by name. */
+    private Map<String, Pool> covered = Map.of();
+
     /** The last change of each endpoint that has changed, by ascending numbers. */
     private final SequencedMap<HealthPeers.Endpoint, Change> changes = new LinkedHashMap<>();
 
@@ -111,9 +114,20 @@ final class HealthTable<L> {
      * @param located the endpoints that have an address
      */
     void cover(Collection<Pool> pools, Set<HealthPeers.Endpoint> located) {
-        Map<HealthPeers.Endpoint, EndpointStatus> before = new HashMap<>(standings);
-        standings.clear();
-        for (Pool pool : pools) {
+        List<Pool> changed = uncovered(pools);
+        Map<String, Pool> next = HashMap.newHashMap(pools.size());
+        pools.forEach(pool -> next.put(pool.name(), pool));
+        Map<HealthPeers.Endpoint, EndpointStatus> before = new HashMap<>();
+        for (Pool pool : covered.values()) {
+            if (!pool.equals(next.get(pool.name()))) {
+                for (EndpointSpec spec : pool.plan().endpoints()) {
+                    var endpoint = new HealthPeers.Endpoint(pool.name(), spec.id());
+                    before.put(endpoint, standings.remove(endpoint));
+                }
+            }
+        }
+        covered = next;
+        for (Pool pool : changed) {
             Map<HealthPeers.Endpoint, EndpointStatus> all = new LinkedHashMap<>();
             EndpointHealth initial =
                     pool.plan().config().healthChecked() ? EndpointHealth.PENDING : EndpointHealth.HEALTHY;
@@ -141,6 +155,13 @@ final class HealthTable<L> {
         }
         // What is not so any more must not be told to those who come later.
         changes.values().removeIf(change -> !stands(change.verdict));
+    }
+
+    /** Returns the pools that are new or have changed since the last {@link #cover}. */
+    List<Pool> uncovered(Collection<Pool> pools) {
+        return pools.stream()
+                .filter(pool -> !pool.equals(covered.get(pool.name())))
+                .toList();
     }
 
     private boolean stands(HealthUpdate verdict) {

@@ -39,6 +39,7 @@ public final class TcpSyscalls {
     private static final int FLAGS = 0x80800;
 
     private static final int SHUT_WR = 1;
+    private static final int F_DUPFD_CLOEXEC = 1030;
     private static final int F_SETPIPE_SZ = 1031;
 
     private static final int IPPROTO_TCP = 6;
@@ -178,6 +179,17 @@ public final class TcpSyscalls {
             throw e;
         } catch (Throwable e) {
             throw new IllegalStateException("shutdown", e);
+        }
+    }
+
+    /** Returns a second descriptor for the same socket, or -1 if the process may have no more. */
+    public int duplicate(int descriptor) {
+        try {
+            return (int) FCNTL.invokeExact(descriptor, F_DUPFD_CLOEXEC, /* lowest= */ 0);
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException("fcntl", e);
         }
     }
 

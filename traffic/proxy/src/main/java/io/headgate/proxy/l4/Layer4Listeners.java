@@ -1,21 +1,29 @@
 package io.headgate.proxy.l4;
 
+import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.worker.ProxyWorker;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The TCP and UDP listeners of one worker. Confined to that worker's event loop. */
+/** The TCP and UDP listeners of one worker, and the relays of its HTTPS listeners. Confined to that worker's event loop. */
 public final class Layer4Listeners {
     private final ProxyWorker worker;
     private Map<String, TcpWorkerListener> tcp = Map.of();
     private Map<String, UdpWorkerListener> udp = Map.of();
+
+    /** Those of {@link #tcp} that relay for an HTTPS listener, and therefore have no socket that would retire them. */
+    private List<TcpWorkerListener> passthrough = List.of();
+
+    /** Null until a connection is passed through. */
+    private @Nullable TcpSyscalls syscalls;
 
     public Layer4Listeners(ProxyWorker worker) {
         this.worker = worker;
@@ -29,13 +37,25 @@ public final class Layer4Listeners {
     public void adopt(ProxySnapshot next) {
         Map<String, TcpWorkerListener> nextTcp = new HashMap<>();
         Map<String, UdpWorkerListener> nextUdp = new HashMap<>();
+        List<TcpWorkerListener> nextPassthrough = new ArrayList<>();
         for (Listener listener : next.listeners()) {
             switch (listener) {
                 case TcpListener configured -> nextTcp.put(listener.name(), adopt(configured));
                 case UdpListener configured -> nextUdp.put(listener.name(), adopt(configured));
-                case HttpListener _ -> {}
+                case HttpListener http -> {
+                    if (http.passthrough() != null) {
+                        nextPassthrough.add(adopt(http.passthrough()));
+                        nextTcp.put(listener.name(), nextPassthrough.getLast());
+                    }
+                }
             }
         }
+        for (TcpWorkerListener relays : passthrough) {
+            if (!relays.equals(nextTcp.get(relays.listener().name()))) {
+                relays.retire(System.nanoTime());
+            }
+        }
+        passthrough = nextPassthrough;
         tcp = nextTcp;
         udp = nextUdp;
     }
@@ -56,6 +76,13 @@ public final class Layer4Listeners {
         }
         running.adopt(next);
         return running;
+    }
+
+    TcpSyscalls syscalls() {
+        if (syscalls == null) {
+            syscalls = new TcpSyscalls();
+        }
+        return syscalls;
     }
 
     @Nullable

@@ -41,6 +41,15 @@ final class TcpPreambleReader {
         this.awaitsHello = awaitsHello;
     }
 
+    /** Returns the preamble of a connection from which someone else has read {@code bytes} for the endpoint. */
+    static TcpPreambleReader complete(byte[] bytes, String serverName) {
+        var preamble = new TcpPreambleReader(/* awaitsHeader= */ false, /* awaitsHello= */ false);
+        preamble.received = bytes;
+        preamble.length = bytes.length;
+        preamble.serverName = serverName;
+        return preamble;
+    }
+
     /** Bytes that may still be added, at least one while the greeting is incomplete. */
     int room() {
         return MAX_BYTES - length;

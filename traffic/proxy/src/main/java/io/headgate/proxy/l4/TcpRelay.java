@@ -11,12 +11,12 @@ import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
+import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ConnectErrors;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.FullBacklog;
-import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -130,12 +130,20 @@ public final class TcpRelay extends TimerWheel.Timer implements ProxyWorker.Drai
         client.register(worker);
         greeting = listener.greeting(source.getAddress());
         if (greeting == null) {
-            connectTo(listener.pool(""), nowNanos);
+            connectTo(listener.shares(""), nowNanos);
         } else {
             state = State.GREETING;
             listener.greets(this);
             worker.wheel().arm(this, nowNanos + listener.headNanos());
         }
+    }
+
+    /** Starts with a connection whose preamble has already been read. */
+    void start(TcpPreambleReader heard) {
+        worker.opened(this);
+        client.register(worker);
+        greeting = heard;
+        greeted(heard);
     }
 
     /** Something has happened to {@code socket}. */
@@ -213,7 +221,7 @@ public final class TcpRelay extends TimerWheel.Timer implements ProxyWorker.Drai
     /** A silent client goes to the default pool: in protocols such as SMTP and MySQL the server sends first. */
     private void greetingTimedOut() {
         TcpPreambleReader heard = greeting;
-        if (heard != null && heard.isSilent() && listener.pool("") != null) {
+        if (heard != null && heard.isSilent() && listener.shares("") != null) {
             greeted(heard);
         } else {
             cut(DisconnectReason.HEAD_TIMEOUT);
@@ -225,13 +233,14 @@ public final class TcpRelay extends TimerWheel.Timer implements ProxyWorker.Drai
         destination = heard.destination();
         InetSocketAddress named = heard.source();
         source = named == null ? source : named;
-        connectTo(listener.pool(heard.serverName()), System.nanoTime());
+        connectTo(listener.shares(heard.serverName()), System.nanoTime());
     }
 
-    private void connectTo(@Nullable Pool chosen, long nowNanos) {
-        WorkerPool found = chosen == null ? null : worker.findPool(chosen.name());
-        if (chosen == null || found == null) {
-            cut(DisconnectReason.SERVER_NAME);
+    private void connectTo(@Nullable PoolShares shares, long nowNanos) {
+        String chosen = shares == null ? null : shares.choose(worker.random());
+        WorkerPool found = chosen == null ? null : worker.findPool(chosen);
+        if (found == null) {
+            cut(shares != null && chosen == null ? DisconnectReason.NO_ENDPOINT : DisconnectReason.SERVER_NAME);
             return;
         }
         pool = found;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
+import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.ListenerStats;
-import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.worker.ProxyWorker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,6 +63,17 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
         new TcpRelay(worker, this, libc, descriptor, peer).start(System.nanoTime());
     }
 
+    /** Relays a connection that an HTTPS listener has admitted. The caller still has to close {@code descriptor}. */
+    void takeOver(int descriptor, InetSocketAddress client, TcpPreambleReader heard, TcpSyscalls libc) {
+        int own = libc.duplicate(descriptor);
+        if (own < 0) {
+            stats.refused++;
+            return;
+        }
+        stats.open++;
+        new TcpRelay(worker, this, libc, own, client).start(heard);
+    }
+
     /** What has to be heard of this peer before an endpoint can be chosen, or null if nothing has. */
     @Nullable
     TcpPreambleReader greeting(InetAddress peer) {
@@ -82,11 +93,11 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
         greeting.remove(relay);
     }
 
-    /** The pool for who asks for {@code serverName}, empty for none; null if there is none. */
+    /** The pools for who asks for {@code serverName}, empty for none; null if there is none. */
     @Nullable
-    Pool pool(String serverName) {
+    PoolShares shares(String serverName) {
         return switch (listener.target()) {
-            case TcpListener.Target.ToPool(var pool) -> pool;
+            case TcpListener.Target.ToPools(var pools) -> pools;
             case TcpListener.Target.ByServerName(var pools) -> {
                 byte[] name = serverName.getBytes(ISO_8859_1);
                 yield pools.find(name, 0, name.length);

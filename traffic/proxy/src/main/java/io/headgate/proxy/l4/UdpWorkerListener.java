@@ -7,6 +7,7 @@ import io.headgate.balance.TriedEndpoints;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
+import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
@@ -127,13 +128,20 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
      * still there. They are removed from {@code all}.
      */
     void takeClients(List<UdpSessionHandover> all) {
-        WorkerPool pool = worker.findPool(listener.pool().name());
+        for (PoolShares.Share share : listener.pools().shares()) {
+            WorkerPool pool = share.pool() == null ? null : worker.findPool(share.pool());
+            if (pool != null) {
+                takeClients(all, pool);
+            }
+        }
+    }
+
+    private void takeClients(List<UdpSessionHandover> all, WorkerPool pool) {
         long nowNanos = System.nanoTime();
         for (UdpListenSocket socket : sockets) {
             String name = name(socket);
             all.removeIf(client -> client.listener().equals(listener.name())
                     && client.door().equals(name)
-                    && pool != null
                     && take(client, socket, pool, nowNanos));
         }
     }
@@ -185,9 +193,10 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
 
     /** Opens a session for a datagram, or counts the datagram as dropped and returns null. */
     private @Nullable UdpSession begin(UdpSession.Client client, TriedEndpoints tried, long nowNanos) {
-        WorkerPool pool = worker.findPool(listener.pool().name());
+        String chosen = listener.pools().choose(worker.random());
+        WorkerPool pool = chosen == null ? null : worker.findPool(chosen);
         if (ending || pool == null) {
-            dropped(DropReason.DRAIN, 1);
+            dropped(chosen == null ? DropReason.NO_ENDPOINT : DropReason.DRAIN, 1);
             return null;
         }
         int index = pool.pick(keyHash(client, pool), tried, nowNanos);

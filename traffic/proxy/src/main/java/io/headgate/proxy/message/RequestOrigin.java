@@ -45,6 +45,7 @@ public final class RequestOrigin implements MatchContext {
     private final boolean peerSecure;
     private final byte[] peerAddress;
     private final byte[] peerText;
+    private final int externalPort;
 
     // Of the current request.
     private HeaderStyle words = HeaderStyle.NONE;
@@ -61,6 +62,12 @@ public final class RequestOrigin implements MatchContext {
 
     /** @param secure whether the peer speaks TLS */
     public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted) {
+        this(peer, secure, trusted, /* externalPort= */ 0);
+    }
+
+    /** As above, for a listener that has an {@link #externalPort}. */
+    public RequestOrigin(InetAddress peer, boolean secure, CidrSet trusted, int externalPort) {
+        this.externalPort = externalPort;
         this.trusted = trusted;
         peerTrusted = trusted.contains(peer);
         peerSecure = secure;
@@ -238,6 +245,11 @@ public final class RequestOrigin implements MatchContext {
 
     public boolean isPeerTrusted() {
         return peerTrusted;
+    }
+
+    /** Returns the port that the peer has connected to, if the listener is configured with one; else 0. */
+    public int externalPort() {
+        return externalPort;
     }
 
     public boolean isPeerSecure() {

@@ -1,6 +1,7 @@
 package io.headgate.proxy.resolve;
 
 import io.headgate.dns.wire.AddressQuery.Family;
+import io.netty.util.NetUtil;
 import java.lang.ref.WeakReference;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -20,6 +21,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +68,9 @@ public final class HostNameResolver {
             Thread.ofPlatform().daemon().name("headgate-system-names-", 0).factory());
 
     /** A name is one object as long as somebody has it. Guarded by this. */
-    private final Map<String, WeakReference<ResolvedHost>> names = new HashMap<>();
+    private final Map<NameKey, WeakReference<ResolvedHost>> names = new HashMap<>();
+
+    private record NameKey(String name, boolean isUntrusted) {}
 
     /**
      * Names as these files have them.
@@ -92,23 +96,44 @@ public final class HostNameResolver {
      * @param name in lower case, without a last dot
      */
     public ResolvedHost name(String name) {
+        return resolved(new NameKey(name, /* isUntrusted= */ false), () -> look(name));
+    }
+
+    /** Like {@link #name}, for a name or IP literal that has only the addresses that {@link AddressGuard} allows. */
+    public ResolvedHost untrusted(String host) {
+        return resolved(
+                new NameKey(host, /* isUntrusted= */ true),
+                () -> AddressGuard.OF_MACHINE.filter(host, lookUnlessLiteral(host)));
+    }
+
+    private LookupResult lookUnlessLiteral(String host) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal == null ? look(host) : untimed(List.of(literal));
+    }
+
+    private ResolvedHost resolved(NameKey key, Supplier<LookupResult> look) {
         ResolvedHost fresh;
         synchronized (this) {
-            ResolvedHost known = known(name);
+            ResolvedHost known = known(key);
             if (known != null) {
                 return known;
             }
             names.values().removeIf(reference -> reference.get() == null);
-            fresh = new ResolvedHost(name, () -> look(name));
-            names.put(name, new WeakReference<>(fresh));
+            fresh = new ResolvedHost(key.name, look);
+            names.put(key, new WeakReference<>(fresh));
         }
         fresh.watch();
         return fresh;
     }
 
     /** As {@link #name}, but null where nobody uses the name. */
-    public synchronized @Nullable ResolvedHost known(String name) {
-        WeakReference<ResolvedHost> reference = names.get(name);
+    public @Nullable ResolvedHost known(String name) {
+        ResolvedHost trusted = known(new NameKey(name, /* isUntrusted= */ false));
+        return trusted != null ? trusted : known(new NameKey(name, /* isUntrusted= */ true));
+    }
+
+    private synchronized @Nullable ResolvedHost known(NameKey key) {
+        WeakReference<ResolvedHost> reference = names.get(key);
         return reference == null ? null : reference.get();
     }
 

@@ -4,6 +4,7 @@ import io.headgate.http.HeadLimits;
 import io.headgate.http.HostTable;
 import io.headgate.proxy.message.CidrSet;
 import io.headgate.proxy.tls.HostTls;
+import io.headgate.proxy.tls.ServerNameTable;
 import io.headgate.proxy.tls.ServerTls;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param proxyProtocol whether trusted peers begin with a PROXY header
  * @param redirect answers every request, or null to route
  * @param hosts which virtual host a name selects
+ * @param externalPort the port that clients connect to, if it is translated to that of {@code bind}; else 0
+ * @param passthrough relays the connections for the SNI names that {@code tls} passes through; null if there are none
  */
 public record HttpListener(
         String name,
@@ -36,7 +39,9 @@ public record HttpListener(
         CidrSet trusted,
         boolean proxyProtocol,
         RouteAction.@Nullable Redirect redirect,
-        HostTable<VirtualHost> hosts)
+        HostTable<VirtualHost> hosts,
+        int externalPort,
+        @Nullable TcpListener passthrough)
         implements Listener {
 
     public HttpListener {
@@ -76,7 +81,14 @@ public record HttpListener(
                 trusted,
                 proxyProtocol,
                 redirect,
-                hosts);
+                hosts,
+                /* externalPort= */ 0,
+                /* passthrough= */ null);
+    }
+
+    /** Returns what applies to particular SNI names. */
+    public ServerNameTable serverNames() {
+        return tls == null ? ServerNameTable.EMPTY : tls.names();
     }
 
     /** Returns the TLS settings of the host that an SNI name selects, or null if it selects none. */

@@ -7,12 +7,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The action that a {@link Route} takes on a matching request: forward to a pool, split between pools, redirect or
- * respond.
+ * respond. Pools are named, so that a route outlives a change of their endpoints.
  */
 public sealed interface RouteAction {
 
     /** It goes to an endpoint of one pool. */
-    record ToPool(Pool pool) implements RouteAction {}
+    record ToPool(String pool) implements RouteAction {
+        public ToPool(Pool pool) {
+            this(pool.name());
+        }
+    }
 
     /**
      * It goes to one of several pools, drawn by weight for each request.
@@ -20,7 +24,7 @@ public sealed interface RouteAction {
      * @param pools at least one
      * @param weights one per pool, {@code 0..}, not all 0
      */
-    record Split(List<Pool> pools, List<Integer> weights) implements RouteAction {
+    record Split(List<String> pools, List<Integer> weights) implements RouteAction {
         public Split {
             pools = List.copyOf(pools);
             weights = List.copyOf(weights);
@@ -35,7 +39,7 @@ public sealed interface RouteAction {
         }
 
         /** The pool for a drawn number: pool <i>i</i> for {@code weight_i / sum} of all numbers. */
-        public Pool choose(long randomBits) {
+        public String choose(long randomBits) {
             long sum = 0;
             for (int i = 0; i < weights.size(); i++) {
                 sum += weights.get(i);
@@ -76,6 +80,9 @@ public sealed interface RouteAction {
             }
         }
     }
+
+    /** One of Headgate's own error responses, with its reason for the access log. */
+    record Reject(int status, String reason) implements RouteAction {}
 
     /** A fixed response. Equality is by identity of the body; it is not changed after construction. */
     @SuppressWarnings("ArrayRecordComponent") // bytes as they go out; copied on the way in, read on the hot path

@@ -2,7 +2,6 @@ package io.headgate.proxy.route;
 
 import io.headgate.http.HostTable;
 import io.headgate.proxy.message.CidrSet;
-import io.headgate.proxy.upstream.Pool;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -55,13 +54,13 @@ public record TcpListener(
 
     /** How a connection finds its pool. */
     public sealed interface Target {
-        /** All go to one. */
-        record ToPool(Pool pool) implements Target {}
+        /** All go to the same pools. */
+        record ToPools(PoolShares pools) implements Target {}
 
         /**
          * The name in the ClientHello decides; what is not TLS and who names nobody count as the name {@code *}.
          * Whoever finds no pool is disconnected.
          */
-        record ByServerName(HostTable<Pool> pools) implements Target {}
+        record ByServerName(HostTable<PoolShares> pools) implements Target {}
     }
 }

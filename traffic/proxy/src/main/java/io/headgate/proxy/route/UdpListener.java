@@ -1,6 +1,5 @@
 package io.headgate.proxy.route;
 
-import io.headgate.proxy.upstream.Pool;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
@@ -14,13 +13,13 @@ import java.util.Objects;
  * @param drain how long sessions may go on when the listener is no longer configured
  */
 public record UdpListener(
-        String name, InetSocketAddress bind, Pool pool, Duration idle, int maxSessions, Duration drain)
+        String name, InetSocketAddress bind, PoolShares pools, Duration idle, int maxSessions, Duration drain)
         implements Listener {
 
     public UdpListener {
         Objects.requireNonNull(name);
         Objects.requireNonNull(bind);
-        Objects.requireNonNull(pool);
+        Objects.requireNonNull(pools);
         Listener.requirePositive("idle", idle);
         if (maxSessions < 1) {
             throw new IllegalArgumentException("maxSessions: " + maxSessions + " (expected: 1..)");

@@ -31,6 +31,13 @@ final class UrlBuilder {
         return new UrlBuilder(/* hasPath= */ false);
     }
 
+    /** Percent-encodes all but the unreserved characters. */
+    static String escaped(String value) {
+        UrlBuilder builder = startingInQuery();
+        builder.appendEscaped(value);
+        return builder.out.toString();
+    }
+
     int length() {
         return out.length();
     }

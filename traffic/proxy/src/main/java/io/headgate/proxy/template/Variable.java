@@ -17,6 +17,7 @@ enum Variable {
     QUERY_WITH_MARK("?query", Content.MARKED_QUERY),
     QUERY_WITH_AMPERSAND("&query", Content.QUERY),
     URI("uri", Content.TARGET),
+    ENCODED_URI("encoded-uri", Content.TOKEN),
     ESCAPED_PATH("escaped-path", Content.PATH),
     REST("rest", Content.PATH),
     REQUEST_ID("request-id", Content.TEXT),
@@ -42,7 +43,7 @@ enum Variable {
 
     /** The syntax of a value, which decides how it is escaped in a URL. */
     enum Content {
-        /** An address, name or number that Headgate has generated or validated. */
+        /** An address, name or number that Headgate has generated or validated, or text that it has escaped. */
         TOKEN,
         /** Any bytes. */
         TEXT,

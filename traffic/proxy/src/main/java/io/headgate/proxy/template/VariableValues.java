@@ -77,6 +77,7 @@ final class VariableValues {
             case QUERY_WITH_MARK -> head.queryStart() == head.queryEnd() ? "" : "?" + query();
             case QUERY_WITH_AMPERSAND -> head.queryStart() == head.queryEnd() ? "" : "&" + query();
             case URI -> request.originalTarget();
+            case ENCODED_URI -> UrlBuilder.escaped(request.originalTarget());
             case ESCAPED_PATH -> request.originalTarget().split("\\?", 2)[0].replace("%", "%25");
             case REST -> routed().matchedPath().rest(routed().path());
             case REQUEST_ID -> routed().requestId();

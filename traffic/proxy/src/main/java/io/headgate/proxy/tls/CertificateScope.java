@@ -1,5 +1,7 @@
 package io.headgate.proxy.tls;
 
+import java.util.function.Supplier;
+
 /**
  * The hosts for which a connection may be used, given the certificate that the client has seen. It depends on names
  * alone, so a renewal does not change it.
@@ -24,6 +26,15 @@ sealed interface CertificateScope {
         @Override
         public boolean includes(byte[] host, int from, int to) {
             return selector.isFor(certificate, host, from, to);
+        }
+    }
+
+    /** The hosts that the listener's current table allows. A connection thus keeps no replaced table in memory. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared or handed out
+    record ByName(Supplier<ServerNameTable> current, byte[] serverName) implements CertificateScope {
+        @Override
+        public boolean includes(byte[] host, int from, int to) {
+            return current.get().allows(serverName, host, from, to);
         }
     }
 

@@ -6,6 +6,7 @@ import io.headgate.pki.AddressText;
 import io.headgate.proxy.stats.TlsRejection;
 import java.net.InetAddress;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  * name is taken to ask for the IP address that it has connected to.
  *
  * <p>A host gets its managed certificate if it has an issuer or the listener has no files. Otherwise, and until that
- * certificate exists, the listener's files are served.
+ * certificate exists, the listener's own are served: those of its {@link ServerNameTable}, and else its files.
  */
 public final class HandshakePlanner {
     private final ServerTls tls;
+    private final Supplier<ServerNameTable> currentNames;
     private final Function<String, @Nullable HostTls> hosts;
     private final @Nullable ManagedCertificates managed;
     private final InetAddress local;
@@ -43,15 +45,18 @@ public final class HandshakePlanner {
     /**
      * Creates the planner of one connection.
      *
+     * @param currentNames returns the listener's table at the time of a request
      * @param hosts returns the settings of the listener's host for a name, or null if the name selects none
      * @param managed null if the node manages no certificates
      */
     public HandshakePlanner(
             ServerTls tls,
+            Supplier<ServerNameTable> currentNames,
             Function<String, @Nullable HostTls> hosts,
             @Nullable ManagedCertificates managed,
             InetAddress local) {
         this.tls = tls;
+        this.currentNames = currentNames;
         this.hosts = hosts;
         this.managed = managed;
         this.local = local;
@@ -64,8 +69,10 @@ public final class HandshakePlanner {
         String name = serverName == null ? localName() : serverName;
         HostTls host = hosts.apply(name);
         ClientAuthPolicy clientAuth = host == null ? tls.clientAuth() : host.clientAuth();
-        if (managed == null || host == null || (tls.hasFiles() && !host.hasIssuer())) {
-            return fromFiles(serverName, offer, clientAuth);
+        byte[] sni = (serverName == null ? "" : serverName).getBytes(US_ASCII);
+        ServerNameTable.Entry named = tls.names().find(sni);
+        if (managed == null || host == null || ((named != null || tls.hasFiles()) && !host.hasIssuer())) {
+            return own(serverName, sni, named, offer, clientAuth);
         }
         String canonical = ManagedCertificates.canonical(name);
         ManagedCertificates.Match match = managed.find(canonical);
@@ -73,9 +80,11 @@ public final class HandshakePlanner {
             var scope = serverName == null ? CertificateScope.ANY : new CertificateScope.Managed(match.name());
             return new Plan.Serve(match.certificate(), tls.parameters(), clientAuth, scope);
         }
-        Plan fallback = fromFiles(serverName, offer, clientAuth);
-        boolean isMissing =
-                serverName != null && host.hasIssuer() && !tls.selector().covers(name.getBytes(US_ASCII));
+        Plan fallback = own(serverName, sni, named, offer, clientAuth);
+        boolean isMissing = serverName != null
+                && host.hasIssuer()
+                && named == null
+                && !tls.selector().covers(sni);
         return isMissing ? new Plan.Missing(managed, canonical, fallback) : fallback;
     }
 
@@ -91,12 +100,30 @@ public final class HandshakePlanner {
         return new Plan.Reject(TlsRejection.APPLICATION_PROTOCOL);
     }
 
-    private Plan fromFiles(@Nullable String serverName, ClientHelloOffer offer, @Nullable ClientAuthPolicy clientAuth) {
+    /** Serves the certificate of {@code named}, or without an entry one from the files. */
+    private Plan own(
+            @Nullable String serverName,
+            byte[] sni,
+            ServerNameTable.@Nullable Entry named,
+            ClientHelloOffer offer,
+            @Nullable ClientAuthPolicy clientAuth) {
+        if (named != null) {
+            ServerCertificate certificate = named.choose(offer);
+            return certificate == null
+                    ? new Plan.Reject(TlsRejection.UNRECOGNIZED_NAME)
+                    : new Plan.Serve(
+                            certificate, tls.parameters(), clientAuth, new CertificateScope.ByName(currentNames, sni));
+        }
         if (!tls.hasFiles()) {
             return new Plan.Reject(TlsRejection.UNRECOGNIZED_NAME);
         }
         int index = tls.selector().choose(serverName, offer);
-        var scope = serverName == null ? CertificateScope.ANY : new CertificateScope.FromFile(tls.selector(), index);
+        CertificateScope scope;
+        if (!tls.names().isEmpty()) {
+            scope = new CertificateScope.ByName(currentNames, sni);
+        } else {
+            scope = serverName == null ? CertificateScope.ANY : new CertificateScope.FromFile(tls.selector(), index);
+        }
         return new Plan.Serve(tls.file(index), tls.parameters(), clientAuth, scope);
     }
 

@@ -31,13 +31,16 @@ public final class ServerTls {
     private final CertificateSelector selector;
     private final TlsParameters parameters;
     private final @Nullable ClientAuthPolicy clientAuth;
+    private final ServerNameTable names;
 
     private ServerTls(
             List<CertifiedKey> keys,
             List<ServerCertificate> files,
             CertificateSelector selector,
             TlsParameters parameters,
-            @Nullable ClientAuthPolicy clientAuth) {
+            @Nullable ClientAuthPolicy clientAuth,
+            ServerNameTable names) {
+        this.names = names;
         this.keys = List.copyOf(keys);
         this.files = files;
         this.selector = selector;
@@ -72,7 +75,7 @@ public final class ServerTls {
             if (before.keys.equals(keys)) {
                 return before.clientAuth == clientAuth
                         ? before
-                        : new ServerTls(keys, before.files, before.selector, parameters, clientAuth);
+                        : new ServerTls(keys, before.files, before.selector, parameters, clientAuth, before.names);
             }
             for (int i = 0; i < before.keys.size(); i++) {
                 kept.put(before.keys.get(i), before.files.get(i));
@@ -89,7 +92,7 @@ public final class ServerTls {
         try {
             var selector =
                     CertificateSelector.of(keys.stream().map(CertifiedKey::leaf).toList());
-            return new ServerTls(keys, files, selector, parameters, clientAuth);
+            return new ServerTls(keys, files, selector, parameters, clientAuth, ServerNameTable.EMPTY);
         } catch (CertificateParsingException e) {
             throw new IOException("cannot read the names in a certificate: " + e.getMessage(), e);
         }
@@ -101,6 +104,15 @@ public final class ServerTls {
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot generate a key: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the same configuration with these settings for particular names. */
+    public ServerTls withNames(ServerNameTable others) {
+        return others.equals(names) ? this : new ServerTls(keys, files, selector, parameters, clientAuth, others);
+    }
+
+    public ServerNameTable names() {
+        return names;
     }
 
     boolean hasFiles() {

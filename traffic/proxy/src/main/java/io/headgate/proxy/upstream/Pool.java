@@ -174,11 +174,23 @@ public record Pool(
          * @param ttl how long the browser keeps it; null for the session
          * @param secrets gives those that are good now, the one that signs first; the same list as long as that is so.
          *     Asked at each request, by any thread
+         * @param attributes the text after the value, without {@code Secure} and {@code Max-Age}
+         * @param alwaysSecure whether it is {@code Secure} in clear text too
          */
-        record SignedCookie(String name, @Nullable Duration ttl, Supplier<List<CookieSecret>> secrets)
+        record SignedCookie(
+                String name,
+                @Nullable Duration ttl,
+                Supplier<List<CookieSecret>> secrets,
+                String attributes,
+                boolean alwaysSecure)
                 implements Persistence {
             /** How long a cookie without a ttl is honoured: the browser forgets it earlier. */
             public static final Duration SESSION = Duration.ofDays(1);
+
+            /** Creates a cookie for all paths of the host, with {@code SameSite=Lax}. */
+            public SignedCookie(String name, @Nullable Duration ttl, Supplier<List<CookieSecret>> secrets) {
+                this(name, ttl, secrets, "; Path=/; HttpOnly; SameSite=Lax", /* alwaysSecure= */ false);
+            }
         }
     }
 

@@ -54,7 +54,7 @@ public final class UpstreamTls {
 
     /** Describes the settings in a way that is equal on all nodes, whose CA files and certificates may differ. */
     public String describe() {
-        return (settings.authorities() == null ? "unverified" : "verified")
+        return (settings.verification() == null ? "unverified" : "verified")
                 + (serverName == null ? "" : " " + serverName)
                 + (settings.clientKey() == null ? "" : " with certificate");
     }

@@ -11,8 +11,11 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,33 +27,71 @@ public final class UpstreamTlsLoader {
     /**
      * What a context depends on.
      *
-     * @param authorities who is trusted; null where nothing is verified
+     * @param verification null where nothing is verified
      * @param clientKey null if no certificate is presented. A renewed one gets a new context, so that no connection
      *     resumes a session of the old one.
      */
-    record Settings(@Nullable PemFile authorities, @Nullable CertifiedKey clientKey, Pool.Protocol protocol) {}
+    record Settings(
+            @Nullable Verification verification, @Nullable CertifiedKey clientKey, Pool.Protocol protocol) {}
+
+    /**
+     * The checks of an endpoint's certificate.
+     *
+     * @param file the trusted CAs; null if they are {@code authorities}
+     * @param sans see {@link SanTrustManager}; empty to check the server name instead
+     */
+    public record Verification(@Nullable PemFile file, List<X509Certificate> authorities, List<String> sans) {
+        @Override
+        public String toString() {
+            return (file == null ? authorities.size() + " CAs" : file.toString()) + (sans.isEmpty() ? "" : " " + sans);
+        }
+    }
 
     private final Map<Settings, SslContext> known = new HashMap<>();
 
     /** What was read here: thousands of pools may trust the machine's authorities, which are 200 KB. */
     private final Map<Path, PemFile> read = new HashMap<>();
 
+    /** Whether a file still has the contents that pools were loaded from, by the instance that they share. */
+    private final IdentityHashMap<PemFile, Boolean> unchanged = new IdentityHashMap<>();
+
+    /** The pools whose contexts have yet to be added to {@link #known}. Most compilations need none of them. */
+    private Collection<Pool> before;
+
     /** Without any yet. */
-    public UpstreamTlsLoader() {}
+    public UpstreamTlsLoader() {
+        this(List.of());
+    }
 
     /** Goes on with those of pools that are there. */
     public UpstreamTlsLoader(Collection<Pool> before) {
+        this.before = before;
+    }
+
+    private void keepContexts() {
         for (Pool pool : before) {
             Pool.HealthCheck health = pool.health();
             keep(pool.tls());
             keep(health == null ? null : health.tlsIn(pool));
         }
+        before = List.of();
     }
 
     private void keep(@Nullable UpstreamTls tls) {
         if (tls != null) {
             known.put(tls.settings(), tls.context());
         }
+    }
+
+    /** Returns whether the file {@code authorities}, if {@code tls} uses it, still has the same contents. */
+    public boolean isCurrent(UpstreamTls tls, Path authorities) throws IOException {
+        Verification verification = tls.settings().verification();
+        PemFile loaded = verification == null ? null : verification.file();
+        if (loaded == null) {
+            return true;
+        }
+        PemFile now = read(authorities);
+        return unchanged.computeIfAbsent(loaded, now::equals);
     }
 
     /** Loads the configuration of a client that presents no certificate. */
@@ -77,8 +118,25 @@ public final class UpstreamTlsLoader {
             @Nullable CertifiedKey clientKey,
             Pool.Protocol protocol)
             throws IOException {
-        PemFile trusted = verify ? read(authorities == null ? TrustedCas.SYSTEM : authorities) : null;
-        var settings = new Settings(trusted, clientKey, protocol);
+        Verification verification =
+                verify ? trusting(authorities == null ? TrustedCas.SYSTEM : authorities, List.of()) : null;
+        return load(verification, serverName, clientKey, protocol);
+    }
+
+    /** Returns the checks that trust the CAs in a PEM file, or in {@link TrustedCas#SYSTEM}. */
+    public Verification trusting(Path authorities, List<String> sans) throws IOException {
+        return new Verification(read(authorities), List.of(), sans);
+    }
+
+    /** Returns the configuration with these checks, or with none if {@code verification} is null. */
+    public UpstreamTls load(
+            @Nullable Verification verification,
+            @Nullable String serverName,
+            @Nullable CertifiedKey clientKey,
+            Pool.Protocol protocol)
+            throws IOException {
+        keepContexts();
+        var settings = new Settings(verification, clientKey, protocol);
         SslContext context = known.get(settings);
         if (context == null) {
             context = context(settings);
@@ -97,18 +155,25 @@ public final class UpstreamTlsLoader {
     }
 
     private static SslContext context(Settings settings) throws IOException {
-        PemFile authorities = settings.authorities();
+        Verification verification = settings.verification();
+        boolean checksServerName = verification != null && verification.sans().isEmpty();
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(TlsLibrary.provider())
                 .protocols("TLSv1.3", "TLSv1.2")
-                .endpointIdentificationAlgorithm(authorities == null ? null : "HTTPS");
+                .endpointIdentificationAlgorithm(checksServerName ? "HTTPS" : null);
         if (settings.protocol() == Pool.Protocol.HTTP2) {
             builder.applicationProtocolConfig(Alpn.offer(ApplicationProtocolNames.HTTP_2));
         }
-        if (authorities == null) {
+        if (verification == null) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else {
-            builder.trustManager(authorities.certificates());
+            PemFile file = verification.file();
+            List<X509Certificate> authorities = file == null ? verification.authorities() : file.certificates();
+            if (checksServerName) {
+                builder.trustManager(authorities);
+            } else {
+                builder.trustManager(SanTrustManager.of(authorities, verification.sans()));
+            }
         }
         if (settings.clientKey() != null) {
             builder.keyManager(settings.clientKey());

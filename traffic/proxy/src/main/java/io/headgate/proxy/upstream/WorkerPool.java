@@ -62,7 +62,9 @@ public final class WorkerPool {
         Map<String, ConnectionPool> kept = new HashMap<>();
         for (Pool.Endpoint endpoint : next.endpoints()) {
             ConnectionPool upstream = old.get(endpoint.id());
-            if (upstream != null && sameWire && upstream.endpoint().address().equals(endpoint.address())) {
+            if (upstream != null
+                    && sameWire
+                    && upstream.endpoint().destination().equals(endpoint.destination())) {
                 kept.put(endpoint.id(), upstream);
                 old.remove(endpoint.id());
             }

@@ -15,6 +15,8 @@ import io.headgate.proxy.tls.ClientAuthPolicy;
 import io.headgate.proxy.tls.DownstreamTls;
 import io.headgate.proxy.upstream.ClientBindings;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WorkerPools;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +46,13 @@ public final class DownstreamConnection {
             @Nullable DownstreamTls tls,
             RequestPath path) {
         this.peer = peer;
-        this.local = local;
+        int externalPort = listener.listener().externalPort();
+        this.local = externalPort == 0 ? local : new InetSocketAddress(local.getAddress(), externalPort);
         this.path = path;
         this.listener = listener;
         this.tls = tls;
         client = new RequestOrigin(
-                peer.getAddress(), tls != null, listener.listener().trusted());
+                peer.getAddress(), tls != null, listener.listener().trusted(), externalPort);
     }
 
     /** Who the last request that was read is from; the peer before the first. */
@@ -80,12 +83,12 @@ public final class DownstreamConnection {
     }
 
     /** Returns the pool of {@code split} that the request is bound to and that still has a weight, or null. */
-    public @Nullable Pool boundPool(RouteAction.Split split, Route route, RequestHead request) {
+    public @Nullable String boundPool(WorkerPools pools, RouteAction.Split split, Route route, RequestHead request) {
         for (int i = 0; bindings != null && i < split.pools().size(); i++) {
-            Pool pool = split.pools().get(i);
-            ClientBindings.Binding binding = binding(pool, route.requestEdits(), request);
+            WorkerPool pool = pools.find(split.pools().get(i));
+            ClientBindings.Binding binding = pool == null ? null : binding(pool.pool(), route.requestEdits(), request);
             if (split.weights().get(i) > 0 && binding != null && binding.upstream() != null) {
-                return pool;
+                return split.pools().get(i);
             }
         }
         return null;

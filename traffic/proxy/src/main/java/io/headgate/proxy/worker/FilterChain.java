@@ -19,7 +19,6 @@ import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.stats.RouteStats;
-import io.headgate.proxy.upstream.Pool;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ public final class FilterChain implements FilterContext {
     private @Nullable DownstreamConnection client;
     private @Nullable RequestIdentity identity;
 
-    private @Nullable Pool pool;
+    private @Nullable String pool;
     private long nowNanos;
     /** The index of the next filter to run. */
     private int next;
@@ -58,7 +58,7 @@ public final class FilterChain implements FilterContext {
     private FilterResult.@Nullable Hold hold;
     private Map<String, String> cgiVariables = Map.of();
     private long maxBodyBytes = UNLIMITED;
-    private @Nullable String mirrorPool;
+    private List<String> mirrorPools = List.of();
     /** The handle given to the filter that runs or has suspended the request; null if it has asked for none. */
     private @Nullable Handle resumer;
     /** The subrequest of the filter that has run last, or null. */
@@ -78,7 +78,7 @@ public final class FilterChain implements FilterContext {
     public FilterResult run(
             Route route,
             RouteStats stats,
-            @Nullable Pool pool,
+            @Nullable String pool,
             RequestHead head,
             DownstreamConnection client,
             RequestIdentity identity,
@@ -95,7 +95,7 @@ public final class FilterChain implements FilterContext {
         this.identity = identity;
         cgiVariables = Map.of();
         maxBodyBytes = UNLIMITED;
-        mirrorPool = null;
+        mirrorPools = List.of();
         return runRemaining(FilterResult.CONTINUE);
     }
 
@@ -152,7 +152,7 @@ public final class FilterChain implements FilterContext {
         copy.identity = identity;
         copy.cgiVariables = cgiVariables;
         copy.maxBodyBytes = maxBodyBytes;
-        copy.mirrorPool = mirrorPool;
+        copy.mirrorPools = mirrorPools;
         copy.savedPath = new RequestPath();
         copy.savedPath.copyFrom(path());
         copy.resumer = resumer;
@@ -183,10 +183,6 @@ public final class FilterChain implements FilterContext {
     /** Returns the route, with the filters' edits of request headers added to its own. */
     public Route route() {
         return Objects.requireNonNull(route);
-    }
-
-    public @Nullable Pool pool() {
-        return pool;
     }
 
     public DownstreamConnection client() {
@@ -319,11 +315,13 @@ public final class FilterChain implements FilterContext {
 
     @Override
     public void mirror(String pool) {
-        mirrorPool = pool;
+        mirrorPools = mirrorPools.isEmpty()
+                ? List.of(pool)
+                : Stream.concat(mirrorPools.stream(), Stream.of(pool)).toList();
     }
 
-    public @Nullable String mirrorPool() {
-        return mirrorPool;
+    public List<String> mirrorPools() {
+        return mirrorPools;
     }
 
     @Override
@@ -338,7 +336,7 @@ public final class FilterChain implements FilterContext {
 
     @Override
     public @Nullable String poolName() {
-        return pool == null ? null : pool.name();
+        return pool;
     }
 
     @Override

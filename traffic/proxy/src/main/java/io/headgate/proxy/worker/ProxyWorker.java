@@ -3,6 +3,7 @@ package io.headgate.proxy.worker;
 import io.headgate.balance.StickyCookieCodec;
 import io.headgate.balance.StickyCookies;
 import io.headgate.balance.TriedEndpoints;
+import io.headgate.http.HostTable;
 import io.headgate.http.Http2HeadTranslator;
 import io.headgate.http.RequestPath;
 import io.headgate.http.ResponseHead;
@@ -283,9 +284,12 @@ public final class ProxyWorker {
         identityHeaders = next.identityHeaders();
         secretParameters = next.secretParameters();
         maskSecretParameters();
+        List<HostTable<VirtualHost>> hostsBefore = hostTables();
         adoptListeners(next);
-        routeStats.clear();
-        dropUnconfiguredStats(next);
+        dropUnconfiguredListenerStats(next);
+        if (!hostTables().equals(hostsBefore)) {
+            dropUnconfiguredRouteStats();
+        }
         // Last, as a client that is answered may have its next request begin here.
         held.poolsAreGone(removedPools, nowNanos);
     }
@@ -312,21 +316,30 @@ public final class ProxyWorker {
     }
 
     /** Keeps counters from piling up over reloads. A removed listener's stay until its last connection has closed. */
-    private void dropUnconfiguredStats(ProxySnapshot next) {
+    private void dropUnconfiguredListenerStats(ProxySnapshot next) {
         Set<String> names = next.listeners().stream().map(Listener::name).collect(Collectors.toSet());
         names.forEach(this::listenerStats);
         listenerStats.forEach((name, stats) -> stats.configured = names.contains(name));
         listenerStats.values().removeIf(ListenerStats::gone);
-        Set<RouteKey> routes = new HashSet<>();
-        for (Listener listener : next.listeners()) {
-            if (listener instanceof HttpListener http) {
-                for (VirtualHost host : http.hosts().all()) {
-                    host.routes().all().forEach(route -> routes.add(new RouteKey(route.host(), route.name())));
-                    host.byName().values().forEach(route -> routes.add(new RouteKey(route.host(), route.name())));
+    }
+
+    private void dropUnconfiguredRouteStats() {
+        routeStats.clear();
+        // Only routes that have had a request have counters.
+        Set<RouteKey> gone = new HashSet<>(routeStatsByKey.keySet());
+        for (HostTable<VirtualHost> table : hostTables()) {
+            for (VirtualHost host : table.all()) {
+                if (!gone.isEmpty()) {
+                    host.routes().all().forEach(route -> gone.remove(new RouteKey(route.host(), route.name())));
+                    host.byName().values().forEach(route -> gone.remove(new RouteKey(route.host(), route.name())));
                 }
             }
         }
-        routeStatsByKey.keySet().retainAll(routes);
+        gone.forEach(routeStatsByKey::remove);
+    }
+
+    private List<HostTable<VirtualHost>> hostTables() {
+        return listeners.values().stream().map(each -> each.listener().hosts()).toList();
     }
 
     public ListenerStats listenerStats(String name) {
@@ -343,10 +356,10 @@ public final class ProxyWorker {
         return pools.find(name);
     }
 
-    public WorkerPool pool(Pool pool) {
-        WorkerPool workerPool = pools.find(pool.name());
+    public WorkerPool pool(String name) {
+        WorkerPool workerPool = pools.find(name);
         if (workerPool == null) {
-            throw new IllegalStateException("no pool " + pool.name());
+            throw new IllegalStateException("no pool " + name);
         }
         return workerPool;
     }
@@ -653,8 +666,8 @@ public final class ProxyWorker {
         Duration ttl = signed.ttl();
         long ttlSeconds = (ttl == null ? Pool.Persistence.SignedCookie.SESSION : ttl).toSeconds();
         out.advance(cookies.write(endpointId, epochSeconds() + ttlSeconds, out.bytes(), out.length()) - out.length());
-        out.put("; Path=/; HttpOnly; SameSite=Lax");
-        if (secure) {
+        out.put(signed.attributes());
+        if (secure || signed.alwaysSecure()) {
             out.put("; Secure");
         }
         if (ttl != null) {

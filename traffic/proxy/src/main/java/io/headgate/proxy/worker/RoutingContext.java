@@ -8,8 +8,9 @@ import io.headgate.proxy.message.RequestOrigin;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A request that is being matched against conditions on templates or marks. Valid during one lookup. */
-public record RoutingContext(RequestHead head, DownstreamConnection connection, RequestIdentity identity, String mark)
+/** A request that is being matched against templates, marks or chances. Valid during one lookup. */
+public record RoutingContext(
+        RequestHead head, DownstreamConnection connection, RequestIdentity identity, String mark, long randomBits)
         implements MatchContext, RequestDetails {
     @Override
     public byte[] address() {

@@ -9,18 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.proxy.route.RouteAction;
-import io.headgate.proxy.testing.SnapshotBuilder;
-import io.headgate.proxy.upstream.Pool;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SplitTest {
-    private static final List<Pool> POOLS = Stream.of("a", "b", "c", "d")
-            .map(name -> new SnapshotBuilder().pool(name).build().pools().getFirst())
-            .toList();
+    private static final List<String> POOLS = List.of("a", "b", "c", "d");
 
     /** Exact, not only on average: the numbers of one round hit each pool as often as its weight says. */
     @HegelTest(testCases = 300)
@@ -31,7 +26,7 @@ class SplitTest {
         RouteAction.Split split = split(weights);
         // The lowest bit of a number says nothing, so a round has twice the sum.
         long first = 2 * tc.draw(longs(0, Long.MAX_VALUE / 4), "half");
-        Map<Pool, Integer> chosen = new HashMap<>();
+        Map<String, Integer> chosen = new HashMap<>();
         for (int i = 0; i < 2 * sum; i++) {
             chosen.merge(split.choose(first + i), 1, Integer::sum);
         }
@@ -48,7 +43,7 @@ class SplitTest {
                         .maxSize(4),
                 "weights");
         tc.assume(weights.stream().anyMatch(weight -> weight > 0));
-        Pool chosen = split(weights).choose(tc.draw(longs(), "number"));
+        String chosen = split(weights).choose(tc.draw(longs(), "number"));
         assertThat(weights.get(POOLS.indexOf(chosen))).isPositive();
     }
 

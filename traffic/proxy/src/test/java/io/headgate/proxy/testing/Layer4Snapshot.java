@@ -10,6 +10,7 @@ import io.headgate.balance.EndpointSpec;
 import io.headgate.http.HostTable;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.message.CidrSet;
+import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.TcpListener;
 import io.headgate.proxy.route.UdpListener;
@@ -131,13 +132,14 @@ public final class Layer4Snapshot {
 
     public ProxySnapshot tcp() {
         Map<String, Pool> built = build();
-        Map<String, Pool> byName = new LinkedHashMap<>();
-        names.forEach((name, pool) -> byName.put(name, built.get(pool)));
+        Map<String, PoolShares> byName = new LinkedHashMap<>();
+        names.forEach((name, pool) -> byName.put(name, PoolShares.of(Objects.requireNonNull(built.get(pool)))));
         TcpListener listener = new TcpListener(
                 SnapshotBuilder.LISTENER,
                 bind,
                 byName.isEmpty()
-                        ? new TcpListener.Target.ToPool(Objects.requireNonNull(built.get(SnapshotBuilder.POOL)))
+                        ? new TcpListener.Target.ToPools(
+                                PoolShares.of(Objects.requireNonNull(built.get(SnapshotBuilder.POOL))))
                         : new TcpListener.Target.ByServerName(HostTable.of(byName)),
                 proxyProtocolFrom,
                 head,
@@ -152,7 +154,7 @@ public final class Layer4Snapshot {
         UdpListener listener = new UdpListener(
                 SnapshotBuilder.LISTENER,
                 bind,
-                Objects.requireNonNull(built.get(SnapshotBuilder.POOL)),
+                PoolShares.of(Objects.requireNonNull(built.get(SnapshotBuilder.POOL))),
                 idle,
                 maxConnections,
                 drain);

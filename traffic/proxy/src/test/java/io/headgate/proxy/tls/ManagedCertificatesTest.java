@@ -131,6 +131,7 @@ final class ManagedCertificatesTest {
     private EmbeddedChannel connection() throws Exception {
         var planner = new HandshakePlanner(
                 ServerTls.of(List.of(), ServerTls.MinVersion.TLS_1_2, /* http2= */ true, /* before= */ null),
+                () -> ServerNameTable.EMPTY,
                 _ -> new HostTls(/* hasIssuer= */ true, /* clientAuth= */ null),
                 managed,
                 InetAddress.getLoopbackAddress());

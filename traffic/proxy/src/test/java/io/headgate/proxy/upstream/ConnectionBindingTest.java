@@ -165,7 +165,7 @@ class ConnectionBindingTest {
                     SnapshotBuilder.to(endpoint).build().pools().getFirst(),
                     other.pools().getFirst());
             ProxySnapshot split = SnapshotBuilder.to(endpoint)
-                    .action(new RouteAction.Split(pools, List.of(1, 1)))
+                    .action(new RouteAction.Split(pools.stream().map(Pool::name).toList(), List.of(1, 1)))
                     .build();
             proxy.proxy().swap(new ProxySnapshot(1, split.listeners(), pools));
             try (TestClient alice = connect()) {

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.RouteConfig;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,16 +30,21 @@ public record IdentityHeaderScope(Map<String, Set<String>> byPool) {
                 .collect(Collectors.toMap(AuthenticatorConfig::name, AuthenticatorConfig::identityHeaders));
         Map<String, Set<String>> byPool = new HashMap<>();
         for (HostConfig host : authenticators.isEmpty() ? List.<HostConfig>of() : hosts) {
-            Stream<String> ofAuthenticators = AuthRule.authenticatorsOf(host).stream()
-                    .flatMap(name -> byAuthenticator.getOrDefault(name, List.of()).stream());
-            List<String> headers = Stream.concat(
-                            ofAuthenticators, host.routes().stream().flatMap(IdentityHeaderScope::setFromUser))
-                    .toList();
+            List<String> headers = new ArrayList<>(0);
+            for (String name : AuthRule.authenticatorsOf(host)) {
+                headers.addAll(byAuthenticator.getOrDefault(name, List.of()));
+            }
+            for (RouteConfig route : host.routes()) {
+                if (!route.headers().request().isEmpty()) {
+                    setFromUser(route).forEach(headers::add);
+                }
+            }
             if (!headers.isEmpty()) {
+                Set<String> distinct = Set.copyOf(headers);
                 host.routes().stream()
                         .flatMap(IdentityHeaderScope::pools)
                         .forEach(pool -> byPool.computeIfAbsent(pool, _ -> new TreeSet<>())
-                                .addAll(headers));
+                                .addAll(distinct));
             }
         }
         return new IdentityHeaderScope(byPool);

@@ -57,25 +57,30 @@ final class CorsFilter implements HttpFilter {
 
     private final CorsPolicy policy;
     private final boolean allowsAnyOrigin;
+
+    /** Whether responses name {@code *} instead of the origin. Browsers do not accept that with credentials. */
+    private final boolean sendsWildcard;
+
     private final Set<String> exactOrigins;
     private final Map<String, FilterResult> prebuiltResults = new HashMap<>();
     private final List<OriginPattern> patterns = new ArrayList<>();
-    /** The result for a request without an allowed origin, or for every request if all origins are allowed. */
+    /** The result for a request without an allowed origin, or for every request with {@link #sendsWildcard}. */
     private final FilterResult otherwise;
 
     CorsFilter(CorsPolicy policy) {
         this.policy = policy;
         allowsAnyOrigin = policy.origins().contains(ANY);
+        sendsWildcard = allowsAnyOrigin && !policy.allowsCredentials();
         exactOrigins = policy.origins().stream()
-                .filter(origin -> !origin.contains(ANY))
+                .filter(origin -> !OriginPattern.hasWildcard(origin))
                 .collect(toUnmodifiableSet());
-        if (allowsAnyOrigin) {
+        if (sendsWildcard) {
             // The same headers on every response need no Vary (Fetch, "CORS protocol and HTTP caches").
             otherwise = new FilterResult.Continue(new FixedHeaders(responseHeaders(ANY)));
         } else {
             otherwise = new FilterResult.Continue(new HeadersByOrigin(NO_CORS_HEADERS));
             for (String origin : policy.origins()) {
-                if (origin.contains(ANY)) {
+                if (OriginPattern.hasWildcard(origin)) {
                     patterns.add(OriginPattern.of(origin));
                 } else if (prebuiltResults.size() < MAX_PREBUILT) {
                     prebuiltResults.put(origin, allow(origin));
@@ -100,7 +105,7 @@ final class CorsFilter implements HttpFilter {
             return otherwise;
         }
         request.count(Counter.ALLOWED);
-        FilterResult prebuilt = allowsAnyOrigin ? otherwise : prebuiltResults.get(origin);
+        FilterResult prebuilt = sendsWildcard ? otherwise : prebuiltResults.get(origin);
         return prebuilt == null ? allow(origin) : prebuilt;
     }
 
@@ -120,12 +125,15 @@ final class CorsFilter implements HttpFilter {
     }
 
     private HeaderEdits originHeaders(String origin) {
-        HeaderEdits edits = NO_CORS_HEADERS.add(ALLOW_ORIGIN, allowsAnyOrigin ? ANY : origin);
+        HeaderEdits edits = NO_CORS_HEADERS.add(ALLOW_ORIGIN, sendsWildcard ? ANY : origin);
         return policy.allowsCredentials() ? edits.add(ALLOW_CREDENTIALS, "true") : edits;
     }
 
     private HeaderEdits responseHeaders(String origin) {
-        return addList(originHeaders(origin), EXPOSE_HEADERS, policy.exposedHeaders());
+        // With credentials, browsers take * for the name of a header.
+        boolean isUnusable =
+                policy.allowsCredentials() && policy.exposedHeaders().contains(ANY);
+        return addList(originHeaders(origin), EXPOSE_HEADERS, isUnusable ? List.of() : policy.exposedHeaders());
     }
 
     private static HeaderEdits addList(HeaderEdits edits, String name, List<String> values) {
@@ -139,14 +147,16 @@ final class CorsFilter implements HttpFilter {
         if (!allowsOrigin(origin)) {
             return reject(request, "cors-origin");
         }
-        if (!methods.contains(method) && !CorsPolicy.SAFELISTED_METHODS.contains(method)) {
+        boolean isStrict = !policy.hasLenientPreflights();
+        if (isStrict && !methods.contains(method) && !CorsPolicy.SAFELISTED_METHODS.contains(method)) {
             return reject(request, "cors-method");
         }
-        if (!policy.headers().contains(ANY) && !headers.containsAll(requested)) {
+        if (isStrict && !policy.headers().contains(ANY) && !headers.containsAll(requested)) {
             return reject(request, "cors-header");
         }
         request.count(Counter.PREFLIGHT_ALLOWED);
-        HeaderEdits edits = addList(addList(originHeaders(origin), ALLOW_METHODS, methods), ALLOW_HEADERS, headers);
+        HeaderEdits edits = isStrict ? originHeaders(origin) : responseHeaders(origin);
+        edits = addList(addList(edits, ALLOW_METHODS, methods), ALLOW_HEADERS, headers);
         if (policy.maxAge() != null) {
             edits = edits.add(MAX_AGE, Long.toString(policy.maxAge().toSeconds()));
         }

@@ -96,7 +96,7 @@ public final class CorsFilterType implements RouteFilterType<CorsPolicy> {
         if (text == null) {
             return null;
         }
-        String origin = OriginPattern.normalize(text);
+        String origin = OriginPattern.normalizeNarrow(text);
         return origin != null
                 ? origin
                 : value.wrong("*, or SCHEME://HOST[:PORT] in ASCII without a path or a final slash, such as"

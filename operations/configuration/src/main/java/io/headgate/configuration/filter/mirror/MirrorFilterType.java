@@ -67,8 +67,11 @@ public final class MirrorFilterType implements RouteFilterType<MirrorPolicy> {
     @Override
     public HttpFilter compile(MirrorPolicy settings) {
         return request -> {
-            if (ThreadLocalRandom.current().nextInt(100) < settings.percent()) {
-                request.mirror(settings.pool());
+            for (int i = 0; i < settings.targets().size(); i++) {
+                MirrorPolicy.Target target = settings.targets().get(i);
+                if (ThreadLocalRandom.current().nextInt(target.denominator()) < target.numerator()) {
+                    request.mirror(target.pool());
+                }
             }
             return FilterResult.CONTINUE;
         };

@@ -21,8 +21,9 @@ public interface FilterProvider {
         Factory NONE = (_, _) -> null;
 
         /**
-         * Returns the route's filter, or null if it needs none. The filter stays in use until a route of the host, one
-         * of their pools, a scaling object, an authenticator, or the kind or phase of a named limit changes.
+         * Returns the route's filter, or null if it needs none. The filter stays in use until the route changes, or
+         * the settings or scaling of one of its pools, one of its authenticators, the kind or phase of one of its
+         * limits, or the host's ID or authenticators with own paths.
          */
         @Nullable
         HttpFilter create(HostConfig host, RouteConfig route);

@@ -76,7 +76,7 @@ public record FilterRow(String host, String route, boolean inherited, RouteStats
         for (HostConfig host : frontDoor.hosts()) {
             for (RouteConfig route : host.routes()) {
                 if (route.filter(type.settingsType()).isPresent()) {
-                    String name = host.pattern().toString();
+                    String name = host.id();
                     Map<String, RouteStats> counted = stats.routes().getOrDefault(name, Map.of());
                     boolean inherited = route.inheritedFilters().contains(type.key());
                     rows.add(new FilterRow(name, route.name(), inherited, counted.getOrDefault(route.name(), UNUSED)));

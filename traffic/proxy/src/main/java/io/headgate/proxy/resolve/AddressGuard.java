@@ -1,0 +1,73 @@
+package io.headgate.proxy.resolve;
+
+import io.headgate.pki.AddressText;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a host name that someone other than the operator has chosen from leading to this machine or to its link, where
+ * admin endpoints and cloud metadata services listen. It filters the result of each lookup, and connections use only
+ * those addresses, so a name that later resolves differently gains nothing. Thread-safe.
+ */
+final class AddressGuard {
+    static final AddressGuard OF_MACHINE = new AddressGuard(AddressGuard::isOfMachine);
+
+    private final Predicate<InetAddress> isOwn;
+
+    AddressGuard(Predicate<InetAddress> isOwn) {
+        this.isOwn = isOwn;
+    }
+
+    /** Returns {@code found} without the forbidden addresses. */
+    LookupResult filter(String name, LookupResult found) {
+        var allowed = new LookupResult(allowed(found.four()), allowed(found.six()), found.ttl(), found.problem());
+        if (allowed.hasAddresses() || !found.hasAddresses()) {
+            return allowed;
+        }
+        return LookupResult.nothing(
+                name + " resolves to " + AddressText.of(found.addresses().getFirst())
+                        + " (expected: an address that is not loopback, link-local, unspecified, multicast or this machine's)");
+    }
+
+    private @Nullable List<InetAddress> allowed(@Nullable List<InetAddress> addresses) {
+        return addresses == null
+                ? null
+                : addresses.stream().filter(this::allows).toList();
+    }
+
+    private boolean allows(InetAddress found) {
+        InetAddress address = unmapped(found);
+        // All of 0.0.0.0/8 means "this host on this network" (RFC 1122, section 3.2.1.3).
+        boolean isUnspecified =
+                address.isAnyLocalAddress() || (address instanceof Inet4Address && address.getAddress()[0] == 0);
+        return !isUnspecified
+                && !address.isLoopbackAddress()
+                && !address.isLinkLocalAddress()
+                && !address.isMulticastAddress()
+                && !isOwn.test(address);
+    }
+
+    /** Returns the IPv4 address that a connection to {@code ::ffff:a.b.c.d} reaches, and any other as it is. */
+    private static InetAddress unmapped(InetAddress address) {
+        try {
+            return InetAddress.getByAddress(address.getAddress());
+        } catch (UnknownHostException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    /** If the interfaces cannot be listed, every address may be this machine's. */
+    private static boolean isOfMachine(InetAddress address) {
+        try {
+            return NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException _) {
+            return true;
+        }
+    }
+}
