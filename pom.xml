@@ -29,6 +29,7 @@
     <module>platform/libc</module>
     <module>platform/report</module>
     <module>platform/pki</module>
+    <module>platform/api-client</module>
     <module>platform/telemetry</module>
     <module>state/consensus</module>
     <module>state/log</module>
@@ -150,6 +151,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-api-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-consensus</artifactId><version>${project.version}</version></dependency>

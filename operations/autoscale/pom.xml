@@ -13,16 +13,17 @@
   <name>Headgate: autoscaling</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-api-client</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>

@@ -13,12 +13,14 @@
   <name>Headgate: Kubernetes</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-api-client</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -67,6 +67,8 @@ class ArchitectureTest {
             simulation        | property history disk           | ''
             libc              | ''                              | ''
             pki               | ''                              | javax.naming javax.net javax.security org.slf4j
+            apiclient         | pki                             | javax.net tools.jackson
+            kubernetes.client | apiclient pki                   | javax.net tools.jackson
             report            | ''                              | com.samskivert
             telemetry         | ''                              | ''
             consensus         | ''                              | ''
@@ -172,10 +174,10 @@ class ArchitectureTest {
 
     /** A node loads a second HTTP client only for the features that need one. */
     @Test
-    void onlyAutoscalingFailoverCertificatesAndTokensUseTheJdksHttpClient() {
+    void onlyTheApiClientFailoverCertificatesAndTokensUseTheJdksHttpClient() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(headgate("autoscale.metrics failover.patroni certificates auth.jwt auth.oidc"))
+                .resideOutsideOfPackages(headgate("apiclient failover.patroni certificates auth.jwt auth.oidc"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("java.net.http..")

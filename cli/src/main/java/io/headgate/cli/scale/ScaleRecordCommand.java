@@ -1,11 +1,11 @@
 package io.headgate.cli.scale;
 
-import io.headgate.autoscale.metrics.ApiCredentials;
-import io.headgate.autoscale.metrics.JsonApiClient;
+import io.headgate.apiclient.ApiCredentials;
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteApiTls;
 import io.headgate.autoscale.metrics.PrometheusExpression;
 import io.headgate.autoscale.metrics.PrometheusTraceExporter;
-import io.headgate.autoscale.metrics.RemoteApiException;
-import io.headgate.autoscale.metrics.RemoteApiTls;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.ProgressReporter;

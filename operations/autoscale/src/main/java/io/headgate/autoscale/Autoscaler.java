@@ -23,6 +23,7 @@ import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.control.ScalingSnapshot;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.configuration.DynamicEndpoints;
+import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ScalingConfig;
@@ -30,8 +31,10 @@ import io.headgate.configuration.model.ScalingConfig.Actuator.Advise;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Exec;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.fleet.StandaloneControllerHost;
 import io.headgate.fleet.leader.SingletonController;
+import io.headgate.kubernetes.client.PluginPolicy;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.stats.EndpointStats;
@@ -52,6 +55,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +110,7 @@ public final class Autoscaler implements AutoCloseable {
      * @param waits whether another process of the node is there until {@link #begin}
      * @param held sites whose sizes are to stay, and why, by that store; besides those that are drained
      * @param changed told when endpoints have come or gone; must not wait
+     * @param allowedFiles returns the current {@code node.files}, or null if it is not set
      */
     public record Environment(
             @Nullable String node,
@@ -116,7 +121,33 @@ public final class Autoscaler implements AutoCloseable {
             boolean waits,
             EventLog events,
             Function<Store, Map<String, String>> held,
-            Runnable changed) {}
+            Runnable changed,
+            Supplier<@Nullable AllowedDirectories> allowedFiles) {
+        /** Creates the environment of a node without {@code node.files}. */
+        public Environment(
+                @Nullable String node,
+                @Nullable SharedStore store,
+                InetAddress host,
+                Path folder,
+                Path data,
+                boolean waits,
+                EventLog events,
+                Function<Store, Map<String, String>> held,
+                Runnable changed) {
+            this(node, store, host, folder, data, waits, events, held, changed, () -> null);
+        }
+
+        /** A shared configuration runs programs only from {@code node.files}, also by way of a kubeconfig. */
+        PluginPolicy pluginPolicy() {
+            if (store == null) {
+                return new PluginPolicy.Unrestricted();
+            }
+            return new PluginPolicy.Restricted(program -> {
+                AllowedDirectories allowed = allowedFiles.get();
+                return allowed != null && allowed.hold(program, new SourcePosition("kubeconfig exec", 0, 0));
+            });
+        }
+    }
 
     /** A store that nodes share. */
     @FunctionalInterface
@@ -131,7 +162,7 @@ public final class Autoscaler implements AutoCloseable {
         var news = new Semaphore(0);
         doors = new ActivationQueues(news::release);
         demand = new DemandSampler(doors, clock, news, this::lookAround);
-        clusters = new KubernetesClusters(around.folder(), this::changed, this::problem);
+        clusters = new KubernetesClusters(around.folder(), around.pluginPolicy(), this::changed, this::problem);
         local = new LocalActuators(
                 new LocalReplicaHost(
                         around.host(), around.folder(), around.data().resolve("scaling")),

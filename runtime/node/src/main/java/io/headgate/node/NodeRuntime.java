@@ -222,7 +222,8 @@ public final class NodeRuntime {
                     if (!isRefillDue.getAndSet(true)) {
                         orders.give(Order.REFILL);
                     }
-                });
+                },
+                () -> own == null ? null : own.now().files());
     }
 
     private void refill(ConfigReloader configuration) {

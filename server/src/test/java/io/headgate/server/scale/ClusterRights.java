@@ -1,12 +1,12 @@
 package io.headgate.server.scale;
 
-import io.headgate.autoscale.kubernetes.KubernetesClient;
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.kubernetes.PodResizer;
 import io.headgate.autoscale.kubernetes.PodUsageSource;
 import io.headgate.autoscale.kubernetes.WorkloadScale;
 import io.headgate.autoscale.kubernetes.WorkloadScaler;
-import io.headgate.autoscale.metrics.RemoteApiException;
 import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.kubernetes.client.KubernetesClient;
 import io.headgate.server.drill.Findings;
 import io.headgate.testkit.Await;
 import java.io.IOException;

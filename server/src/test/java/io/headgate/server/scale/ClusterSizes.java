@@ -1,11 +1,11 @@
 package io.headgate.server.scale;
 
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.kubernetes.CompetingAutoscaler;
-import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.autoscale.kubernetes.Workload;
 import io.headgate.autoscale.kubernetes.WorkloadScale;
 import io.headgate.autoscale.kubernetes.WorkloadScaler;
-import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.kubernetes.client.KubernetesClient;
 import io.headgate.server.drill.Findings;
 import io.headgate.testkit.Await;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.headgate.server.scale;
 
-import io.headgate.autoscale.kubernetes.KubernetesClient;
+import io.headgate.kubernetes.client.KubernetesClient;
 import io.headgate.server.drill.Findings;
 import io.headgate.testkit.Await;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.headgate.server.scale;
 
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.server.testing.KubernetesServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.headgate.server.scale;
 
 import io.headgate.autoscale.kubernetes.EndpointWatch;
-import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.autoscale.kubernetes.PodEndpoint;
+import io.headgate.kubernetes.client.KubernetesClient;
 import io.headgate.testkit.Await;
 import java.util.List;
 import java.util.Queue;

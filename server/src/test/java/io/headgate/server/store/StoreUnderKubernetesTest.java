@@ -2,12 +2,12 @@ package io.headgate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.autoscale.metrics.ApiCredentials;
-import io.headgate.autoscale.metrics.JsonApiClient;
-import io.headgate.autoscale.metrics.JsonApiClient.Request;
-import io.headgate.autoscale.metrics.RemoteApiException;
-import io.headgate.autoscale.metrics.RemoteApiTls;
-import io.headgate.autoscale.metrics.RemoteResponse;
+import io.headgate.apiclient.ApiCredentials;
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.JsonApiClient.Request;
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteApiTls;
+import io.headgate.apiclient.RemoteResponse;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreMemberProcess;

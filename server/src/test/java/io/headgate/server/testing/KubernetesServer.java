@@ -1,10 +1,10 @@
 package io.headgate.server.testing;
 
-import io.headgate.autoscale.metrics.ApiCredentials;
-import io.headgate.autoscale.metrics.JsonApiClient;
-import io.headgate.autoscale.metrics.JsonApiClient.Request;
-import io.headgate.autoscale.metrics.RemoteApiException;
-import io.headgate.autoscale.metrics.RemoteApiTls;
+import io.headgate.apiclient.ApiCredentials;
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.JsonApiClient.Request;
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteApiTls;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.server.torture.StoreMemberProcess;

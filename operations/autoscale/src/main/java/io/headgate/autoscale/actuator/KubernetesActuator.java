@@ -1,12 +1,12 @@
 package io.headgate.autoscale.actuator;
 
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.actuator.WorkloadAdjuster.Found;
 import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
 import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.kubernetes.PodUsageSource;
-import io.headgate.autoscale.metrics.RemoteApiException;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import java.io.IOException;

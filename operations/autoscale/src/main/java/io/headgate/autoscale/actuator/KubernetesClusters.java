@@ -2,12 +2,13 @@ package io.headgate.autoscale.actuator;
 
 import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.autoscale.kubernetes.EndpointWatch;
-import io.headgate.autoscale.kubernetes.Kubeconfig;
-import io.headgate.autoscale.kubernetes.KubernetesAccess;
-import io.headgate.autoscale.kubernetes.KubernetesClient;
 import io.headgate.autoscale.kubernetes.PodEndpoint;
 import io.headgate.autoscale.kubernetes.Workload;
 import io.headgate.configuration.model.ScalingConfig.Actuator;
+import io.headgate.kubernetes.client.Kubeconfig;
+import io.headgate.kubernetes.client.KubernetesAccess;
+import io.headgate.kubernetes.client.KubernetesClient;
+import io.headgate.kubernetes.client.PluginPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,13 +27,18 @@ public final class KubernetesClusters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     private final Path folder;
+    private final PluginPolicy plugins;
     private final Runnable changed;
     private final Consumer<String> problems;
 
-    /** By the kubeconfig; nothing for the node's own. Guarded by this. */
-    private final Map<String, KubernetesClient> known = new HashMap<>();
+    /** Guarded by this. */
+    private final Map<ClientKey, KubernetesClient> known = new HashMap<>();
 
     private final Map<Actuator.Kubernetes, Followed> followed = new ConcurrentHashMap<>();
+
+    /** Both are null for the cluster that the node's pod runs in. */
+    private record ClientKey(
+            @Nullable String kubeconfig, @Nullable String context) {}
 
     /** A service. */
     private static final class Followed {
@@ -45,23 +51,25 @@ public final class KubernetesClusters implements AutoCloseable {
      * Connects to nobody yet.
      *
      * @param folder of the configuration
+     * @param plugins the credential plugins that kubeconfigs may run
      * @param changed told when pods come or go; must not wait
      * @param problems told, in words
      */
-    public KubernetesClusters(Path folder, Runnable changed, Consumer<String> problems) {
+    public KubernetesClusters(Path folder, PluginPolicy plugins, Runnable changed, Consumer<String> problems) {
         this.folder = folder;
+        this.plugins = plugins;
         this.changed = changed;
         this.problems = problems;
     }
 
     /** @throws IOException saying what is not there */
     synchronized KubernetesClient of(Actuator.Kubernetes config) throws IOException {
-        String key = Objects.requireNonNullElse(config.kubeconfig(), "");
+        var key = new ClientKey(config.kubeconfig(), config.context());
         KubernetesClient cluster = known.get(key);
         if (cluster == null) {
             KubernetesAccess access = config.kubeconfig() == null
                     ? KubernetesAccess.ofPod()
-                    : Kubeconfig.read(folder.resolve(config.kubeconfig()), /* context= */ null);
+                    : Kubeconfig.read(folder.resolve(config.kubeconfig()), config.context(), plugins);
             cluster = KubernetesClient.of(access);
             known.put(key, cluster);
         }

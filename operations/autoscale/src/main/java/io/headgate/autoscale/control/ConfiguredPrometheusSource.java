@@ -1,10 +1,10 @@
 package io.headgate.autoscale.control;
 
-import io.headgate.autoscale.metrics.ApiCredentials;
-import io.headgate.autoscale.metrics.JsonApiClient;
+import io.headgate.apiclient.ApiCredentials;
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.RemoteApiTls;
 import io.headgate.autoscale.metrics.PrometheusExpression;
 import io.headgate.autoscale.metrics.PrometheusSource;
-import io.headgate.autoscale.metrics.RemoteApiTls;
 import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;

@@ -1,6 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
 import io.headgate.autoscale.kubernetes.PodEndpoint.State;
+import io.headgate.kubernetes.client.ObjectName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,69 +14,24 @@ import tools.jackson.databind.JsonNode;
 /**
  * Merges the EndpointSlices of a Kubernetes Service into one list of endpoints. Sans-I/O; confined to its owner.
  *
- * <p>While an endpoint moves from one slice to another it stands in both, or, for a moment, in none.
+ * <p>While an endpoint moves from one slice to another it can be in both, or briefly in neither.
  */
 final class EndpointSlices {
-    /** A service has one for each hundred of its pods. */
+    /** A Service has one slice for every hundred pods. */
     private final Map<String, List<PodEndpoint>> byName = new HashMap<>();
 
     private final @Nullable String port;
 
-    /** What is known up to here; a watch goes on from it. */
-    private String version = "";
-
-    /** What an event was. */
-    enum EventResult {
-        /** Endpoints may be others. */
-        CHANGE,
-        /** Time has passed. */
-        NOTHING,
-        /** The cluster has forgotten what was after the version: everything has to be listed anew. */
-        FORGOTTEN
-    }
-
-    /** @param port by its name; null: the slices have but one */
+    /** @param port the port's name; null if the Service has only one port */
     EndpointSlices(@Nullable String port) {
         this.port = port;
     }
 
-    String version() {
-        return version;
+    void remove(String slice) {
+        byName.remove(slice);
     }
 
-    void reset(KubernetesClient.Listing all) {
-        byName.clear();
-        all.objects().forEach(this::put);
-        version = all.version();
-    }
-
-    /** @param event of a watch */
-    EventResult step(JsonNode event) {
-        JsonNode object = event.path("object");
-        switch (event.path("type").asString("")) {
-            case "ADDED", "MODIFIED" -> put(object);
-            case "DELETED" -> byName.remove(name(object));
-            case "BOOKMARK" -> {
-                version = version(object);
-                return EventResult.NOTHING;
-            }
-            default -> {
-                return EventResult.FORGOTTEN;
-            }
-        }
-        version = version(object);
-        return EventResult.CHANGE;
-    }
-
-    private static String name(JsonNode object) {
-        return object.path("metadata").path("name").asString("");
-    }
-
-    private String version(JsonNode object) {
-        return object.path("metadata").path("resourceVersion").asString(version);
-    }
-
-    private void put(JsonNode slice) {
+    void put(JsonNode slice) {
         int its = port(slice);
         List<PodEndpoint> endpoints = new ArrayList<>();
         if (its > 0) {
@@ -86,10 +42,10 @@ final class EndpointSlices {
                 endpoints.add(new PodEndpoint(address, its, pod, state(endpoint.path("conditions"))));
             }
         }
-        byName.put(name(slice), endpoints);
+        byName.put(ObjectName.of(slice).name(), endpoints);
     }
 
-    /** 0 if it has no such port, or several and none was named. */
+    /** Returns 0 if the slice lacks the port, or has several and none was named. */
     private int port(JsonNode slice) {
         JsonNode ports = slice.path("ports");
         for (JsonNode each : ports) {
@@ -103,7 +59,7 @@ final class EndpointSlices {
         return 0;
     }
 
-    /** Conditions that nobody knows count as if all were well. */
+    /** An unknown condition counts as healthy, as the API specifies. */
     private static State state(JsonNode conditions) {
         boolean isReady = conditions.path("ready").asBoolean(true);
         boolean isServing = conditions.path("serving").asBoolean(isReady);
@@ -111,7 +67,7 @@ final class EndpointSlices {
         return isReady && !isEnding ? State.READY : isServing && isEnding ? State.DRAINING : State.NOT_READY;
     }
 
-    /** Each once, in an order that does not depend on that of the events. */
+    /** Returns each endpoint once, in an order that does not depend on the order of events. */
     List<PodEndpoint> endpoints() {
         Map<String, PodEndpoint> once = new TreeMap<>();
         byName.values()

@@ -1,9 +1,10 @@
 package io.headgate.autoscale.kubernetes;
 
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteApiException.Outcome;
 import io.headgate.autoscale.kubernetes.PodResizeStatus.State;
-import io.headgate.autoscale.metrics.RemoteApiException;
-import io.headgate.autoscale.metrics.RemoteApiException.Outcome;
 import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.kubernetes.client.KubernetesClient;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ public final class PodResizer {
     }
 
     private List<JsonNode> running(String pods, String selector) throws InterruptedException {
-        return cluster.list(pods, selector).objects().stream()
+        return cluster.list(pods, selector).stream()
                 .filter(pod -> pod.path("status").path("phase").asString("").equals("Running"))
                 .toList();
     }

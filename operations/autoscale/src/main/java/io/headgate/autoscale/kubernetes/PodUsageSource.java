@@ -1,12 +1,13 @@
 package io.headgate.autoscale.kubernetes;
 
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.metrics.OomKillSource;
-import io.headgate.autoscale.metrics.RemoteApiException;
 import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.autoscale.recommend.RecommenderInput.Kill;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.kubernetes.client.KubernetesClient;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,8 +62,7 @@ public final class PodUsageSource implements UsageSource, OomKillSource {
         List<Usage> samples = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         try {
-            List<JsonNode> pods = cluster.list("/api/v1/namespaces/" + namespace + "/pods", selector)
-                    .objects();
+            List<JsonNode> pods = cluster.list("/api/v1/namespaces/" + namespace + "/pods", selector);
             findKills(pods);
             Instant now = clock.instant();
             Instant at = now.isBefore(until) ? now : until.minusMillis(1);
@@ -109,8 +109,7 @@ public final class PodUsageSource implements UsageSource, OomKillSource {
     /** What is new enough, by pod. */
     private Map<String, JsonNode> measured(Instant now) throws InterruptedException {
         Map<String, JsonNode> measured = new TreeMap<>();
-        for (JsonNode each : cluster.list("/apis/metrics.k8s.io/v1beta1/namespaces/" + namespace + "/pods", selector)
-                .objects()) {
+        for (JsonNode each : cluster.list("/apis/metrics.k8s.io/v1beta1/namespaces/" + namespace + "/pods", selector)) {
             try {
                 if (Instant.parse(each.path("timestamp").asString("")).isAfter(now.minus(OLDEST))) {
                     measured.put(each.path("metadata").path("name").asString(""), each);

@@ -1,7 +1,8 @@
 package io.headgate.autoscale.kubernetes;
 
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.kubernetes.CompetingAutoscaler.What;
-import io.headgate.autoscale.metrics.RemoteApiException;
+import io.headgate.kubernetes.client.KubernetesClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 /**
- * A small Kubernetes client for autoscaling: reads the usage and the endpoints of pods, and changes their number and
- * size.
+ * The Kubernetes operations of autoscaling, on the client in {@code io.headgate.kubernetes.client}: reads the usage and
+ * the endpoints of pods, and changes their number and size.
  *
  * {@snippet lang=java :
  * try (KubernetesClient cluster = KubernetesClient.of(KubernetesAccess.ofPod())) {
@@ -21,17 +21,10 @@
  *   <li>{@code PodResizer} resizes running pods in place.
  *   <li>{@code PodUsageSource} reads the pods' usage and their out-of-memory kills.
  *   <li>{@code EndpointWatch} follows the endpoints of a Service.
- *   <li>{@code Kubeconfig} and {@code KubernetesAccess} describe how to connect to a cluster.
  * </ul>
  *
  * <p>A request that fails with a {@code RemoteApiException} whose outcome is {@code UNKNOWN} may have taken effect.
  * Retry it: all operations are idempotent.
- *
- * <h2>Design notes</h2>
- *
- * <p>Headgate uses about ten paths of the Kubernetes API and a few fields of their objects, which it reads from the
- * JSON tree. The fabric8 client has classes for every object type: 27 MB in 56 jars, compared with 34 for all of
- * Headgate. A need for credential plugins, or for objects with interdependent fields, would justify using it.
  */
 @NullMarked
 package io.headgate.autoscale.kubernetes;

@@ -1,5 +1,6 @@
 package io.headgate.autoscale.metrics;
 
+import io.headgate.apiclient.JsonApiClient;
 import io.headgate.autoscale.metrics.PrometheusMatrix.Series;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -8,12 +8,15 @@ import java.util.TreeMap;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The result of a Prometheus range query, in the {@code matrix} format. It is parsed as a stream, because a JSON tree
  * would take ten times the size of the response.
  */
 record PrometheusMatrix(List<Series> series, List<String> warnings) {
+    private static final JsonMapper JSON = new JsonMapper();
+
     /** Enough for people; a server may have one for each of its parts. */
     private static final int MOST_WARNINGS = 5;
 
@@ -86,7 +89,7 @@ record PrometheusMatrix(List<Series> series, List<String> warnings) {
      * @throws OtherFormat saying what it is instead
      */
     static PrometheusMatrix read(byte[] answer) {
-        try (JsonParser json = JsonApiClient.JSON.createParser(answer)) {
+        try (JsonParser json = JSON.createParser(answer)) {
             return new Reader(json).read();
         }
     }

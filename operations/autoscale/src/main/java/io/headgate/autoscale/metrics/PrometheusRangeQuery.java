@@ -1,7 +1,9 @@
 package io.headgate.autoscale.metrics;
 
-import io.headgate.autoscale.metrics.JsonApiClient.Request;
-import io.headgate.autoscale.metrics.RemoteApiException.Outcome;
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.JsonApiClient.Request;
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteApiException.Outcome;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -146,9 +148,7 @@ final class PrometheusRangeQuery {
         } catch (JacksonException e) {
             throw api.unreadable(e);
         } catch (PrometheusMatrix.OtherFormat e) {
-            throw api.failure(
-                    Outcome.UNKNOWN,
-                    200,
+            throw api.unexpected(
                     "the response has " + JsonApiClient.clipped(String.valueOf(e.getMessage())),
                     "a Prometheus range query result with numeric samples");
         }

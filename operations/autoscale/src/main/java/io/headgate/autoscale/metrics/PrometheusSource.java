@@ -1,5 +1,7 @@
 package io.headgate.autoscale.metrics;
 
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.metrics.PrometheusMatrix.Series;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import io.headgate.autoscale.recommend.ScalingResource;

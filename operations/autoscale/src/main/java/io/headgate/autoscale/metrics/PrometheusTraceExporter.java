@@ -1,5 +1,7 @@
 package io.headgate.autoscale.metrics;
 
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.metrics.PrometheusMatrix.Series;
 import java.io.IOException;
 import java.io.Writer;

@@ -22,12 +22,6 @@
  * <p>Underreported load would shrink a service too far. A {@code UsageSource} therefore omits uncertain data and
  * reports a problem instead: for a stale value that the server repeats, a response that has warnings or is truncated,
  * or two series where one was expected. The caller must not scale down while a reading has problems.
- *
- * <h2>Design notes</h2>
- *
- * <p>Requests use the JDK's {@code HttpClient}. Netty's event loops serve traffic, and no control loop may wait on
- * them; {@code HttpURLConnection} lacks PATCH, which Kubernetes requires. The client's classes are loaded with the
- * first {@code JsonApiClient}, so a node that scales nothing does not load them.
  */
 @NullMarked
 package io.headgate.autoscale.metrics;

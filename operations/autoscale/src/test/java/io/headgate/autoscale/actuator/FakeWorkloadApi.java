@@ -51,7 +51,9 @@ final class FakeWorkloadApi implements AutoCloseable {
     Path kubeconfig(Path folder) throws IOException {
         return Files.writeString(folder.resolve("cluster.yaml"), """
                 current-context: test
-                contexts: [{ name: test, context: { cluster: test, namespace: shop } }]
+                contexts:
+                - { name: test, context: { cluster: test, namespace: shop } }
+                - { name: staging, context: { cluster: test, namespace: staging } }
                 clusters: [{ name: test, cluster: { server: "http://127.0.0.1:%d" } }]
                 """.formatted(
                         server.getAddress().getPort()));

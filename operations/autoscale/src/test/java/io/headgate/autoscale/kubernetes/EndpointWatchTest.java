@@ -5,6 +5,8 @@ import static io.headgate.property.Generators.lists;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.autoscale.kubernetes.PodEndpoint.State;
+import io.headgate.kubernetes.client.InformerBackoff;
+import io.headgate.kubernetes.client.KubernetesClient;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.io.IOException;
@@ -31,7 +33,8 @@ final class EndpointWatchTest {
 
         Followed(FakeKubernetesApi cluster) throws IOException {
             client = cluster.client();
-            var watch = new EndpointWatch(client, "shop", "api", null, this, _ -> Duration.ZERO);
+            var watch = new EndpointWatch(
+                    client, "shop", "api", null, this, new InformerBackoff(Duration.ZERO, Duration.ZERO));
             thread = Thread.ofVirtual().start(() -> {
                 try {
                     watch.run();
@@ -133,7 +136,8 @@ final class EndpointWatchTest {
                 }
             });
             try (var followed = new Followed(cluster)) {
-                followed.await(endpoints(Map.of(2, List.of(2), 3, List.of(3), 4, List.of(4), 5, List.of(5))));
+                assertThat(followed.changes.take())
+                        .isEqualTo(endpoints(Map.of(2, List.of(2), 3, List.of(3), 4, List.of(4), 5, List.of(5))));
                 assertThat(parts).hasValue(3);
                 assertThat(followed.reasons).isEmpty();
             }
@@ -166,8 +170,8 @@ final class EndpointWatchTest {
     @Test
     void conditionsAndPortsAreReadAsKubernetesMeansThem() {
         var slices = new EndpointSlices("web");
-        slices.step(new JsonMapper().readTree("""
-                {"type": "ADDED", "object": {
+        slices.put(new JsonMapper().readTree("""
+                {
                   "metadata": {"name": "a", "resourceVersion": "5"},
                   "ports": [{"name": "metrics", "port": 9}, {"name": "web", "port": 80}],
                   "endpoints": [
@@ -176,8 +180,7 @@ final class EndpointWatchTest {
                     {"addresses": ["10.0.0.3"], "conditions": {"ready": false, "serving": true, "terminating": true}},
                     {"addresses": ["10.0.0.4"], "conditions": {"ready": false, "serving": false, "terminating": true}},
                     {"addresses": ["10.0.0.5"], "conditions": {"ready": true, "serving": true, "terminating": true}}
-                  ]}}"""));
-        assertThat(slices.version()).isEqualTo("5");
+                  ]}"""));
         assertThat(slices.endpoints())
                 .extracting(PodEndpoint::state)
                 .containsExactly(State.READY, State.NOT_READY, State.DRAINING, State.NOT_READY, State.DRAINING);

@@ -2,8 +2,10 @@ package io.headgate.autoscale.kubernetes;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.autoscale.metrics.ApiCredentials;
-import io.headgate.autoscale.metrics.RemoteApiTls;
+import io.headgate.apiclient.ApiCredentials;
+import io.headgate.apiclient.RemoteApiTls;
+import io.headgate.kubernetes.client.KubernetesAccess;
+import io.headgate.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

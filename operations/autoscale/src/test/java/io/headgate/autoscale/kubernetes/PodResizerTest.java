@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.headgate.autoscale.kubernetes.PodResizeStatus.State;
 import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

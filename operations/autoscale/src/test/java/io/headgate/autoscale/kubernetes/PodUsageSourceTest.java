@@ -6,6 +6,7 @@ import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.autoscale.recommend.RecommenderInput.Kill;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

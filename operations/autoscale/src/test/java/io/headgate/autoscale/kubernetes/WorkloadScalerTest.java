@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteApiException.Outcome;
 import io.headgate.autoscale.kubernetes.CompetingAutoscaler.What;
-import io.headgate.autoscale.metrics.RemoteApiException;
-import io.headgate.autoscale.metrics.RemoteApiException.Outcome;
+import io.headgate.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

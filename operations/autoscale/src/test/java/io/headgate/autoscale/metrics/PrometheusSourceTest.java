@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.sun.net.httpserver.HttpServer;
+import io.headgate.apiclient.ApiCredentials;
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.RemoteApiTls;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.property.HegelTest;

@@ -3,6 +3,8 @@ package io.headgate.autoscale.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import io.headgate.autoscale.recommend.ScalingResource;
 import java.io.StringWriter;

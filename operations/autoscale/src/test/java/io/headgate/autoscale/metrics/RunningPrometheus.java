@@ -2,7 +2,11 @@ package io.headgate.autoscale.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.autoscale.metrics.JsonApiClient.Request;
+import io.headgate.apiclient.ApiCredentials;
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.JsonApiClient.Request;
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteApiTls;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;

@@ -209,6 +209,7 @@ public record ScalingConfig(
          * @param port of the service, by name; null if it has but one
          * @param container whose size is changed; null where the number of pods is
          * @param kubeconfig a file; null: the node runs in a pod, and has its rights
+         * @param context the context of the kubeconfig; null for its current context
          */
         record Kubernetes(
                 @Nullable String namespace,
@@ -217,7 +218,8 @@ public record ScalingConfig(
                 @Nullable String service,
                 @Nullable String port,
                 @Nullable String container,
-                @Nullable String kubeconfig)
+                @Nullable String kubeconfig,
+                @Nullable String context)
                 implements Actuator {}
 
         /** Whether it says itself where replicas are, so that the pool may have no other endpoints. */

@@ -38,6 +38,9 @@ final class ScalingReader {
             253,
             "a Kubernetes name: lower-case letters, digits, - and .");
 
+    private static final TextRule CONTEXT =
+            new TextRule(Pattern.compile("\\P{Cntrl}+"), 1_024, "the name of a context in the kubeconfig");
+
     private static final Pattern CORES = Pattern.compile("([0-9]{1,6}(\\.[0-9]{1,3})?)(m?)");
 
     private static final TextRule BYTES =
@@ -295,6 +298,10 @@ final class ScalingReader {
         String port = section.read("port", value -> value.text(KUBERNETES_NAME));
         String container = section.read("container", value -> value.text(KUBERNETES_NAME));
         String kubeconfig = section.read("kubeconfig", value -> value.text(TextRule.FILE));
+        String context = section.read("context", value -> value.text(CONTEXT));
+        if (kubeconfig == null) {
+            section.conflict("context", "requires kubeconfig");
+        }
         if (service == null) {
             section.conflict("port", "requires service");
         }
@@ -303,7 +310,7 @@ final class ScalingReader {
         return !isNamed || workload == null
                 ? null
                 : new Actuator.Kubernetes(
-                        namespace, deployment == null, workload, service, port, container, kubeconfig);
+                        namespace, deployment == null, workload, service, port, container, kubeconfig, context);
     }
 
     private static @Nullable Actuator exec(YamlSection section) {

@@ -1,4 +1,4 @@
-package io.headgate.autoscale.metrics;
+package io.headgate.apiclient;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +14,7 @@ final class MisbehavingServer implements AutoCloseable {
     private final ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Answer answer;
 
-    /** Writes what it likes, once the request's head is there. The connection ends after it. */
+    /** Writes the response after the request's head has arrived. The connection is then closed. */
     @FunctionalInterface
     interface Answer {
         void write(OutputStream out) throws IOException, InterruptedException;
@@ -49,7 +49,7 @@ final class MisbehavingServer implements AutoCloseable {
             readHead(client.getInputStream());
             answer.write(client.getOutputStream());
         } catch (IOException _) {
-            // The client has had enough.
+            // The client has closed the connection.
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -1,4 +1,4 @@
-package io.headgate.autoscale.kubernetes;
+package io.headgate.kubernetes.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.headgate.autoscale.metrics.ApiCredentials;
+import io.headgate.apiclient.ApiCredentials;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
@@ -26,15 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 final class KubeconfigTest {
-    private static final Path LOCALHOST =
-            Path.of("../autoscale/src/test/resources/io/headgate/autoscale/localhost.pem");
+    static final Path LOCALHOST =
+            Path.of("../../platform/api-client/src/test/resources/io/headgate/apiclient/localhost.pem");
+    private static final PluginPolicy ANY = new PluginPolicy.Unrestricted();
 
     @TempDir
     Path folder;
 
-    /** As kubectl and kind write it. */
+    /** Writes a kubeconfig as kubectl and kind do. */
     private Path config(int port) throws IOException {
         byte[] pem = Files.readAllBytes(LOCALHOST);
         Files.write(folder.resolve("localhost.pem"), pem);
@@ -52,6 +54,8 @@ final class KubeconfigTest {
                     user: by-token
                 - name: strange
                   context: { cluster: kind, user: strange }
+                - name: plugin
+                  context: { cluster: kind, user: by-plugin }
                 clusters:
                 - name: kind
                   cluster:
@@ -65,13 +69,15 @@ final class KubeconfigTest {
                 - name: by-token
                   user: { token: "abc.def" }
                 - name: strange
-                  user: { exec: { command: aws } }
+                  user: { auth-provider: { name: oidc } }
+                - name: by-plugin
+                  user: { exec: { apiVersion: client.authentication.k8s.io/v1, command: ./plugin } }
                 """.formatted(
                         port, Base64.getEncoder().encodeToString(pem)));
     }
 
     @Test
-    void aClusterIsReachedByCertificateOrToken() throws Exception {
+    void aClusterIsReachedByCertificateTokenOrPlugin() throws Exception {
         BlockingQueue<String> seen = new ArrayBlockingQueue<>(10);
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(
@@ -89,7 +95,7 @@ final class KubeconfigTest {
             try {
                 isCertified = ((HttpsExchange) exchange).getSSLSession().getPeerCertificates().length > 0;
             } catch (SSLPeerUnverifiedException _) {
-                // It showed none.
+                // The client presented no certificate.
             }
             seen.add(isCertified + " " + exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.getResponseHeaders().add("Content-Type", "application/json");
@@ -100,13 +106,23 @@ final class KubeconfigTest {
         server.start();
         try {
             Path config = config(server.getAddress().getPort());
-            try (KubernetesClient byCertificate = KubernetesClient.of(Kubeconfig.read(config, null));
-                    KubernetesClient byToken = KubernetesClient.of(Kubeconfig.read(config, "other"))) {
+            try (KubernetesClient byCertificate = KubernetesClient.of(Kubeconfig.read(config, null, ANY));
+                    KubernetesClient byToken = KubernetesClient.of(Kubeconfig.read(config, "other", ANY))) {
                 byCertificate.get("/version");
                 byToken.get("/version");
                 assertThat(byCertificate.namespace()).isEqualTo("shop");
                 assertThat(byToken.namespace()).isEqualTo("default");
                 assertThat(seen).containsExactly("true null", "false Bearer abc.def");
+            }
+            seen.clear();
+            String pem = Files.readString(LOCALHOST);
+            var response = JsonNodeFactory.instance.objectNode();
+            response.put("apiVersion", "client.authentication.k8s.io/v1").put("kind", "ExecCredential");
+            response.putObject("status").put("clientCertificateData", pem).put("clientKeyData", pem);
+            ExecCredentialsTest.script(folder.resolve("plugin"), "cat <<'END'\n" + response + "\nEND");
+            try (KubernetesClient byPlugin = KubernetesClient.of(Kubeconfig.read(config, "plugin", ANY))) {
+                byPlugin.get("/version");
+                assertThat(seen).containsExactly("true null");
             }
         } finally {
             server.stop(0);
@@ -115,34 +131,69 @@ final class KubeconfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            current-context: kind | current-context: gone | contexts: no entry named gone (expected: one of [kind, other, strange])
+            current-context: kind | current-context: gone | contexts: no entry named gone (expected: one of [kind, other, strange, plugin])
             current-context: kind | x: y | current-context is not set. Set it with kubectl config use-context.
-            current-context: kind | current-context: strange | exec is not supported. Use client-certificate, token or tokenFile instead.
+            current-context: kind | current-context: strange | auth-provider is not supported. Use client-certificate, token, tokenFile or exec instead.
             - name: kind | - name: [ | in YAML
             """)
-    void whatIsMissingOrNotSupportedIsNamed(String old, String changed, String problem) throws IOException {
+    void aMissingOrUnsupportedEntryIsNamed(String old, String changed, String problem) throws IOException {
         Path config = config(1);
         Files.writeString(config, Files.readString(config).replace(old, changed));
         assertThatIOException()
-                .isThrownBy(() -> Kubeconfig.read(config, null))
+                .isThrownBy(() -> Kubeconfig.read(config, null, ANY))
                 .withMessageStartingWith(config + ": ")
                 .withMessageContaining(problem);
     }
 
     @Test
-    void theCheckOfTheServerCannotBeSwitchedOff() throws IOException {
+    void serverVerificationCannotBeDisabled() throws IOException {
         Path config = config(1);
         Files.writeString(
                 config,
                 Files.readString(config)
                         .replace("    server: https", "    insecure-skip-tls-verify: true\n    server: https"));
         assertThatIOException()
-                .isThrownBy(() -> Kubeconfig.read(config, null))
+                .isThrownBy(() -> Kubeconfig.read(config, null, ANY))
                 .withMessageContaining("insecure-skip-tls-verify is not supported. Use certificate-authority instead.");
     }
 
     @Test
-    void aPodReachesItsClusterWithWhatItWasGiven() throws IOException {
+    void aSyntaxErrorDoesNotQuoteTheFile() throws IOException {
+        Path config = Files.writeString(folder.resolve("config"), "token: \"s3cret");
+        assertThatIOException()
+                .isThrownBy(() -> Kubeconfig.read(config, null, ANY))
+                .withMessageNotContaining("s3cret");
+    }
+
+    @Test
+    void theFilesInKubeconfigAreMergedAndTheFirstDefinitionWins() throws IOException {
+        Path first =
+                Files.writeString(Files.createDirectory(folder.resolve("mine")).resolve("config"), """
+                current-context: other
+                users: [{ name: by-token, user: { tokenFile: token } }]
+                """);
+        Map<String, String> environment = Map.of("KUBECONFIG", folder.resolve("gone") + ":" + first + ":" + config(7));
+        KubernetesAccess access = KubernetesAccess.discover(null, environment, folder);
+        assertThat(access.address()).isEqualTo("https://localhost:7");
+        assertThat(access.credentials()).isEqualTo(new ApiCredentials.TokenFile(first.resolveSibling("token")));
+    }
+
+    @Test
+    void aPodPrefersItsServiceAccountUnlessAContextIsNamed() throws IOException {
+        Files.writeString(folder.resolve("token"), "t");
+        Map<String, String> environment = Map.of(
+                "KUBERNETES_SERVICE_HOST", "192.0.2.1", "KUBECONFIG", config(7).toString());
+        assertThat(KubernetesAccess.discover(null, environment, folder).address())
+                .isEqualTo("https://192.0.2.1:443");
+        assertThat(KubernetesAccess.discover("kind", environment, folder).address())
+                .isEqualTo("https://localhost:7");
+        assertThatIOException()
+                .isThrownBy(() -> KubernetesAccess.discover(null, Map.of("HOME", folder.toString()), folder))
+                .withMessageContaining(folder + "/.kube/config does not exist");
+    }
+
+    @Test
+    void aPodUsesItsServiceAccount() throws IOException {
         Map<String, String> environment =
                 Map.of("KUBERNETES_SERVICE_HOST", "fd00::1", "KUBERNETES_SERVICE_PORT", "443");
         assertThatIOException()
@@ -153,7 +204,7 @@ final class KubeconfigTest {
         Files.writeString(folder.resolve("namespace"), "shop");
         KubernetesAccess access = KubernetesAccess.ofPod(environment, folder);
         assertThat(access.address()).isEqualTo("https://[fd00::1]:443");
-        assertThat(access.login()).isEqualTo(new ApiCredentials.TokenFile(token));
+        assertThat(access.credentials()).isEqualTo(new ApiCredentials.TokenFile(token));
         assertThat(access.namespace()).isEqualTo("shop");
         assertThat(access.tls().files().make()).containsExactly(folder.resolve("ca.crt"));
         assertThatIOException()

@@ -1,4 +1,4 @@
-package io.headgate.autoscale.metrics;
+package io.headgate.apiclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -8,13 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.headgate.autoscale.metrics.JsonApiClient.Request;
-import io.headgate.autoscale.metrics.RemoteApiException.Outcome;
+import io.headgate.apiclient.JsonApiClient.Request;
+import io.headgate.apiclient.RemoteApiException.Outcome;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.FileReloader;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.OpenSslCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class JsonApiClientTest {
-    private static final Path LOCALHOST = Path.of("src/test/resources/io/headgate/autoscale/localhost.pem");
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Path LOCALHOST = Path.of("src/test/resources/io/headgate/apiclient/localhost.pem");
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration SHORT = Duration.ofMillis(300);
 
     private static JsonApiClient api(String address, ApiCredentials login) throws IOException {
@@ -64,16 +65,16 @@ final class JsonApiClientTest {
             SSH-2.0-OpenSSH_9.2~                                                                | UNKNOWN | the connection closed before the response was complete
             ''                                                                                  | UNKNOWN | the connection closed before the response was complete
             """)
-    void whatIsNoWholeAnswerOfAnApiHasAReason(String answer, Outcome outcome, String reason) throws IOException {
+    void anUnusableResponseFailsWithItsReason(String answer, Outcome outcome, String reason) throws IOException {
         try (MisbehavingServer server = MisbehavingServer.saying(answer.replace("~", "\r\n"))) {
-            RemoteApiException refusal = refusal(server, PATIENCE);
+            RemoteApiException refusal = refusal(server, TIMEOUT);
             assertThat(refusal).hasMessageContaining(reason);
             assertThat(refusal.outcome()).isEqualTo(outcome);
         }
     }
 
     @Test
-    void whoFallsSilentIsGivenUp() throws IOException {
+    void aSilentServerTimesOut() throws IOException {
         var end = new CountDownLatch(1);
         try (MisbehavingServer silent = new MisbehavingServer(_ -> end.await());
                 MisbehavingServer silentLater = new MisbehavingServer(out -> {
@@ -89,8 +90,17 @@ final class JsonApiClientTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"7, 7", "-1, 0", "tomorrow, 0", "99999999999999999999, 0"})
+    void retryAfterIsReportedIfItIsANumberOfSeconds(String header, int seconds) throws IOException {
+        try (MisbehavingServer server = MisbehavingServer.saying(
+                "HTTP/1.1 429 Busy\r\nRetry-After: " + header + "\r\nContent-Length: 0\r\n\r\n")) {
+            assertThat(refusal(server, TIMEOUT).retryAfter()).isEqualTo(Duration.ofSeconds(seconds));
+        }
+    }
+
     @Test
-    void anAnswerWithoutEndIsRefused() throws IOException {
+    void anEndlessResponseIsRejected() throws IOException {
         try (var server = new MisbehavingServer(out -> {
             out.write("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             byte[] blanks = new byte[1 << 16];
@@ -98,25 +108,25 @@ final class JsonApiClientTest {
                 out.write(blanks);
             }
         })) {
-            assertThat(refusal(server, PATIENCE).outcome()).isEqualTo(Outcome.TOO_LARGE);
+            assertThat(refusal(server, TIMEOUT).outcome()).isEqualTo(Outcome.TOO_LARGE);
         }
     }
 
     @Test
-    void whoIsNotThereWasNotAsked() throws IOException {
+    void aRequestThatCannotConnectHadNoEffect() throws IOException {
         int port = FreePorts.next();
         try (JsonApiClient api = api("http://127.0.0.1:" + port, new ApiCredentials.Anonymous())) {
             RemoteApiException refusal = assertThatExceptionOfType(RemoteApiException.class)
-                    .isThrownBy(() -> api.ask(Request.get("/", PATIENCE)))
+                    .isThrownBy(() -> api.ask(Request.get("/", TIMEOUT)))
                     .withMessageContaining("cannot connect. Check the address and that the server is running.")
                     .actual();
             assertThat(refusal.outcome()).isEqualTo(Outcome.REFUSED);
         }
     }
 
-    /** Such as the authorities of a machine that has none. */
+    /** A machine may have no CA certificates at all. */
     @Test
-    void filesOfTlsMayBeMissingWhereNobodySpeaksIt() throws Exception {
+    void plainHttpNeedsNoTlsFiles() throws Exception {
         Path gone = Path.of("gone.pem");
         FileReloader.Loader<List<Path>> files = () -> List.of(PemFile.read(gone).path());
         FileReloader.Loader<SSLContext> context = () -> JdkClientTls.context(PemFile.read(gone), null);
@@ -124,7 +134,7 @@ final class JsonApiClientTest {
         try (MisbehavingServer server =
                         MisbehavingServer.saying("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n{}");
                 JsonApiClient api = JsonApiClient.of(server.address(), new ApiCredentials.Anonymous(), tls)) {
-            assertThat(api.ask(Request.get("/", PATIENCE))).hasSize(2);
+            assertThat(api.ask(Request.get("/", TIMEOUT))).hasSize(2);
         }
         assertThatIOException()
                 .isThrownBy(() -> JsonApiClient.of("https://localhost", new ApiCredentials.Anonymous(), tls))
@@ -132,7 +142,7 @@ final class JsonApiClientTest {
     }
 
     @Test
-    void whoWaitsCanBeInterrupted() throws Exception {
+    void aBlockedReadCanBeInterrupted() throws Exception {
         var asked = new CountDownLatch(1);
         var end = new CountDownLatch(1);
         try (var server = new MisbehavingServer(out -> {
@@ -144,7 +154,7 @@ final class JsonApiClientTest {
                 JsonApiClient api = api(server.address(), new ApiCredentials.Anonymous())) {
             BlockingQueue<String> ends = new ArrayBlockingQueue<>(1);
             Thread waiting = Thread.ofVirtual().start(() -> {
-                try (RemoteResponse answer = api.open(Request.get("/", PATIENCE))) {
+                try (RemoteResponse answer = api.open(Request.get("/", TIMEOUT))) {
                     answer.next();
                     asked.countDown();
                     ends.add("came: " + answer.next());
@@ -160,11 +170,11 @@ final class JsonApiClientTest {
     }
 
     @Test
-    void linesComeOneByOneAndHalfAnOneIsNone() throws Exception {
+    void linesAreReadOneByOneAndATruncatedOneIsDropped() throws Exception {
         try (MisbehavingServer server = MisbehavingServer.saying(
                         "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n{\"n\":1}\n\n{\"n\":2}\n{\"n\":");
                 JsonApiClient api = api(server.address(), new ApiCredentials.Anonymous());
-                RemoteResponse answer = api.open(Request.get("/", PATIENCE))) {
+                RemoteResponse answer = api.open(Request.get("/", TIMEOUT))) {
             assertThat(answer.next().orElseThrow().path("n").asInt()).isEqualTo(1);
             assertThat(answer.next().orElseThrow().path("n").asInt()).isEqualTo(2);
             assertThat(answer.next()).isEqualTo(Optional.empty());
@@ -172,18 +182,18 @@ final class JsonApiClientTest {
     }
 
     @Test
-    void theLastLineMayLackItsEnd() throws Exception {
+    void theLastLineMayLackItsNewline() throws Exception {
         try (MisbehavingServer server = MisbehavingServer.saying(
                         "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n{\"n\":1}\n{\"n\":2}");
                 JsonApiClient api = api(server.address(), new ApiCredentials.Anonymous());
-                RemoteResponse answer = api.open(Request.get("/", PATIENCE))) {
+                RemoteResponse answer = api.open(Request.get("/", TIMEOUT))) {
             assertThat(answer.next().orElseThrow().path("n").asInt()).isEqualTo(1);
             assertThat(answer.next().orElseThrow().path("n").asInt()).isEqualTo(2);
             assertThat(answer.next()).isEqualTo(Optional.empty());
         }
     }
 
-    /** Headers that a server got, by TLS with certificates on both sides. */
+    /** Starts a server that requires a client certificate, and records the URI and credentials of each request. */
     private static HttpsServer served(BlockingQueue<String> seen) throws IOException {
         HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(
@@ -209,23 +219,23 @@ final class JsonApiClientTest {
     }
 
     @Test
-    void whoAsksShowsItsCertificateAndItsNewestSecret(@TempDir Path folder) throws Exception {
+    void aRequestPresentsTheCertificateAndTheCurrentSecret(@TempDir Path folder) throws Exception {
         BlockingQueue<String> seen = new ArrayBlockingQueue<>(10);
         HttpsServer server = served(seen);
         String address = "https://localhost:" + server.getAddress().getPort();
         Path secret = Files.writeString(folder.resolve("secret"), "first\n");
         try (JsonApiClient byToken = api(address + "/tenant/", new ApiCredentials.TokenFile(secret));
                 JsonApiClient byPassword = api(address, new ApiCredentials.Basic("me", secret))) {
-            byToken.ask(Request.get("/x?y=1", PATIENCE));
+            byToken.ask(Request.get("/x?y=1", TIMEOUT));
             Files.writeString(secret, "second");
-            byToken.ask(Request.get("/x", PATIENCE));
-            byPassword.ask(Request.get("/x", PATIENCE));
+            byToken.ask(Request.get("/x", TIMEOUT));
+            byPassword.ask(Request.get("/x", TIMEOUT));
             assertThat(seen)
                     .containsExactly("/tenant/x?y=1 Bearer first", "/tenant/x Bearer second", "/x Basic bWU6c2Vjb25k");
 
             Files.writeString(secret, "two\r\nlines");
             assertThatExceptionOfType(RemoteApiException.class)
-                    .isThrownBy(() -> byToken.ask(Request.get("/x", PATIENCE)))
+                    .isThrownBy(() -> byToken.ask(Request.get("/x", TIMEOUT)))
                     .withMessageContaining("expected: printable ASCII without spaces");
         } finally {
             server.stop(0);
@@ -233,16 +243,16 @@ final class JsonApiClientTest {
     }
 
     @Test
-    void aServerThatNobodyKnowsIsToldNothing() throws Exception {
+    void anUntrustedServerGetsNoRequest(@TempDir Path directory) throws Exception {
         BlockingQueue<String> seen = new ArrayBlockingQueue<>(10);
         HttpsServer server = served(seen);
-        Path other = Path.of("../configuration/src/test/resources/io/headgate/configuration/shop-with-key.pem");
+        Path other = OpenSslCa.selfSigned(directory, "other", OpenSslCa.CA).certificate();
         try (JsonApiClient api = JsonApiClient.of(
                 "https://localhost:" + server.getAddress().getPort(),
                 new ApiCredentials.Token("secret"),
                 RemoteApiTls.ofFiles(other, null, null))) {
             assertThatExceptionOfType(RemoteApiException.class)
-                    .isThrownBy(() -> api.ask(Request.get("/", PATIENCE)))
+                    .isThrownBy(() -> api.ask(Request.get("/", TIMEOUT)))
                     .withMessageContaining("TLS failed: ");
             assertThat(seen).isEmpty();
         } finally {
@@ -260,7 +270,7 @@ final class JsonApiClientTest {
         "'http://h ost'",
         "''"
     })
-    void whatIsNoAddressIsRefusedWithoutItsSecret(String address) {
+    void anInvalidAddressIsRejectedWithoutQuotingItsPassword(String address) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> JsonApiClient.address(address))
                 .withMessageContaining("expected: http:// or https://")

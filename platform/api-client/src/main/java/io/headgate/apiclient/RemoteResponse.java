@@ -1,6 +1,6 @@
-package io.headgate.autoscale.metrics;
+package io.headgate.apiclient;
 
-import io.headgate.autoscale.metrics.RemoteApiException.Outcome;
+import io.headgate.apiclient.RemoteApiException.Outcome;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,40 +17,42 @@ import tools.jackson.databind.JsonNode;
  */
 public final class RemoteResponse implements AutoCloseable {
     private final JsonApiClient api;
+    private final HttpClientPool.Slot slot;
     private final InputStream body;
-    private final Duration longest;
+    private final Duration timeout;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     /** Written by the thread that watches the deadline, before it closes the body. */
     private volatile boolean isLate;
 
-    private final byte[] buffer = new byte[1 << 16];
+    private final byte[] buffer = new byte[1 << 14];
 
-    /** What is left in {@code buffer}. */
+    /** The unread bytes of {@code buffer} are those from {@code position} to {@code end}. */
     private int position;
 
     private int end;
 
-    RemoteResponse(JsonApiClient api, InputStream body, Duration longest) {
+    RemoteResponse(JsonApiClient api, HttpClientPool.Slot slot, InputStream body, Duration timeout, long startNanos) {
         this.api = api;
+        this.slot = slot;
         this.body = body;
-        this.longest = longest;
-        Thread _ = Thread.ofVirtual().name("headgate-remote-deadline").start(this::endAtDeadline);
+        this.timeout = timeout;
+        Thread _ = Thread.ofVirtual().name("headgate-remote-deadline").start(() -> abortAtDeadline(startNanos));
     }
 
-    private void endAtDeadline() {
+    private void abortAtDeadline(long startNanos) {
         try {
-            if (!closed.await(longest.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!closed.await(timeout.toNanos() - (System.nanoTime() - startNanos), TimeUnit.NANOSECONDS)) {
+                slot.retire();
                 isLate = true;
                 body.close();
             }
         } catch (InterruptedException | IOException _) {
-            // It was read, or has ended by itself.
+            // The body has already ended.
         }
     }
 
-    /** All of it. */
-    byte[] whole() throws InterruptedException {
+    byte[] readAll() throws InterruptedException {
         var whole = new ByteArrayOutputStream();
         while (fill()) {
             take(whole, end);
@@ -58,7 +60,7 @@ public final class RemoteResponse implements AutoCloseable {
         return whole.toByteArray();
     }
 
-    /** The next line, which has to be a document of its own; empty when there is none any more. */
+    /** Waits for the next line and parses it as a JSON document. Returns empty at the end of the body. */
     public Optional<JsonNode> next() throws InterruptedException {
         var line = new ByteArrayOutputStream();
         while (fill()) {
@@ -77,7 +79,7 @@ public final class RemoteResponse implements AutoCloseable {
         return last(line.toByteArray());
     }
 
-    /** The last line may lack its end. Half a line is no news: whoever reads on later sees it whole. */
+    /** The last line may lack its newline. A truncated one is dropped: a resumed stream repeats it in full. */
     private static Optional<JsonNode> last(byte[] line) {
         try {
             JsonNode last = JsonApiClient.JSON.readTree(line);
@@ -98,16 +100,13 @@ public final class RemoteResponse implements AutoCloseable {
     private void take(ByteArrayOutputStream to, int until) {
         if (to.size() + until - position > JsonApiClient.MAX_BYTES) {
             throw api.failure(
-                    Outcome.TOO_LARGE,
-                    200,
-                    "the response is larger than " + (JsonApiClient.MAX_BYTES >> 20) + " MiB",
-                    "");
+                    Outcome.TOO_LARGE, 200, "the response is larger than " + (JsonApiClient.MAX_BYTES >> 20) + " MiB");
         }
         to.write(buffer, position, until - position);
         position = until;
     }
 
-    /** Whether there is something in the buffer; waits for it. */
+    /** Waits until the buffer has unread bytes. Returns false at the end of the body. */
     private boolean fill() throws InterruptedException {
         if (position < end) {
             return true;
@@ -119,21 +118,25 @@ public final class RemoteResponse implements AutoCloseable {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            throw isLate ? api.late(longest) : api.broken(e);
+            throw isLate ? api.timedOut(timeout) : api.broken(e);
         }
         if (isLate) {
-            throw api.late(longest);
+            throw api.timedOut(timeout);
         }
         return end > 0;
     }
 
     @Override
     public void close() {
+        if (closed.getCount() == 0) {
+            return;
+        }
         closed.countDown();
         try {
             body.close();
         } catch (IOException _) {
-            // It has ended, one way or another.
+            // The body has already ended.
         }
+        slot.release();
     }
 }

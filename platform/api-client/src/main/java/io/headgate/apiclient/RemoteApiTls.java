@@ -1,4 +1,4 @@
-package io.headgate.autoscale.metrics;
+package io.headgate.apiclient;
 
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.FileReloader;
@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
  * The TLS settings of a {@link JsonApiClient}: the trusted CAs and the client certificate. Files are read only for
  * HTTPS, so a machine without CA certificates can still query an {@code http:} server.
  *
- * @param files names those that {@code making} reads: when they change it is made anew
+ * @param files lists the files that {@code context} reads; the context is rebuilt when one of them changes
  */
-public record RemoteApiTls(FileReloader.Loader<List<Path>> files, FileReloader.Loader<SSLContext> making) {
-    /** Whoever the machine trusts. Nothing is shown. */
+public record RemoteApiTls(FileReloader.Loader<List<Path>> files, FileReloader.Loader<SSLContext> context) {
+    /** Trusts the machine's CAs, and presents no client certificate. */
     public static RemoteApiTls ofMachine() {
         return ofFiles(TrustedCas.SYSTEM, /* certificate= */ null, /* key= */ null);
     }
 
     /**
-     * Of files in PEM.
+     * Reads the settings from PEM files.
      *
-     * @param authority signed the server's certificate; {@link TrustedCas#SYSTEM}: one that the machine trusts did
-     * @param certificate null: nothing is shown
-     * @param key null if it stands beside the certificate, or there is none
+     * @param authority the CAs that may sign the server's certificate; {@link TrustedCas#SYSTEM} for the machine's
+     * @param certificate the client certificate; null for none
+     * @param key null if the key is in the certificate's file, or there is no certificate
      */
     public static RemoteApiTls ofFiles(Path authority, @Nullable Path certificate, @Nullable Path key) {
         return new RemoteApiTls(

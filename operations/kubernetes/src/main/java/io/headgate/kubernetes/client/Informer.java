@@ -1,0 +1,153 @@
+package io.headgate.kubernetes.client;
+
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteResponse;
+import io.headgate.kubernetes.client.InformerMachine.Effect;
+import io.headgate.kubernetes.client.InformerMachine.Input;
+import io.headgate.kubernetes.client.InformerMachine.Request;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Keeps a listener up to date with the objects that a query selects, by a list and then a watch. It recovers from every
+ * failure of the API server by itself, and deletes nothing in the meantime. {@link #status} and {@link #close} may be
+ * called from any thread; everything else is confined to the informer's own.
+ */
+public final class Informer implements AutoCloseable {
+    private final KubernetesClient client;
+    private final ResourceQuery query;
+    private final Listener listener;
+    private final InformerMachine machine;
+    private final Thread thread;
+
+    /** Written by the informer's thread, after the changes that it describes were delivered. */
+    private volatile InformerStatus status = InformerStatus.INITIAL;
+
+    /**
+     * Receives the changes, on the informer's thread. The informer reads no further while a method runs. An exception
+     * is a programming error: it stops the informer, whose status then has an error.
+     */
+    public interface Listener {
+        /**
+         * Receives the differences in one page of a list, or one watch event.
+         *
+         * @param updated new and changed objects, without {@code managedFields}. The listener may keep or modify them
+         */
+        void changed(List<ObjectNode> updated, List<ObjectName> deleted);
+
+        /** Receives the status whenever it differs from the previous one. */
+        void statusChanged(InformerStatus status);
+    }
+
+    private Informer(KubernetesClient client, ResourceQuery query, Listener listener, InformerMachine machine) {
+        this.client = client;
+        this.query = query;
+        this.listener = listener;
+        this.machine = machine;
+        thread = Thread.ofVirtual()
+                .name("headgate-informer-" + query.resource().plural())
+                .unstarted(this::runUntilClosed);
+    }
+
+    /** Starts an informer for a resource type that must exist. A 404 is an error like any other. */
+    public static Informer start(KubernetesClient client, ResourceQuery query, Listener listener) {
+        return start(client, query, listener, new InformerMachine(/* isOptional= */ false, InformerBackoff.DEFAULT));
+    }
+
+    /** Starts an informer for a custom resource. While its CRD is absent, the informer is synced and has no objects. */
+    public static Informer startOptional(KubernetesClient client, ResourceQuery query, Listener listener) {
+        return start(client, query, listener, new InformerMachine(/* isOptional= */ true, InformerBackoff.DEFAULT));
+    }
+
+    private static Informer start(
+            KubernetesClient client, ResourceQuery query, Listener listener, InformerMachine machine) {
+        var informer = new Informer(client, query, listener, machine);
+        informer.thread.start();
+        return informer;
+    }
+
+    /** As {@link #start}, but runs on the calling thread until that is interrupted or the client is closed. */
+    public static void run(KubernetesClient client, ResourceQuery query, InformerBackoff backoff, Listener listener)
+            throws InterruptedException {
+        new Informer(client, query, listener, new InformerMachine(/* isOptional= */ false, backoff)).loop();
+    }
+
+    public InformerStatus status() {
+        return status;
+    }
+
+    private void runUntilClosed() {
+        try {
+            loop();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            report(new InformerStatus(status.isSynced(), status.isListing(), status.isAbsent(), "stopped by " + e));
+            throw e;
+        }
+    }
+
+    private void loop() throws InterruptedException {
+        Effect.Send send = machine.start();
+        while (send != null && !client.isClosedWithin(send.delay())) {
+            try {
+                send = switch (send.request()) {
+                    case Request.Page(var limit, var continueToken) ->
+                        step(new Input.PageReceived(client.page(query, limit, continueToken)));
+                    case Request.Watch(var resourceVersion) -> watch(resourceVersion);
+                };
+            } catch (RemoteApiException e) {
+                send = client.isClosedWithin(Duration.ZERO) ? null : step(failure(e));
+            }
+        }
+    }
+
+    private Effect.@Nullable Send watch(String resourceVersion) throws InterruptedException {
+        try (RemoteResponse events = client.watch(query, resourceVersion)) {
+            Effect.Send send = step(new Input.WatchOpened());
+            while (send == null) {
+                Optional<JsonNode> event = events.next();
+                send = step(event.isPresent() ? new Input.EventReceived(event.get()) : new Input.WatchEnded());
+            }
+            return send;
+        }
+    }
+
+    private static Input failure(RemoteApiException e) {
+        String message = String.valueOf(e.getMessage());
+        return e.outcome() == RemoteApiException.Outcome.TOO_LARGE
+                ? new Input.PageTooLarge(message)
+                : new Input.Failed(e.status(), message, e.retryAfter());
+    }
+
+    /** Steps the machine and calls the listener. Returns the next request, or null if the watch stays open. */
+    private Effect.@Nullable Send step(Input input) {
+        double random = ThreadLocalRandom.current().nextDouble();
+        for (Effect effect : machine.step(input, System.nanoTime(), random)) {
+            switch (effect) {
+                case Effect.Deliver(var updated, var deleted) -> listener.changed(updated, deleted);
+                case Effect.Report(var current) -> report(current);
+                case Effect.Send send -> {
+                    return send;
+                }
+            }
+        }
+        return null;
+    }
+
+    private void report(InformerStatus current) {
+        status = current;
+        listener.statusChanged(current);
+    }
+
+    /** Stops the informer, without waiting for a call of the listener that is in progress. */
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,267 @@
+package io.headgate.kubernetes.client;
+
+import io.headgate.apiclient.JsonApiClient;
+import io.headgate.apiclient.JsonApiClient.Request;
+import io.headgate.apiclient.RemoteApiException;
+import io.headgate.apiclient.RemoteResponse;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A blocking client of the Kubernetes API. Every failure is a {@link RemoteApiException}, which reports whether the
+ * request may have taken effect and how long the server asks to wait. Thread-safe; requests and watches share an HTTP/2
+ * connection.
+ */
+public final class KubernetesClient implements AutoCloseable {
+    static final int NOT_FOUND = 404;
+    static final int CONFLICT = 409;
+    static final int GONE = 410;
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** The API server ends a watch after this time, so a watch that lasts longer is on a dead connection. */
+    private static final Duration WATCH_DURATION = Duration.ofMinutes(1);
+
+    private static final Duration WATCH_TIMEOUT = WATCH_DURATION.plusSeconds(15);
+
+    /** The attempts at a list whose continue token keeps expiring. */
+    private static final int MAX_LIST_ATTEMPTS = 3;
+
+    private static final String FIELD_MANAGER = "?fieldManager=headgate";
+    private static final String JSON_TYPE = "application/json";
+
+    private final JsonApiClient api;
+    private final String namespace;
+    private final CountDownLatch closed;
+    private final Duration timeout;
+
+    private KubernetesClient(JsonApiClient api, String namespace, CountDownLatch closed, Duration timeout) {
+        this.api = api;
+        this.namespace = namespace;
+        this.closed = closed;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Creates a client. It reads the TLS files, but does not connect yet.
+     *
+     * @throws IllegalArgumentException if the address is invalid
+     * @throws IOException naming a TLS file that is missing or invalid
+     */
+    public static KubernetesClient of(KubernetesAccess access) throws IOException {
+        return new KubernetesClient(
+                JsonApiClient.multiplexed(access.address(), access.credentials(), access.tls()),
+                access.namespace(),
+                new CountDownLatch(1),
+                DEFAULT_TIMEOUT);
+    }
+
+    /** Returns a view of this client whose requests have another timeout. */
+    KubernetesClient withTimeout(Duration other) {
+        return new KubernetesClient(api, namespace, closed, other);
+    }
+
+    /** Returns the API server's address, for messages. */
+    public String address() {
+        return api.address();
+    }
+
+    /** Returns the namespace of the pod, or of the kubeconfig's context. */
+    public String namespace() {
+        return namespace;
+    }
+
+    /** Reads a path, such as that of a subresource. */
+    public JsonNode get(String path) throws InterruptedException {
+        return api.json(Request.get(path, timeout));
+    }
+
+    /** Sends a patch of the given media type to a path, and returns the patched object. */
+    public JsonNode patch(String path, String type, JsonNode patch) throws InterruptedException {
+        return send("PATCH", path, type, patch);
+    }
+
+    /** Reads an object. Returns empty if it does not exist. */
+    public Optional<ObjectNode> find(ApiResource resource, ObjectName name) throws InterruptedException {
+        try {
+            return Optional.of(object(get(resource.path(name))));
+        } catch (RemoteApiException e) {
+            if (e.status() == NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Passes the selected objects to {@code consumer}, and holds only one page of them at a time. */
+    public void list(ResourceQuery query, Consumer<ObjectNode> consumer) throws InterruptedException {
+        list(query.path(), selectors(query), consumer);
+    }
+
+    /**
+     * Returns the objects of the collection at a path. If the continue token expires, the list starts again.
+     *
+     * @param labelSelector empty for all objects
+     */
+    public List<JsonNode> list(String path, String labelSelector) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                List<JsonNode> objects = new ArrayList<>();
+                list(path, parameter("labelSelector", labelSelector), objects::add);
+                return objects;
+            } catch (RemoteApiException e) {
+                if (e.status() != GONE || attempt == MAX_LIST_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns all objects of the collection at a path, or none if the cluster does not serve their type. */
+    public List<JsonNode> listIfKnown(String path) throws InterruptedException {
+        try {
+            return list(path, "");
+        } catch (RemoteApiException e) {
+            if (e.status() == NOT_FOUND) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    private void list(String path, String selectors, Consumer<ObjectNode> consumer) throws InterruptedException {
+        String continueToken = "";
+        do {
+            ListPage page = page(path, selectors, ListPage.DEFAULT_LIMIT, continueToken);
+            page.items().forEach(consumer);
+            continueToken = page.continueToken();
+        } while (!continueToken.isEmpty());
+    }
+
+    /** Reads one page of a list that a watch will continue. */
+    ListPage page(ResourceQuery query, int limit, String continueToken) throws InterruptedException {
+        ListPage page = page(query.path(), selectors(query), limit, continueToken);
+        if (page.resourceVersion().isEmpty()) {
+            // Some other JSON document would otherwise count as an empty list, and delete every object.
+            throw api.unexpected(
+                    "the response has no resourceVersion",
+                    "a list of " + query.resource().plural());
+        }
+        return page;
+    }
+
+    private ListPage page(String path, String selectors, int limit, String continueToken) throws InterruptedException {
+        return ListPage.of(get(path + "?limit=" + limit + selectors + parameter("continue", continueToken)));
+    }
+
+    /** Opens the stream of events after a resource version. The caller closes it. */
+    RemoteResponse watch(ResourceQuery query, String resourceVersion) throws InterruptedException {
+        return api.open(Request.get(
+                query.path() + "?watch=true&allowWatchBookmarks=true&timeoutSeconds=" + WATCH_DURATION.toSeconds()
+                        + selectors(query)
+                        + parameter("resourceVersion", resourceVersion),
+                WATCH_TIMEOUT));
+    }
+
+    private static String selectors(ResourceQuery query) {
+        return parameter("labelSelector", query.labelSelector()) + parameter("fieldSelector", query.fieldSelector());
+    }
+
+    private static String parameter(String name, String value) {
+        return value.isEmpty() ? "" : "&" + name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+    }
+
+    /** Creates an object in the namespace that its metadata names. It is a conflict if the object exists. */
+    public WriteResult create(ApiResource resource, ObjectNode object) throws InterruptedException {
+        return write("POST", resource.path(ObjectName.of(object).namespace()) + FIELD_MANAGER, JSON_TYPE, object);
+    }
+
+    /**
+     * Replaces an object, unless it has changed since the {@code resourceVersion} in its metadata.
+     *
+     * @throws IllegalArgumentException if the object has no resource version
+     */
+    public WriteResult update(ApiResource resource, ObjectNode object) throws InterruptedException {
+        return replace(resource.path(ObjectName.of(object)), object);
+    }
+
+    /** As {@link #update}, for the {@code status} subresource. The API server ignores the object's {@code spec}. */
+    public WriteResult updateStatus(ApiResource resource, ObjectNode object) throws InterruptedException {
+        return replace(resource.path(ObjectName.of(object)) + "/status", object);
+    }
+
+    private WriteResult replace(String path, ObjectNode object) throws InterruptedException {
+        if (object.path("metadata").path("resourceVersion").asString("").isEmpty()) {
+            throw new IllegalArgumentException(path + " has no resourceVersion, so it could overwrite another change");
+        }
+        return write("PUT", path + FIELD_MANAGER, JSON_TYPE, object);
+    }
+
+    /**
+     * Creates or updates an object with server-side apply. The given fields are taken over from other field managers,
+     * fields that an earlier call set and this one omits are removed, and all others stay.
+     */
+    public WriteResult apply(ApiResource resource, ObjectNode object) throws InterruptedException {
+        String path = resource.path(ObjectName.of(object)) + FIELD_MANAGER + "&force=true";
+        return write("PATCH", path, "application/apply-patch+yaml", object);
+    }
+
+    /**
+     * Deletes an object.
+     *
+     * @param uid the UID that the object must have, which protects a newer object of the same name; empty for any
+     */
+    public WriteResult delete(ApiResource resource, ObjectName name, String uid) throws InterruptedException {
+        ObjectNode options = JsonNodeFactory.instance.objectNode().put("propagationPolicy", "Background");
+        if (!uid.isEmpty()) {
+            options.putObject("preconditions").put("uid", uid);
+        }
+        return write("DELETE", resource.path(name), JSON_TYPE, options);
+    }
+
+    private WriteResult write(String method, String path, String type, JsonNode body) throws InterruptedException {
+        try {
+            return new WriteResult.Written(object(send(method, path, type, body)));
+        } catch (RemoteApiException e) {
+            return switch (e.status()) {
+                case CONFLICT -> new WriteResult.Conflict();
+                case NOT_FOUND -> new WriteResult.NotFound();
+                default -> throw e;
+            };
+        }
+    }
+
+    private JsonNode send(String method, String path, String type, JsonNode body) throws InterruptedException {
+        return api.json(new Request(method, path, new Request.Body(type, body.toString()), timeout));
+    }
+
+    private ObjectNode object(JsonNode response) {
+        if (response instanceof ObjectNode object) {
+            return ListPage.withoutManagedFields(object);
+        }
+        throw api.unexpected("the response is not a JSON object", "a Kubernetes object");
+    }
+
+    /** Waits for the given time or until the client is closed, and returns whether it is closed. */
+    boolean isClosedWithin(Duration time) throws InterruptedException {
+        return closed.await(time.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Aborts the requests in flight, and stops the client's informers. */
+    @Override
+    public void close() {
+        closed.countDown();
+        api.close();
+    }
+}

@@ -1,0 +1,77 @@
+package io.headgate.kubernetes.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.testkit.Await;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
+
+final class InformerTest {
+    private static final ResourceQuery SECRETS = ResourceQuery.all(new ApiResource("v1", "secrets"));
+
+    private final BlockingQueue<String> changes = new LinkedBlockingQueue<>();
+    private final Informer.Listener listener = new Informer.Listener() {
+        @Override
+        public void changed(List<ObjectNode> updated, List<ObjectName> deleted) {
+            changes.add(updated + " " + deleted);
+        }
+
+        @Override
+        public void statusChanged(InformerStatus status) {}
+    };
+
+    @Test
+    void itListsInPagesAndThenWatchesWithTheSameSelectors() throws Exception {
+        ResourceQuery query = SECRETS.inNamespace("shop").withLabels("a=b").withFields("type!=c");
+        String selectors = "&labelSelector=a%3Db&fieldSelector=type%21%3Dc";
+        String path = "GET /api/v1/namespaces/shop/secrets";
+        try (var server = new ScriptedApiServer();
+                KubernetesClient client = server.client();
+                Informer informer = Informer.start(client, query, listener)) {
+            String firstPage = """
+                    {"apiVersion": "v1", "kind": "SecretList", "metadata": {"resourceVersion": "5", "continue": "x"},
+                     "items": [{"metadata": {"name": "a", "managedFields": []}}]}""";
+            assertThat(server.respond(200, firstPage).line()).isEqualTo(path + "?limit=500" + selectors);
+            assertThat(changes.take())
+                    .isEqualTo("[{\"metadata\":{\"name\":\"a\"},\"apiVersion\":\"v1\",\"kind\":\"Secret\"}] []");
+            assertThat(informer.status().isSynced()).isFalse();
+
+            assertThat(server.respond(200, "{\"metadata\": {\"resourceVersion\": \"5\"}}")
+                            .line())
+                    .endsWith("&continue=x");
+            String event = """
+                    {"type": "DELETED", "object": {"metadata": {"name": "a", "resourceVersion": "6"}}}
+                    """;
+            assertThat(server.respond(200, event).line())
+                    .startsWith(path + "?watch=true&allowWatchBookmarks=true")
+                    .endsWith(selectors + "&resourceVersion=5");
+            assertThat(changes.take()).isEqualTo("[] [a]");
+            assertThat(server.next().line()).endsWith("&resourceVersion=6");
+            assertThat(informer.status()).isEqualTo(InformerStatus.CURRENT);
+        }
+    }
+
+    @Test
+    void anAbsentOptionalTypeIsSynced() throws Exception {
+        try (var server = new ScriptedApiServer();
+                KubernetesClient client = server.client();
+                Informer informer = Informer.startOptional(client, SECRETS, listener)) {
+            server.respond(404, "404 page not found");
+            Await.until("the absence", () -> informer.status().equals(InformerStatus.ABSENT));
+        }
+    }
+
+    @Test
+    void aResponseThatIsNoListIsAnErrorAndNotAnEmptyList() throws Exception {
+        try (var server = new ScriptedApiServer();
+                KubernetesClient client = server.client();
+                Informer informer = Informer.start(client, SECRETS, listener)) {
+            server.respond(200, "{}");
+            Await.until("the error", () -> informer.status().error() != null);
+            assertThat(informer.status().isSynced()).isFalse();
+        }
+    }
+}
