@@ -56,7 +56,8 @@ final class BackendRefs {
             return unresolved("InvalidKind", ref, kind(ref) + " is not supported (expected: Service)");
         }
         var service = new ObjectKey(
-                ref.field("namespace").textOr(route.namespace()), ref.field("name").text());
+                ref.field("namespace").textOr(route.namespace()),
+                ref.field("name").text());
         int port = ref.field("port").integer(PORT);
         // Before the look-up, so that the status does not reveal which Services another namespace has.
         if (!service.namespace().equals(route.namespace())
@@ -64,9 +65,8 @@ final class BackendRefs {
             return unresolved("RefNotPermitted", ref, "no ReferenceGrant allows the reference to Service " + service);
         }
         services.add(service);
-        PoolOptions options = isGrpc()
-                ? PoolOptions.DEFAULT.withProtocol(PoolConfig.Protocol.HTTP2)
-                : PoolOptions.DEFAULT;
+        PoolOptions options =
+                isGrpc() ? PoolOptions.DEFAULT.withProtocol(PoolConfig.Protocol.HTTP2) : PoolOptions.DEFAULT;
         ClusterObject policy = BackendTlsPolicies.find(view, service, portName(service, port));
         if (policy != null) {
             PoolOptions.Tls tls = BackendTlsPolicies.tls(view, policy, context.clientCertificate());

@@ -170,13 +170,14 @@ final class RouteTranslation {
         List<RouteConfig> configs = new ArrayList<>();
         int weightLeft = shares.stream().mapToInt(RuleShare::weight).sum();
         for (RuleShare share : shares) {
-            var builder =
-                    new RouteBuilder(route.id().position(), shares.size() == 1 ? name : name + ".share-" + configs.size());
+            var builder = new RouteBuilder(
+                    route.id().position(), shares.size() == 1 ? name : name + ".share-" + configs.size());
             share.applyTo(builder);
             boolean isLast = share.weight() == weightLeft;
-            configs.add(builder.match(isLast ? match : match.withChance(new MatchConfig.Chance(share.weight(), weightLeft)))
-                    .limits(limits)
-                    .build());
+            configs.add(
+                    builder.match(isLast ? match : match.withChance(new MatchConfig.Chance(share.weight(), weightLeft)))
+                            .limits(limits)
+                            .build());
             weightLeft -= share.weight();
         }
         return configs;
@@ -204,7 +205,8 @@ final class RouteTranslation {
     }
 
     private TranslatedRoute result(int ruleCount) {
-        String summary = RouteCondition.summary(problems.values().stream().distinct().toList());
+        String summary =
+                RouteCondition.summary(problems.values().stream().distinct().toList());
         boolean isAccepted = problems.isEmpty() || problems.size() < ruleCount;
         RouteCondition accepted = isAccepted
                 ? new RouteCondition(RouteCondition.ACCEPTED, /* isTrue= */ true, "Accepted", "The route is accepted.")

@@ -148,11 +148,12 @@ final class RuleFilterReader {
             throw statusCode.invalid("one of " + RedirectConfig.STATUSES);
         }
         SpecField schemeField = settings.field("scheme");
-        RedirectConfig.Scheme scheme = switch (schemeField.textOr(context.scheme().word())) {
-            case "http" -> RedirectConfig.Scheme.HTTP;
-            case "https" -> RedirectConfig.Scheme.HTTPS;
-            default -> throw schemeField.invalid("http or https");
-        };
+        RedirectConfig.Scheme scheme =
+                switch (schemeField.textOr(context.scheme().word())) {
+                    case "http" -> RedirectConfig.Scheme.HTTP;
+                    case "https" -> RedirectConfig.Scheme.HTTPS;
+                    default -> throw schemeField.invalid("http or https");
+                };
         int wellKnownPort = scheme == RedirectConfig.Scheme.HTTPS ? 443 : 80;
         int port = settings.field("port")
                 .integerOr(schemeField.isPresent() ? wellKnownPort : context.port(), BackendRefs.PORT);

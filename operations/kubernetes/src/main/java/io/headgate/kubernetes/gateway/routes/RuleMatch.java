@@ -24,7 +24,8 @@ record RuleMatch(MatchConfig config, Specificity specificity) {
     private static final Pattern GRPC_NAME = Pattern.compile("[A-Za-z0-9_.]{0,1024}");
 
     /** Keeps a GRPCRoute from taking the other requests of a hostname that it shares with HTTPRoutes. */
-    private static final FieldMatch IS_GRPC = new FieldMatch("content-type", new ValueMatch.Regex("application/grpc.*"));
+    private static final FieldMatch IS_GRPC =
+            new FieldMatch("content-type", new ValueMatch.Regex("application/grpc.*"));
 
     /** Reads an {@code HTTPRouteMatch}. An absent one matches every request. */
     static RuleMatch http(SpecField match) {
