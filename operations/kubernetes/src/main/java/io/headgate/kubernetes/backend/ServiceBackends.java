@@ -137,7 +137,7 @@ public final class ServiceBackends {
                 SourcePosition.wholeFile("URL"), ServicePools.name(origin, options, defaults), options, host, port);
     }
 
-    /** Returns a pool with one endpoint, whose host is untrusted. */
+    /** Returns a pool with one endpoint, whose host is untrusted. The proxy checks each address that it resolves to. */
     private BackendResolution fixed(SourcePosition position, String name, PoolOptions options, String host, int port) {
         String allowed = allowedHost(host);
         if (allowed == null) {
@@ -146,7 +146,7 @@ public final class ServiceBackends {
                     position + " has the host " + ObjectValues.shown(host) + " (expected: " + ALLOWED_HOSTS + ")");
         }
         var endpoint = ServiceEndpoints.endpoint(position, new EndpointAddress(allowed, port), /* drain= */ false);
-        PoolConfig pool = ServicePools.pool(position, name, options, List.of(endpoint));
+        PoolConfig pool = ServicePools.pool(position, name, options, List.of(endpoint.untrusted()));
         return new Resolved(new BackendPool(pool, /* service= */ null, /* portName= */ ""));
     }
 

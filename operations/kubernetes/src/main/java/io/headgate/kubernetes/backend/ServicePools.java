@@ -59,8 +59,15 @@ final class ServicePools {
                 endpoints);
     }
 
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
     private static PoolConfig.Tls tls(PoolOptions.Tls tls) {
-        return new PoolConfig.Tls(TrustedCas.SYSTEM, tls.serverName(), tls.verify(), tls.clientCertificate());
+        return new PoolConfig.Tls(
+                TrustedCas.SYSTEM,
+                tls.serverName(),
+                tls.verify(),
+                tls.clientCertificate(),
+                tls.authorities(),
+                tls.subjectAltNames());
     }
 
     /** Returns {@code base}, followed by a hash of the options unless they are the defaults. */

@@ -72,7 +72,7 @@ public final class TlsSecrets {
                         List.of("headgate.invalid"),
                         Instant.now().minus(Duration.ofDays(1)),
                         Duration.ofDays(3_650));
-                return inMemory(SourcePosition.wholeFile("default certificate"), key);
+                return Certificate.inMemory(SourcePosition.wholeFile("default certificate"), "self-signed", key);
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("cannot generate the default certificate", e);
             }
@@ -130,19 +130,13 @@ public final class TlsSecrets {
             CertifiedKey certified = CertifiedKey.of(key, chain);
             // What the TLS library rejects here would otherwise fail the listener, for all tenants.
             ServerTls.of(List.of(certified), ServerTls.MinVersion.TLS_1_2, /* http2= */ true, /* before= */ null);
-            return inMemory(secret.id().position(), certified);
+            return Certificate.inMemory(secret.id().position(), secret.key().toString(), certified);
         } catch (InvalidKeyException _) {
             throw new InvalidObjectException(KEY, "is not the key of a certificate in " + CHAIN);
         } catch (IOException | RuntimeException _) {
             throw new InvalidObjectException(
                     CHAIN, "cannot be used for TLS (expected: an RSA key, or an ECDSA key on P-256, P-384 or P-521)");
         }
-    }
-
-    /** The paths only name the certificate in the node's status. */
-    private static Certificate inMemory(SourcePosition position, CertifiedKey key) {
-        Path name = Path.of(position.file());
-        return new Certificate(position, name, name, key);
     }
 
     private static PrivateKey privateKey(ClusterObject secret) {

@@ -57,12 +57,19 @@ public final class ListenerBuilder {
 
     /** Returns an https listener that asks clients for certificates, unless {@code clientAuth} is null. */
     public Http https(List<Certificate> certificates, @Nullable ClientAuthConfig clientAuth) {
+        return https(certificates, clientAuth, ListenerConfig.TlsNames.NONE);
+    }
+
+    /** Returns an https listener on which {@code certificates} are for the SNI names that {@code names} lacks. */
+    public Http https(
+            List<Certificate> certificates, @Nullable ClientAuthConfig clientAuth, ListenerConfig.TlsNames names) {
         return http(new Transport.Tls(
                 certificates,
                 ListenerConfig.TlsVersion.TLS_1_2,
                 /* ciphers= */ List.of(),
                 /* groups= */ List.of(),
-                clientAuth));
+                clientAuth,
+                names));
     }
 
     private Http http(Transport transport) {
@@ -92,7 +99,7 @@ public final class ListenerBuilder {
                 CONNECTIONS);
     }
 
-    public Udp udp(String pool) {
-        return new Udp(position, name, bind, pool, Udp.DEFAULT_IDLE, ListenerConfig.DEFAULT_CONNECTIONS);
+    public Udp udp(List<ListenerConfig.Share> shares) {
+        return new Udp(position, name, bind, shares, Udp.DEFAULT_IDLE, ListenerConfig.DEFAULT_CONNECTIONS);
     }
 }
