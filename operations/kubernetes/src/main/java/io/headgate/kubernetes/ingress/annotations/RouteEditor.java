@@ -1,0 +1,89 @@
+package io.headgate.kubernetes.ingress.annotations;
+
+import io.headgate.configuration.filter.auth.AuthCondition;
+import io.headgate.configuration.filter.auth.AuthRule;
+import io.headgate.configuration.model.ActionConfig;
+import io.headgate.configuration.model.HeaderEditsConfig;
+import io.headgate.configuration.model.HeadersConfig;
+import io.headgate.configuration.model.RouteConfig;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a changed copy of a route. Used once, by one thread. */
+final class RouteEditor {
+    private final RouteConfig route;
+    private final List<Record> filters;
+    private final List<String> limits;
+    private ActionConfig action;
+    private HeadersConfig headers;
+
+    RouteEditor(RouteConfig route) {
+        this.route = route;
+        filters = new ArrayList<>(route.filters());
+        limits = new ArrayList<>(route.limits());
+        action = route.action();
+        headers = route.headers();
+    }
+
+    RouteEditor action(ActionConfig replacement) {
+        action = replacement;
+        return this;
+    }
+
+    /** Sets how requests are forwarded, unless the route has no pool. */
+    RouteEditor forwarding(ActionConfig.Forwarding forwarding) {
+        return action(
+                switch (action) {
+                    case ActionConfig.ToPool(var pool, var _) -> new ActionConfig.ToPool(pool, forwarding);
+                    case ActionConfig.Split(var pools, var _) -> new ActionConfig.Split(pools, forwarding);
+                    case ActionConfig.RedirectTo _, ActionConfig.Respond _, ActionConfig.ByFilter _ -> action;
+                });
+    }
+
+    /** Adds the settings of a filter, unless they are null. */
+    RouteEditor filter(@Nullable Record settings) {
+        if (settings != null) {
+            filters.add(settings);
+        }
+        return this;
+    }
+
+    /** Adds a condition that is tested before the route's own. */
+    RouteEditor require(AuthCondition condition) {
+        AuthCondition combined = route.filter(AuthRule.class)
+                .<AuthCondition>map(own -> new AuthCondition.AllOf(List.of(condition, own.condition())))
+                .orElse(condition);
+        filters.removeIf(AuthRule.class::isInstance);
+        return filter(new AuthRule(combined));
+    }
+
+    RouteEditor limits(List<String> names) {
+        limits.addAll(names);
+        return this;
+    }
+
+    RouteEditor setRequestHeaders(List<HeaderEditsConfig.Field> fields) {
+        var edits = new HeaderEditsConfig(fields, List.of(), List.of(), List.of());
+        headers = headers.then(new HeadersConfig(edits, HeaderEditsConfig.NONE, HeaderEditsConfig.NONE));
+        return this;
+    }
+
+    RouteConfig build() {
+        return new RouteConfig(
+                route.source(),
+                route.name(),
+                route.listeners(),
+                route.visibility(),
+                route.match(),
+                action,
+                limits,
+                route.hostLimits(),
+                route.cost(),
+                route.priority(),
+                filters,
+                route.inheritedFilters(),
+                route.filterReferences(),
+                headers);
+    }
+}
