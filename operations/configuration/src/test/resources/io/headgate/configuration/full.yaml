@@ -402,7 +402,8 @@ scaling:
     max-replicas: 10
     replica: { requests: 100 }
     actuator:
-      kubernetes: { namespace: shop, deployment: stock, service: stock, port: http, kubeconfig: cluster.yaml, context: eu }
+      kubernetes:
+        { namespace: shop, deployment: stock, service: stock, port: http, kubeconfig: cluster.yaml, context: eu }
   carts:
     pool: api
     site: west
