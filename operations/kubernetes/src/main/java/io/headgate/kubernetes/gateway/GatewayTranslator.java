@@ -1,0 +1,257 @@
+package io.headgate.kubernetes.gateway;
+
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.kubernetes.backend.BackendPool;
+import io.headgate.kubernetes.cluster.ClusterObject;
+import io.headgate.kubernetes.cluster.ClusterView;
+import io.headgate.kubernetes.cluster.ObjectId;
+import io.headgate.kubernetes.cluster.ObjectKey;
+import io.headgate.kubernetes.cluster.ResourceKind;
+import io.headgate.kubernetes.cluster.ViewCache;
+import io.headgate.kubernetes.gateway.routes.BackendTlsPolicies;
+import io.headgate.kubernetes.translation.ClusterTranslation;
+import io.headgate.kubernetes.translation.ClusterTranslator;
+import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.translation.ObjectNotice;
+import io.headgate.kubernetes.translation.OwnedObject;
+import io.headgate.kubernetes.translation.StatusUpdate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Translates the GatewayClasses of this controller, their Gateways and the routes on them. Confined to one thread. */
+public final class GatewayTranslator implements ClusterTranslator {
+    private static final List<ResourceKind> ROUTE_KINDS = List.of(
+            ResourceKind.HTTP_ROUTE,
+            ResourceKind.GRPC_ROUTE,
+            ResourceKind.TLS_ROUTE,
+            ResourceKind.TCP_ROUTE,
+            ResourceKind.UDP_ROUTE);
+
+    private final ControllerSettings settings;
+    private final RouteBinder binder;
+    private final ViewCache<GatewayKey, ParsedGateway> parsedGateways = new ViewCache<>();
+    private final ViewCache<ServiceKey, GatewayService> services = new ViewCache<>();
+    private final ViewCache<String, PortAssignments> storedPorts = new ViewCache<>();
+
+    private record GatewayKey(ObjectKey gateway, StatusCondition classAccepted) {}
+
+    private record ServiceKey(ObjectKey gateway, Map<GatewayPort, Integer> ports) {}
+
+    public GatewayTranslator(ControllerSettings settings) {
+        this.settings = settings;
+        this.binder = new RouteBinder(settings);
+    }
+
+    @Override
+    public ClusterTranslation translate(ClusterView cluster, Declared declared) {
+        ClusterTranslation translation = new Pass(cluster).translate(declared);
+        binder.evictUnused();
+        parsedGateways.evictUnused();
+        services.evictUnused();
+        return translation;
+    }
+
+    /** The state of one translation. */
+    private final class Pass {
+        private final ClusterView cluster;
+        private final Map<ObjectKey, ParsedGateway> gateways = new LinkedHashMap<>();
+        private final Map<RouteBinder.ListenerKey, List<RouteAttachment>> attachments = new LinkedHashMap<>();
+
+        private final List<ListenerConfig> listeners = new ArrayList<>();
+        private final List<HostConfig> hosts = new ArrayList<>();
+        private final Map<String, BackendPool> pools = new LinkedHashMap<>();
+        private final Map<ObjectId, StatusUpdate> statuses = new LinkedHashMap<>();
+        private final Set<ObjectNotice> notices = new LinkedHashSet<>();
+        private final List<OwnedObject> owned = new ArrayList<>();
+
+        Pass(ClusterView cluster) {
+            this.cluster = cluster;
+        }
+
+        ClusterTranslation translate(Declared declared) {
+            readGateways(readClasses());
+            bindRoutes(declared.limits());
+            reportPolicies();
+            PortAssignments stored =
+                    storedPorts.get(cluster, settings.namespace(), view -> PortAssignments.read(view, settings));
+            PortAssignments next = stored.next(cluster, wantedPorts(stored));
+            next.configMap().ifPresent(owned::add);
+            gateways.forEach((key, gateway) -> {
+                serve(gateway, stored.of(key));
+                publish(gateway, stored.of(key), next.of(key));
+            });
+            return new ClusterTranslation(
+                    listeners,
+                    hosts,
+                    List.copyOf(pools.values()),
+                    /* limits= */ List.of(),
+                    /* authenticators= */ List.of(),
+                    statuses,
+                    List.copyOf(notices),
+                    owned);
+        }
+
+        /** Returns the {@code Accepted} conditions of this controller's classes, by their names. */
+        private Map<String, StatusCondition> readClasses() {
+            Map<String, StatusCondition> classes = new HashMap<>();
+            for (ClusterObject gatewayClass : cluster.all(ResourceKind.GATEWAY_CLASS)) {
+                if (gatewayClass.spec().path("controllerName").asString("").equals(settings.controllerName())) {
+                    var status = GatewayClassStatus.of(gatewayClass);
+                    statuses.put(gatewayClass.id(), status);
+                    classes.put(gatewayClass.key().name(), status.accepted());
+                    if (!status.accepted().isTrue()) {
+                        notices.add(status.accepted().notice(gatewayClass.id(), ObjectNotice.Severity.REJECTED));
+                    }
+                }
+            }
+            return classes;
+        }
+
+        private void readGateways(Map<String, StatusCondition> classes) {
+            for (ClusterObject object : cluster.all(ResourceKind.GATEWAY)) {
+                StatusCondition classAccepted =
+                        classes.get(object.spec().path("gatewayClassName").asString(""));
+                if (classAccepted != null) {
+                    ParsedGateway gateway = parsedGateways.get(
+                            cluster,
+                            new GatewayKey(object.key(), classAccepted),
+                            view -> GatewayReader.read(view, RouteBinder.current(view, object), classAccepted));
+                    gateways.put(object.key(), gateway);
+                    notices.addAll(gateway.notices());
+                }
+            }
+        }
+
+        private void bindRoutes(Set<String> limits) {
+            for (ResourceKind kind : ROUTE_KINDS) {
+                for (ClusterObject route : cluster.all(kind)) {
+                    RouteBinder.BoundRoute bound = binder.bind(cluster, route, gateways, limits);
+                    statuses.put(route.id(), bound.status());
+                    notices.addAll(bound.notices());
+                    bound.attachments()
+                            .forEach((listener, attachment) -> attachments
+                                    .computeIfAbsent(listener, _ -> new ArrayList<>())
+                                    .add(attachment));
+                }
+            }
+        }
+
+        private List<RouteAttachment> attachmentsOf(GatewayListener listener) {
+            return attachments.getOrDefault(
+                    new RouteBinder.ListenerKey(listener.port().gateway(), listener.name()), List.of());
+        }
+
+        /** Gives each BackendTLSPolicy an entry for each Gateway with a route to one of the policy's Services. */
+        private void reportPolicies() {
+            List<ClusterObject> policies = cluster.all(ResourceKind.BACKEND_TLS_POLICY);
+            Map<ObjectKey, Set<ObjectKey>> gatewaysByService = policies.isEmpty() ? Map.of() : gatewaysByService();
+            for (ClusterObject policy : policies) {
+                Set<ObjectKey> ancestors = new TreeSet<>();
+                for (ObjectKey service : BackendTlsPolicies.targets(policy)) {
+                    ancestors.addAll(gatewaysByService.getOrDefault(service, Set.of()));
+                }
+                List<StatusCondition> conditions =
+                        ancestors.isEmpty() ? List.of() : binder.policyConditions(cluster, policy);
+                Map<ParentReference, List<StatusCondition>> entries = new LinkedHashMap<>();
+                ancestors.forEach(gateway -> entries.put(ParentReference.to(gateway), conditions));
+                statuses.put(
+                        policy.id(),
+                        new ParentStatuses(
+                                ParentStatuses.Layout.POLICY, settings.controllerName(), policy.generation(), entries));
+            }
+        }
+
+        private Map<ObjectKey, Set<ObjectKey>> gatewaysByService() {
+            Map<ObjectKey, Set<ObjectKey>> byService = new HashMap<>();
+            attachments.forEach((listener, routes) -> {
+                for (RouteAttachment route : routes) {
+                    for (ObjectKey service : route.rules().services()) {
+                        byService.computeIfAbsent(service, _ -> new HashSet<>()).add(listener.gateway());
+                    }
+                }
+            });
+            return byService;
+        }
+
+        /**
+         * Returns the ports that need a port in the pods. One that has it keeps it while its listeners are invalid, so
+         * that a mistake does not cost a Gateway its Service and its address.
+         */
+        private Set<GatewayPort> wantedPorts(PortAssignments stored) {
+            Set<GatewayPort> wanted = new LinkedHashSet<>();
+            gateways.forEach((key, gateway) -> {
+                for (GatewayListener listener : gateway.listeners()) {
+                    boolean isAccepted =
+                            gateway.accepted().isTrue() && listener.accepted().isTrue();
+                    if (isAccepted || stored.of(key).containsKey(listener.port())) {
+                        wanted.add(listener.port());
+                    }
+                }
+            });
+            return wanted;
+        }
+
+        private void serve(ParsedGateway gateway, Map<GatewayPort, Integer> podPorts) {
+            gateway.ports().forEach((port, ofPort) -> {
+                Integer podPort = podPorts.get(port);
+                if (podPort != null && ofPort.stream().anyMatch(gateway::serves)) {
+                    var merged = new PortListeners(gateway, ofPort, this::attachmentsOf);
+                    listeners.add(merged.listener(settings, podPort));
+                    hosts.addAll(merged.hosts());
+                    pools.putAll(merged.pools());
+                }
+            });
+        }
+
+        /** Adds a Gateway's Service, which leads only to stored ports, and its status. */
+        private void publish(ParsedGateway gateway, Map<GatewayPort, Integer> stored, Map<GatewayPort, Integer> next) {
+            ClusterObject object = gateway.object();
+            GatewayService service = services.get(
+                    cluster,
+                    new ServiceKey(object.key(), stored),
+                    view -> GatewayService.of(view, settings, RouteBinder.current(view, object), stored));
+            owned.addAll(service.objects());
+            StatusCondition obstacle = lastingObstacle(gateway, service, next);
+            if (obstacle != null) {
+                notices.add(obstacle.notice(object.id(), ObjectNotice.Severity.DEGRADED));
+            } else if (service.addresses().isEmpty()) {
+                obstacle = StatusCondition.notProgrammed(
+                        "AddressNotAssigned", "Service " + GatewayService.key(object.key()) + " has no address yet");
+            }
+            Map<String, Integer> attachedRoutes = new HashMap<>();
+            for (GatewayListener listener : gateway.listeners()) {
+                long accepted = attachmentsOf(listener).stream()
+                        .filter(attachment -> attachment.rules().isAccepted())
+                        .count();
+                attachedRoutes.put(listener.name(), (int) accepted);
+            }
+            statuses.put(object.id(), new GatewayStatus(gateway, attachedRoutes, service.addresses(), obstacle));
+        }
+
+        /** Returns a reason why clients cannot reach a Gateway that will not pass without help, or null. */
+        private @Nullable StatusCondition lastingObstacle(
+                ParsedGateway gateway, GatewayService service, Map<GatewayPort, Integer> podPorts) {
+            if (service.conflict() != null) {
+                return StatusCondition.notProgrammed(
+                        "AddressNotAssigned",
+                        service.conflict()
+                                + " exists and does not belong to Headgate. Delete it, or rename the Gateway.");
+            }
+            if (gateway.listeners().stream()
+                    .anyMatch(each -> gateway.serves(each) && !podPorts.containsKey(each.port()))) {
+                return StatusCondition.notProgrammed(
+                        "NoResources", "No port in " + settings.gatewayPorts() + " is free. Widen --gateway-ports.");
+            }
+            return null;
+        }
+    }
+}

@@ -1,0 +1,215 @@
+package io.headgate.kubernetes.gateway;
+
+import io.headgate.configuration.model.ActionConfig;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.HostPattern;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ListenerConfig.NamedCertificate;
+import io.headgate.configuration.model.ListenerConfig.ServerName;
+import io.headgate.configuration.model.ListenerConfig.Share;
+import io.headgate.configuration.model.ListenerConfig.Target;
+import io.headgate.configuration.model.ListenerConfig.TlsNames;
+import io.headgate.configuration.model.MatchConfig;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.kubernetes.backend.BackendPool;
+import io.headgate.kubernetes.gateway.routes.RankedRoute;
+import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.values.ListenerBuilder;
+import io.headgate.kubernetes.values.RouteBuilder;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The listeners of one port of a Gateway, which become one Headgate listener and its hosts.
+ *
+ * <p>A name belongs to the listener with the most specific hostname, and only that listener's routes can match it. A
+ * listener that is not valid keeps its names too, so that its requests never reach the routes of another.
+ */
+final class PortListeners {
+    private static final MatchConfig EVERY_REQUEST =
+            new MatchConfig(MatchConfig.PathMatch.Prefix.ROOT, Set.of(), List.of(), List.of());
+
+    private final ParsedGateway gateway;
+    private final GatewayPort port;
+    private final Map<HostPattern, GatewayListener> listeners = new LinkedHashMap<>();
+    private final Map<String, BackendPool> pools = new LinkedHashMap<>();
+
+    /** The rules by the hostnames of the routes and listeners, oldest route first. */
+    private final Map<HostPattern, List<RouteRules>> byHostname = new LinkedHashMap<>();
+
+    /**
+     * Distributes the routes among the hostnames.
+     *
+     * @param listeners at least one is valid, so their protocols do not conflict
+     * @param attachments returns the routes of a listener, oldest first within each kind
+     */
+    PortListeners(
+            ParsedGateway gateway,
+            List<GatewayListener> listeners,
+            Function<GatewayListener, List<RouteAttachment>> attachments) {
+        this.gateway = gateway;
+        this.port = listeners.getFirst().port();
+        for (GatewayListener listener : listeners) {
+            this.listeners.put(listener.hostname(), listener);
+            byHostname.put(listener.hostname(), new ArrayList<>());
+        }
+        for (GatewayListener listener : listeners) {
+            if (listener.isValid()) {
+                attachments.apply(listener).forEach(attachment -> add(listener, attachment));
+            }
+        }
+    }
+
+    private void add(GatewayListener listener, RouteAttachment attachment) {
+        for (HostPattern hostname : attachment.hostnames()) {
+            if (owner(hostname).name().equals(listener.name())) {
+                byHostname.computeIfAbsent(hostname, _ -> new ArrayList<>()).add(attachment.rules());
+            }
+        }
+        attachment
+                .rules()
+                .pools()
+                .forEach(pool -> pools.putIfAbsent(pool.config().name(), pool));
+    }
+
+    /** Returns the listener with the most specific hostname among those that cover {@code hostname}. */
+    private GatewayListener owner(HostPattern hostname) {
+        if (listeners.size() == 1) {
+            return listeners.values().iterator().next();
+        }
+        for (HostPattern covering : Hostnames.covering(hostname)) {
+            GatewayListener listener = listeners.get(covering);
+            if (listener != null) {
+                return listener;
+            }
+        }
+        throw new IllegalArgumentException("hostname: " + hostname + " (expected: one that a listener covers)");
+    }
+
+    private boolean has(ListenerProtocol protocol) {
+        return listeners.values().stream().anyMatch(listener -> listener.protocol() == protocol);
+    }
+
+    /** Returns the pools of the routes, by their names. */
+    Map<String, BackendPool> pools() {
+        return pools;
+    }
+
+    ListenerConfig listener(ControllerSettings settings, int podPort) {
+        var builder = new ListenerBuilder(settings, position(), port.listenerName(), podPort);
+        if (has(ListenerProtocol.HTTP)) {
+            return builder.http().withExternalPort(port.number());
+        }
+        if (has(ListenerProtocol.HTTPS)) {
+            var names = new TlsNames(certificates(), passthrough(), /* isolated= */ true);
+            return builder.https(List.of(), gateway.clientAuth().get(port.number()), names)
+                    .withExternalPort(port.number());
+        }
+        if (has(ListenerProtocol.TLS)) {
+            return builder.tcp(new Target.ByServerName(passthrough(), /* otherwise= */ null));
+        }
+        List<Share> shares = shares(Hostnames.ANY);
+        return port.isUdp() ? builder.udp(shares) : builder.tcp(new Target.Split(shares));
+    }
+
+    private List<NamedCertificate> certificates() {
+        return listeners.values().stream()
+                .filter(listener -> listener.protocol() == ListenerProtocol.HTTPS)
+                .map(listener ->
+                        new NamedCertificate(listener.hostname(), listener.isValid() ? listener.keys() : List.of()))
+                .toList();
+    }
+
+    private List<ServerName> passthrough() {
+        if (!has(ListenerProtocol.TLS)) {
+            return List.of();
+        }
+        return byHostname.keySet().stream()
+                .filter(hostname -> owner(hostname).protocol() == ListenerProtocol.TLS)
+                .map(hostname -> new ServerName(hostname, shares(hostname)))
+                .toList();
+    }
+
+    /** Returns the backends of the oldest route, which gets all clients of a hostname or a port at layer 4. */
+    private List<Share> shares(HostPattern hostname) {
+        List<RouteRules> routes = byHostname.getOrDefault(hostname, List.of());
+        return routes.isEmpty() ? List.of() : routes.getFirst().shares();
+    }
+
+    /** Returns a host for each hostname, and one that responds with 404 to all other names. None at layer 4. */
+    List<HostConfig> hosts() {
+        if (!has(ListenerProtocol.HTTP) && !has(ListenerProtocol.HTTPS)) {
+            return List.of();
+        }
+        Map<HostPattern, List<RouteConfig>> sorted = new LinkedHashMap<>();
+        byHostname.forEach((hostname, rules) -> sorted.put(hostname, inOrder(rules)));
+        String listenerName = port.listenerName();
+        SourcePosition position = position();
+        List<HostConfig> hosts = new ArrayList<>();
+        for (HostPattern hostname : sorted.keySet()) {
+            hosts.add(host(position, listenerName, hostname, withFallbacks(hostname, sorted)));
+        }
+        if (!sorted.containsKey(Hostnames.ANY)) {
+            hosts.add(host(position, listenerName, Hostnames.ANY, List.of()));
+        }
+        return hosts;
+    }
+
+    /** Sorts the routes of one hostname. A route that has several hostnames with the same intersection occurs once. */
+    private static List<RouteConfig> inOrder(List<RouteRules> rules) {
+        List<RankedRoute> ranked = new ArrayList<>();
+        rules.forEach(each -> ranked.addAll(each.routes()));
+        ranked.sort(RankedRoute.ORDER);
+        Map<String, RouteConfig> byName = LinkedHashMap.newLinkedHashMap(ranked.size());
+        ranked.forEach(route -> byName.putIfAbsent(route.config().name(), route.config()));
+        return List.copyOf(byName.values());
+    }
+
+    /** Returns the routes of a hostname, followed by those of the less specific hostnames of the same listener. */
+    private List<RouteConfig> withFallbacks(HostPattern hostname, Map<HostPattern, List<RouteConfig>> sorted) {
+        Map<String, RouteConfig> byName = new LinkedHashMap<>();
+        for (HostPattern covering : Hostnames.covering(hostname)) {
+            List<RouteConfig> routes = sorted.getOrDefault(covering, List.of());
+            routes.forEach(route -> byName.putIfAbsent(route.name(), route));
+            // Nothing is reached behind a route for all requests, which most hostnames end with.
+            boolean isExhaustive = !routes.isEmpty() && routes.getLast().match().equals(EVERY_REQUEST);
+            if (isExhaustive || listeners.containsKey(covering)) {
+                break;
+            }
+        }
+        return List.copyOf(byName.values());
+    }
+
+    private static HostConfig host(
+            SourcePosition position, String listenerName, HostPattern hostname, List<RouteConfig> routes) {
+        return new HostConfig(
+                position,
+                hostname,
+                /* aliases= */ List.of(),
+                List.of(listenerName),
+                /* tls= */ null,
+                /* dns= */ null,
+                HostConfig.RouteOrder.FILE,
+                /* strictPaths= */ true,
+                routes.isEmpty() ? List.of(notFound(position)) : routes,
+                /* pools= */ List.of(),
+                /* qualifier= */ listenerName,
+                /* oneLabelWildcards= */ false);
+    }
+
+    private static RouteConfig notFound(SourcePosition position) {
+        return new RouteBuilder(position, "not-found")
+                .match(EVERY_REQUEST)
+                .action(ActionConfig.Respond.error(404, "no-route"))
+                .build();
+    }
+
+    private SourcePosition position() {
+        return gateway.object().id().position();
+    }
+}
