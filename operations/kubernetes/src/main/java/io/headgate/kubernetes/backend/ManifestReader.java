@@ -86,6 +86,7 @@ public final class ManifestReader {
     private void readDocuments(String text) throws InvalidManifestException {
         LoadSettings settings = LoadSettings.builder()
                 .setSchema(new CoreSchema())
+                .setAllowNonScalarKeys(true) // to reject them later, with their line
                 .setCodePointLimit(Integer.MAX_VALUE)
                 .setMaxAliasesForCollections(MAX_ALIASED_NODES)
                 .build();

@@ -147,6 +147,9 @@ public final class TlsSecrets {
         } catch (IOException | RuntimeException _) {
             throw new InvalidObjectException(KEY, "is invalid (expected: a private key in PEM, without a passphrase)");
         }
+        if (!List.of("RSA", "EC").contains(key.getAlgorithm())) {
+            throw new InvalidObjectException(KEY, "has the type " + key.getAlgorithm() + " (expected: RSA or ECDSA)");
+        }
         if (key instanceof RSAKey rsa && !RSA_BITS.contains(rsa.getModulus().bitLength())) {
             throw new InvalidObjectException(
                     KEY, "is an RSA key of " + rsa.getModulus().bitLength() + " bits (expected: " + RSA_BITS + ")");

@@ -13,7 +13,10 @@ import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -81,6 +84,25 @@ class TlsSecretsTest {
                 chain,
                 Manifests.certificate("shop.test").keyPem(),
                 "tls.key is not the key of a certificate in tls.crt");
+    }
+
+    @Test
+    void keysAreRsaOrEcdsa() throws Exception {
+        KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
+        rsa.initialize(2_048);
+        KeyPair pair = rsa.generateKeyPair();
+        X509Certificate leaf = CertificateIssuer.create("ca", Instant.now(), Duration.ofDays(1))
+                .certifyServer("shop.test", pair.getPublic(), Instant.now(), Duration.ofDays(1));
+        CertifiedKey certified = CertifiedKey.of(pair.getPrivate(), List.of(leaf));
+        PrivateKey edwards =
+                KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate();
+
+        assertThat(served(read(certified.certificatesPem(), certified.keyPem())).leaf())
+                .isEqualTo(leaf);
+        assertInvalid(
+                certified.certificatesPem(),
+                CertifiedKey.ofMatching(edwards, List.of(leaf)).keyPem(),
+                "tls.key has the type EdDSA (expected: RSA or ECDSA)");
     }
 
     @Test

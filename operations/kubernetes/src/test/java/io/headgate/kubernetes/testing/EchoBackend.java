@@ -3,6 +3,7 @@ package io.headgate.kubernetes.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.pki.CertifiedKey;
+import io.headgate.testkit.FreePorts;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -33,7 +34,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Queue;
@@ -77,22 +77,23 @@ public final class EchoBackend implements AutoCloseable {
                         .sslProvider(SslProvider.JDK)
                         .applicationProtocolConfig(TestbedRequest.alpn("h2", "http/1.1"))
                         .build();
-        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        // Not an ephemeral port, which another test could get after this backend has closed it.
+        InetSocketAddress address = FreePorts.nextAddress();
         Channel server = (protocol == Protocol.UDP
                         ? new Bootstrap()
                                 .group(loops)
                                 .channel(NioDatagramChannel.class)
                                 .handler(new DatagramEcho())
-                                .bind(anyPort)
+                                .bind(address)
                         : new ServerBootstrap()
                                 .group(loops)
                                 .channel(NioServerSocketChannel.class)
                                 .childHandler(initializer(channel -> accept(channel, protocol, tls)))
-                                .bind(anyPort))
+                                .bind(address))
                 .syncUninterruptibly()
                 .channel();
         channels.add(server);
-        port = ((InetSocketAddress) server.localAddress()).getPort();
+        port = address.getPort();
     }
 
     static ChannelInitializer<Channel> initializer(Consumer<Channel> setUp) {
