@@ -8,6 +8,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
@@ -163,6 +164,7 @@ public final class TestbedRequest {
      */
     public Reply send() throws IOException, InterruptedException {
         SslHandler tls = isTls ? new SslHandler(engine()) : null;
+        var reply = new CompletableFuture<Reply>();
         var connecting = new Bootstrap()
                 .group(loops)
                 .channel(NioSocketChannel.class)
@@ -170,44 +172,42 @@ public final class TestbedRequest {
                     if (tls != null) {
                         channel.pipeline().addLast(tls);
                     }
+                    if (isHttp2) {
+                        channel.pipeline()
+                                .addLast(
+                                        Http2FrameCodecBuilder.forClient()
+                                                .gracefulShutdownTimeoutMillis(0)
+                                                .build(),
+                                        new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()),
+                                        new Receiver(reply, tls));
+                    } else {
+                        receive(channel, new HttpClientCodec(), new Receiver(reply, tls));
+                    }
                 }))
                 .connect(address);
         Channel connection = connecting.channel();
         try {
             await(connecting);
-            X509Certificate certificate = null;
             if (tls != null) {
                 await(tls.handshakeFuture());
-                certificate = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
             }
-            var receiver = new Receiver(certificate);
-            connection.closeFuture().addListener(_ -> receiver.fail(new IOException("closed without a response")));
-            Channel channel = isHttp2 ? openStream(connection) : connection;
-            channel.pipeline()
-                    .addLast(
-                            isHttp2
-                                    ? new Http2StreamFrameToHttpObjectCodec(/* isServer= */ false)
-                                    : new HttpClientCodec(),
-                            new HttpObjectAggregator(EchoBackend.MAX_BODY_BYTES),
-                            receiver);
+            Channel channel = connection;
+            if (isHttp2) {
+                channel = await(new Http2StreamChannelBootstrap(connection).open());
+                receive(
+                        channel,
+                        new Http2StreamFrameToHttpObjectCodec(/* isServer= */ false),
+                        new Receiver(reply, tls));
+            }
             channel.writeAndFlush(request());
-            return await(receiver.reply);
+            return await(reply);
         } finally {
             connection.close();
         }
     }
 
-    private static Channel openStream(Channel connection) throws IOException, InterruptedException {
-        await(connection
-                .eventLoop()
-                .submit(() -> connection
-                        .pipeline()
-                        .addLast(
-                                Http2FrameCodecBuilder.forClient()
-                                        .gracefulShutdownTimeoutMillis(0)
-                                        .build(),
-                                new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()))));
-        return await(new Http2StreamChannelBootstrap(connection).open());
+    private static void receive(Channel channel, ChannelHandler codec, Receiver receiver) {
+        channel.pipeline().addLast(codec, new HttpObjectAggregator(EchoBackend.MAX_BODY_BYTES), receiver);
     }
 
     private FullHttpRequest request() {
@@ -249,19 +249,20 @@ public final class TestbedRequest {
     }
 
     private static final class Receiver extends SimpleChannelInboundHandler<FullHttpResponse> {
-        private final CompletableFuture<Reply> reply = new CompletableFuture<>();
-        private final @Nullable X509Certificate certificate;
+        private final CompletableFuture<Reply> reply;
+        private final @Nullable SslHandler tls;
 
-        Receiver(@Nullable X509Certificate certificate) {
-            this.certificate = certificate;
+        Receiver(CompletableFuture<Reply> reply, @Nullable SslHandler tls) {
+            this.reply = reply;
+            this.tls = tls;
         }
 
-        void fail(Throwable cause) {
+        private void fail(Throwable cause) {
             reply.completeExceptionally(cause);
         }
 
         @Override
-        protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
+        protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) throws IOException {
             if (response.decoderResult().isFailure()) {
                 fail(Objects.requireNonNull(response.decoderResult().cause()));
             } else if (response.status().code() != 100) {
@@ -269,7 +270,9 @@ public final class TestbedRequest {
                         response.status().code(),
                         response.headers().copy(),
                         response.content().toString(UTF_8),
-                        certificate));
+                        tls == null
+                                ? null
+                                : (X509Certificate) tls.engine().getSession().getPeerCertificates()[0]));
             }
         }
 

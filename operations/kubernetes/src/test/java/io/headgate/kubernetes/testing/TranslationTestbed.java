@@ -68,7 +68,7 @@ public final class TranslationTestbed implements AutoCloseable {
 
     private final ClusterTranslator translator;
     private final ClusterState cluster = new ClusterState();
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<EchoBackend> backends = new ArrayList<>();
     private final Map<String, InetSocketAddress> addresses = new HashMap<>();
