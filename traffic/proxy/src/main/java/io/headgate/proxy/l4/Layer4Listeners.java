@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The TCP and UDP listeners of one worker, and the relays of its HTTPS listeners. Confined to that worker's event loop. */
+/** The TCP and UDP listeners of one worker, and the relays of its HTTPS listeners. Confined to its event loop. */
 public final class Layer4Listeners {
     private final ProxyWorker worker;
     private Map<String, TcpWorkerListener> tcp = Map.of();

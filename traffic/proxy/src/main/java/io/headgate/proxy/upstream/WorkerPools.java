@@ -77,18 +77,22 @@ public final class WorkerPools {
 
     /** Switches to the pools of a new configuration, and returns the names of those that were removed. */
     public Set<String> adopt(List<Pool> next, long nowNanos) {
-        Map<String, WorkerPool> old = new HashMap<>(pools);
-        pools.clear();
         List<WorkerPool> changed = new ArrayList<>();
         for (Pool pool : next) {
-            WorkerPool workerPool = old.remove(pool.name());
+            WorkerPool workerPool = pools.get(pool.name());
             if (workerPool == null) {
                 workerPool = new WorkerPool(this, pool, nowNanos);
+                pools.put(pool.name(), workerPool);
                 changed.add(workerPool);
             } else if (workerPool.adopt(pool, nowNanos)) {
                 changed.add(workerPool);
             }
-            pools.put(pool.name(), workerPool);
+        }
+        Map<String, WorkerPool> old = new HashMap<>();
+        if (pools.size() > next.size()) {
+            old.putAll(pools);
+            next.forEach(pool -> old.remove(pool.name()));
+            old.keySet().forEach(pools::remove);
         }
         for (WorkerPool pool : changed) {
             for (int i = 0; i < pool.size(); i++) {
@@ -96,7 +100,9 @@ public final class WorkerPools {
             }
         }
         old.values().forEach(WorkerPool::retire);
-        dropUnconfiguredStats(changed, old.keySet());
+        if (!changed.isEmpty() || !old.isEmpty()) {
+            dropUnconfiguredStats(changed, old.keySet());
+        }
         return old.keySet();
     }
 
@@ -110,13 +116,13 @@ public final class WorkerPools {
                     pool.name(),
                     pool.endpoints().stream().map(Pool.Endpoint::id).collect(Collectors.toSet()));
         }
-        endpointStats.forEach((key, stats) -> {
-            Set<String> configured = endpoints.get(key.pool());
+        endpointStats.entrySet().removeIf(entry -> {
+            Set<String> configured = endpoints.get(entry.getKey().pool());
             if (configured != null) {
-                stats.configured = configured.contains(key.endpoint());
+                entry.getValue().configured = configured.contains(entry.getKey().endpoint());
             }
+            return entry.getValue().gone();
         });
-        endpointStats.values().removeIf(EndpointStats::gone);
     }
 
     /** Returns null if no pool of that name is configured. */
