@@ -263,12 +263,16 @@ final class AuthRuleTest {
 
     @Test
     void anAuthenticatorServesItsOwnPathsOnEveryRouteOfItsHosts() throws Exception {
-        testbed.serve(configuration("One", """
-                localhost:
-                  routes:
-                    - { match: { path: /admin }, pool: app, auth: a }
-                    - { pool: app }
-                """));
+        testbed.serve("""
+                authenticators:
+                  a: { oidc: { issuer: "https://a.example", client-id: app, client-secret-file: users } }
+                  b: { oidc: { issuer: "https://b.example", client-id: app, client-secret-file: users } }
+                hosts:
+                  localhost:
+                    routes:
+                      - { match: { path: /admin }, pool: app, auth: a }
+                      - { pool: app }
+                """);
         assertThat(status("/callback/a")).isEqualTo(204);
         assertThat(status("/callback/b")).isEqualTo(200);
     }

@@ -102,9 +102,13 @@ public final class AuthTestbed implements AutoCloseable {
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
-        proxy.swap(compiler.compile(valid.frontDoor(), ++revision));
-        authenticators.adopt(valid.frontDoor());
+        serve(valid.frontDoor());
         return valid.frontDoor();
+    }
+
+    public void serve(Configuration configuration) throws Exception {
+        proxy.swap(compiler.compile(configuration, ++revision));
+        authenticators.adopt(configuration);
     }
 
     /** Reads what {@link #serve} would serve. */

@@ -138,7 +138,7 @@ final class ConfigReaderTest {
         assertThat(pg.headTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(pg.idleTimeout()).isEqualTo(Duration.ofHours(1));
         var dns = (ListenerConfig.Udp) frontDoor.listeners().get(2);
-        assertThat(dns.pool()).isEqualTo("names");
+        assertThat(dns.pools()).containsExactly("names");
         assertThat(dns.idleTimeout()).isEqualTo(Duration.ofSeconds(30));
         var tls = (ListenerConfig.Tcp) frontDoor.listeners().get(3);
         assertThat(tls.pools()).containsExactly("db", "web");

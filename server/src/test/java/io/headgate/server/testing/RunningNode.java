@@ -182,7 +182,7 @@ public final class RunningNode implements AutoCloseable {
             case ListenerConfig.Kernel kernel -> kernel;
             case ListenerConfig.Udp udp ->
                 new ListenerConfig.Udp(
-                        udp.source(), udp.name(), anyPort(udp.bind()), udp.pool(), udp.idleTimeout(), udp.sessions());
+                        udp.source(), udp.name(), anyPort(udp.bind()), udp.shares(), udp.idleTimeout(), udp.sessions());
         };
     }
 

@@ -13,7 +13,8 @@ public interface Authenticator extends AutoCloseable {
 
     /**
      * Responds to a request for one of its own paths, such as a login callback; null for any other. Called before a
-     * route's rule is evaluated, on every route of a host that uses this authenticator.
+     * route's rule is evaluated, on every route of a host that uses this authenticator, if its configuration
+     * {@code hasOwnPaths()}.
      */
     default @Nullable AuthDecision intercept(FilterContext request) {
         return null;

@@ -5,6 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.auth.AuthTestbed;
+import io.headgate.configuration.auth.ForwardAuthConfig;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.NamedObjects;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.proxy.template.Template;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -13,11 +18,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the proxy between a client, a mock authentication service and an endpoint. */
 final class ForwardAuthTest {
@@ -91,6 +98,53 @@ final class ForwardAuthTest {
 
             service.respond(200, "", "Remote-Groups: not-admins");
             assertThat(bed.get("/").statusCode()).isEqualTo(403);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"POST", "HEAD"})
+    void theServiceIsAskedWithTheMethodAndIts401LeadsToTheSignInPage(String method) throws Exception {
+        try (var bed = new AuthTestbed(directory, Version.HTTP_2)) {
+            Configuration read = bed.serve(service.configuration("path: /check, client-headers: [set-cookie]") + HOSTS);
+            var sso = (ForwardAuthConfig) read.all(ObjectKind.AUTHENTICATORS).getFirst();
+            var changed = new ForwardAuthConfig(
+                    sso.name(),
+                    sso.pool(),
+                    sso.path(),
+                    sso.host(),
+                    sso.responses(),
+                    sso.requestHeaders(),
+                    sso.userHeader(),
+                    sso.copyHeaders(),
+                    sso.clientHeaders(),
+                    sso.timeout(),
+                    method,
+                    Template.parse("https://login.example/?rd=${encoded-uri}", Template.Kind.LOCATION));
+            bed.serve(new Configuration(
+                    read.source(),
+                    new NamedObjects(Map.of(ObjectKind.AUTHENTICATORS, List.of(changed))),
+                    read.admin(),
+                    read.sql(),
+                    read.accessLog(),
+                    read.announce(),
+                    read.drain(),
+                    read.tunnelDrain(),
+                    read.dns(),
+                    read.listeners(),
+                    read.hosts(),
+                    read.pools()));
+            service.respondWith("HTTP/1.1 401 No\r\nSet-Cookie: s=1\r\nContent-Length: 2\r\n\r\n"
+                    + (method.equals("HEAD") ? "" : "no"));
+
+            HttpResponse<String> response = bed.get("/a%20b?c=d&e");
+
+            assertThat(response.statusCode()).isEqualTo(302);
+            assertThat(response.headers().allValues("location"))
+                    .containsExactly("https://login.example/?rd=%2Fa%2520b%3Fc%3Dd%26e");
+            assertThat(response.headers().allValues("set-cookie")).containsExactly("s=1");
+            assertThat(service.lastRequest().head()).startsWith(method + " /check HTTP/1.1");
+            assertThat(service.lastRequest().values("content-length"))
+                    .isEqualTo(method.equals("POST") ? List.of("0") : List.of());
         }
     }
 

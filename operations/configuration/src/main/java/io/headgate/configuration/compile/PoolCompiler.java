@@ -140,7 +140,7 @@ final class PoolCompiler {
         return contexts.load(verification, settings.serverName(), clientKey, protocol);
     }
 
-    /** Returns whether compiling {@code config} again would give the same pool. CA files may change while it does not. */
+    /** Returns whether compiling {@code config} again would give the same pool, as its CA files are unchanged. */
     static boolean isCurrent(Pool pool, PoolConfig config, UpstreamTlsLoader contexts) throws IOException {
         if (pool.tls() != null
                 && config.tls() != null

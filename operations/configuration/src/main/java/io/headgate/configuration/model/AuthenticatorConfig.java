@@ -12,7 +12,7 @@ public interface AuthenticatorConfig {
     /** Returns the key that selects the method, such as {@code basic}. */
     String method();
 
-    /** Returns whether it may respond on paths of its own, such as a callback, on every route of a host that uses it. */
+    /** Returns whether it serves paths of its own, such as a callback, on every route of a host that uses it. */
     default boolean hasOwnPaths() {
         return true;
     }

@@ -13,6 +13,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.util.Locale;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -94,7 +95,7 @@ final class TlsTestClient implements AutoCloseable {
     }
 
     private static String header(StringBuilder head, String prefix) {
-        int start = head.indexOf(prefix);
+        int start = head.toString().toLowerCase(Locale.ROOT).indexOf(prefix);
         return start < 0 ? "" : head.substring(start + prefix.length(), head.indexOf("\r", start));
     }
 

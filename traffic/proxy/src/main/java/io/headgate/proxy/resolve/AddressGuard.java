@@ -33,7 +33,7 @@ final class AddressGuard {
         return LookupResult.nothing(
                 name + " resolves to " + AddressText.of(found.addresses().getFirst())
                         + " (expected: an address that is not loopback, link-local, unspecified, multicast"
- + " or this machine's)");
+                        + " or this machine's)");
     }
 
     private @Nullable List<InetAddress> allowed(@Nullable List<InetAddress> addresses) {
