@@ -30,7 +30,7 @@ public record PoolOptions(
             /* tls= */ null,
             new BalancingPolicyConfig.RoundRobin(),
             /* persistence= */ null,
-            PoolConfig.Timeouts.DEFAULT.connect(),
+            Duration.ofSeconds(5), // as in ingress-nginx and Envoy
             /* usesClusterIp= */ false);
 
     /** For routes that forward bytes or datagrams, to which {@code appProtocol} means nothing. */
