@@ -29,6 +29,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-importer</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-failover</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-sandbox</artifactId></dependency>

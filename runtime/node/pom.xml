@@ -33,6 +33,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-systables</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-drill</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId></dependency>

@@ -16,6 +16,7 @@ import io.headgate.node.config.MemberConfig;
 import io.headgate.node.config.NodeConfigWatcher;
 import io.headgate.node.config.NodeFile;
 import io.headgate.node.config.SecretFile;
+import io.headgate.node.kubernetes.KubernetesSettings;
 import io.headgate.pki.PrivateFiles;
 import io.headgate.process.ControlQueue;
 import io.headgate.process.ControlQueue.Order;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -46,7 +48,8 @@ import picocli.CommandLine.ParseResult;
  * {@code headgate run FILE}: serves until SIGTERM or SIGINT, then drains. It reloads the file atomically on SIGHUP and
  * when the file, or a certificate or key that it names, changes. A file with a {@code store} or {@code member} section
  * holds only local settings, and the rest comes from the shared configuration. {@link NodeRuntime} runs the node, or
- * {@link WitnessNode} if it only hosts the store.
+ * {@link WitnessNode} if it only hosts the store. With {@code --kubernetes} the node also serves a cluster's Ingresses
+ * and Gateways, and the file is optional.
  */
 public final class RunCommand {
     private final CommandSpec spec;
@@ -69,10 +72,9 @@ public final class RunCommand {
         spec.addPositional(PositionalParamSpec.builder()
                 .paramLabel("FILE")
                 .index("0")
-                .arity("1")
-                .required(true)
+                .arity("0..1")
                 .type(Path.class)
-                .description("The configuration file.")
+                .description("The configuration file; optional with --kubernetes.")
                 .build());
         CommandSpecs.add(
                 spec,
@@ -107,6 +109,7 @@ public final class RunCommand {
                         "Data directory for state that survives restarts, such as the secret for sticky"
                                 + " session cookies (default: $STATE_DIRECTORY, or else headgate in $XDG_STATE_HOME or"
                                 + " ~/.local/state)."));
+        KubernetesOptions.addTo(spec);
         spec.addOption(OptionSpec.builder("--rehearsal")
                 .hidden(true)
                 .description("Replace every issuer with the local CA. Rehearsals start their proxy with this.")
@@ -117,7 +120,12 @@ public final class RunCommand {
     private int call() throws InterruptedException {
         ServiceLoaderWarmup.readJars();
         ParseResult given = spec.commandLine().getParseResult();
-        Path file = given.matchedPositionalValue(0, Path.of(""));
+        boolean isController = KubernetesOptions.isEnabled(spec);
+        if (!isController && !given.hasMatchedPositional(0)) {
+            throw new MissingParameterException(
+                    spec.commandLine(), spec.positionalParameters().getFirst(), "Missing required parameter: 'FILE'");
+        }
+        Path file = given.matchedPositionalValue(0, NodeRuntime.Settings.NO_FILE);
         int workers = given.matchedOptionValue("--workers", Runtime.getRuntime().availableProcessors());
         String site = given.matchedOptionValue("--site", null);
         Path roundTrips = given.matchedOptionValue("--round-trips", null);
@@ -145,8 +153,19 @@ public final class RunCommand {
         if (workers < 1 || workers > 1024) {
             throw new ParameterException(spec.commandLine(), "--workers: " + workers + " (expected: 1..1024)");
         }
+        if (isController && own != null && !own.atStart().isEdge()) {
+            return CommandError.say(
+                    spec, file + ": this node only hosts the store, so it cannot run with --kubernetes");
+        }
+        KubernetesSettings kubernetes;
+        try {
+            kubernetes = isController ? new KubernetesOptions.Reader(spec).settings() : null;
+        } catch (IOException e) {
+            return CommandError.say(spec, "cannot access Kubernetes: " + e.getMessage());
+        }
         var settings = new NodeRuntime.Settings(
                 file,
+                kubernetes,
                 workers,
                 given.matchedOptionValue("--transport", IoTransport.AUTO),
                 site,

@@ -26,6 +26,10 @@ public final class StatusText {
         RowCells status = RowCells.of(NodeStatus.RELATION, json);
         var text = new StringBuilder();
         head(text, status);
+        RowCells kubernetes = status.part("kubernetes");
+        if (kubernetes != null) {
+            kubernetes(text, kubernetes);
+        }
         List<RowCells> listeners = status.rows("listeners");
         section(text, "LISTENERS", TextTable.of(listeners, ListenerRow.LAYER_7));
         section(text, "LAYER 4", TextTable.of(listeners, ListenerRow.LAYER_4));
@@ -127,6 +131,20 @@ public final class StatusText {
             line(text, "REJECTED at " + seconds(rejected, "time") + ":");
             rejected.texts("problems").forEach(problem -> line(text, "  " + problem));
         }
+    }
+
+    private static void kubernetes(StringBuilder text, RowCells kubernetes) {
+        String leader = kubernetes.flag("isLeader")
+                ? "this replica is the leader"
+                : kubernetes.has("leader") ? "the leader is " + kubernetes.text("leader") : "no leader is known";
+        text.append("\nKUBERNETES\n");
+        line(
+                text,
+                kubernetes.text("server") + ": " + (kubernetes.flag("isSynced") ? "synced" : "NOT SYNCED YET") + "; "
+                        + leader);
+        kubernetes.texts("problems").forEach(problem -> line(text, "PROBLEM: " + problem));
+        text.append(TextTable.of(kubernetes.rows("kinds")).render());
+        section(text, "KUBERNETES OBJECTS WITH PROBLEMS", TextTable.of(kubernetes.rows("notices")));
     }
 
     private static void shared(StringBuilder text, RowCells shared) {

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.read.TopLevelReader;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.tls.CertificateReview;
 import io.headgate.configuration.tls.DefaultListeners;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
@@ -52,18 +53,31 @@ public final class ConfigReader {
 
     /** As above, for a node whose data directory is known. */
     static ConfigResult read(Path file, ExposurePolicy policy, Consumer<Path> opening, ConfigCache accepted) {
+        return read(file, policy, Scope.COMPLETE, opening, accepted);
+    }
+
+    static ConfigResult read(
+            Path file, ExposurePolicy policy, Scope scope, Consumer<Path> opening, ConfigCache accepted) {
         String name = file.toString();
         opening.accept(file);
-        return attempt(name, accepted, () -> readFile(file, policy, opening, accepted));
+        return attempt(name, accepted, () -> readFile(file, policy, scope, opening, accepted));
+    }
+
+    /** Returns a configuration without listeners in which every setting has its default. */
+    static ConfigResult readDefaults() {
+        var problems = new ProblemCollector();
+        var files = new ReferencedFiles(Path.of("").toAbsolutePath(), Instant.now(), _ -> {}, new ConfigCache());
+        return read(YamlReader.read("defaults", "{}", problems), files, Scope.BASE, problems);
     }
 
     private static ConfigResult readFile(
-            Path file, ExposurePolicy policy, Consumer<Path> opening, ConfigCache accepted) {
+            Path file, ExposurePolicy policy, Scope scope, Consumer<Path> opening, ConfigCache accepted) {
         var problems = new ProblemCollector();
         YamlNode root = YamlReader.read(file, problems);
         Path folder = file.toAbsolutePath().normalize().getParent();
         Path base = folder == null ? Path.of("").toAbsolutePath() : folder;
-        return read(root, new ReferencedFiles(base, Instant.now(), opening, accepted).exposing(policy), problems);
+        return read(
+                root, new ReferencedFiles(base, Instant.now(), opening, accepted).exposing(policy), scope, problems);
     }
 
     private static ConfigResult attempt(String name, ConfigCache accepted, Callable<ConfigResult> reading) {
@@ -97,24 +111,26 @@ public final class ConfigReader {
 
     private static ConfigResult read(String name, String text, ReferencedFiles files) {
         var problems = new ProblemCollector();
-        return read(YamlReader.read(name, text, problems), files, problems);
+        return read(YamlReader.read(name, text, problems), files, Scope.COMPLETE, problems);
     }
 
     /** Reads a document whose parts may come from several places. */
     public static ConfigResult read(YamlNode root, ReferencedFiles files) {
         // Callers use the same files for several documents, and each needs a guard of its own.
         ReferencedFiles guarded = files.exposing(files.exposure().policy());
-        return attempt(root.at().file(), files.accepted(), () -> read(root, guarded, new ProblemCollector()));
+        return attempt(
+                root.at().file(), files.accepted(), () -> read(root, guarded, Scope.COMPLETE, new ProblemCollector()));
     }
 
     /** @param root null: it could not be read, as the problems say */
-    private static ConfigResult read(@Nullable YamlNode root, ReferencedFiles files, ProblemCollector problems) {
+    private static ConfigResult read(
+            @Nullable YamlNode root, ReferencedFiles files, Scope scope, ProblemCollector problems) {
         if (root == null) {
             return new ConfigResult.Invalid(problems.sorted());
         }
         var document = new YamlValue(
                 root instanceof YamlNode.Mapping mapping ? DefaultListeners.addTo(mapping) : root, "", problems);
-        Configuration frontDoor = document.object(new TopLevelReader(files)::read);
+        Configuration frontDoor = document.object(new TopLevelReader(files, scope)::read);
         if (frontDoor != null && !problems.refused()) {
             CertificateReview.review(frontDoor, document);
         }

@@ -12,6 +12,8 @@ import io.headgate.proxy.route.ProxySnapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,20 @@ public final class ConfigReloader {
             apply(frontDoor, snapshot);
         }
 
+        /**
+         * Like {@link #apply}, when only the additions of the {@link #overlay} differ. The revision stays.
+         *
+         * @throws IOException with the reason; the previous configuration stays active
+         */
+        default void applyOverlay(Configuration merged, ProxySnapshot snapshot) throws IOException {
+            apply(merged, snapshot);
+        }
+
+        /** Returns the additions to the configuration that is read. */
+        default ConfigOverlay overlay() {
+            return ConfigOverlay.NONE;
+        }
+
         /** Endpoints that are not written down. Asked for when there is a configuration. */
         default DynamicEndpoints endpoints() {
             return DynamicEndpoints.NONE;
@@ -60,7 +76,9 @@ public final class ConfigReloader {
 
     private final ConfigCache accepted = new ConfigCache();
     private DynamicEndpoints.@Nullable Filling filling;
-    /** What is in force, as it is written down; null for nothing. */
+    /** The active configuration as it was read; null for none. */
+    private @Nullable Configuration base;
+    /** The same with the overlay's additions, but without dynamic endpoints. */
     private @Nullable Configuration written;
 
     private @Nullable SnapshotCompiler compiler;
@@ -126,21 +144,70 @@ public final class ConfigReloader {
     }
 
     private boolean apply(Configuration read) {
-        long next = source.revision(revision);
-        Attempt<Configuration> applied = Attempt.at(() -> {
-            Configuration filled = fill(read);
-            owner.apply(filled, compilerFor(filled).compile(filled, next));
-            return filled;
-        });
-        return switch (applied) {
-            case Attempt.Failed<Configuration>(var why) -> refused(List.of(why));
-            case Attempt.Made<Configuration>(var filled) -> {
-                revision = next;
-                written = read;
-                inForce = filled;
-                source.ended(List.of());
-                yield true;
+        Optional<String> problem = problemOf(() -> owner.overlay().apply(read, new NewRevision(read)));
+        if (problem.isPresent()) {
+            return refused(List.of(problem.get()));
+        }
+        source.ended(List.of());
+        return true;
+    }
+
+    /** Starts a revision with the first configuration that is accepted. Later ones only change the additions. */
+    private final class NewRevision implements ConfigOverlay.Activation {
+        private final Configuration read;
+        private boolean isActive;
+
+        NewRevision(Configuration read) {
+            this.read = read;
+        }
+
+        @Override
+        public Optional<String> activate(Configuration merged) {
+            if (isActive) {
+                return activateOverlay(merged);
             }
+            return problemOf(() -> {
+                long next = source.revision(revision);
+                Configuration filled = fill(merged);
+                owner.apply(filled, compilerFor(filled).compile(filled, next));
+                revision = next;
+                base = read;
+                written = merged;
+                inForce = filled;
+                isActive = true;
+                return Optional.empty();
+            });
+        }
+    }
+
+    /**
+     * Serves the overlay's current additions with the active configuration, which is not read again.
+     *
+     * @return the reason if they are rejected; the previous ones then stay active
+     */
+    public Optional<String> refreshOverlay() {
+        Configuration read = base;
+        return read == null ? Optional.empty() : problemOf(() -> owner.overlay().apply(read, this::activateOverlay));
+    }
+
+    private Optional<String> activateOverlay(Configuration merged) {
+        return problemOf(() -> {
+            if (merged.equals(written)) {
+                refill();
+            } else {
+                Configuration filled = fill(merged);
+                owner.applyOverlay(filled, compilerFor(filled).compile(filled, revision));
+                written = merged;
+                inForce = filled;
+            }
+            return Optional.empty();
+        });
+    }
+
+    private static Optional<String> problemOf(Callable<Optional<String>> work) {
+        return switch (Attempt.at(work)) {
+            case Attempt.Made<Optional<String>>(var problem) -> problem;
+            case Attempt.Failed<Optional<String>>(var why) -> Optional.of(why);
         };
     }
 
@@ -154,7 +221,7 @@ public final class ConfigReloader {
     }
 
     /**
-     * Serves the endpoints that scaled pools have now; the configuration and its revision stay.
+     * Serves the endpoints that pools have now; the configuration and its revision stay.
      *
      * @throws IOException saying why not; the endpoints of before are served on
      */

@@ -2,6 +2,7 @@ package io.headgate.configuration;
 
 import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,5 +43,20 @@ public interface ConfigSource {
     static ConfigSource ahead(Path file, Path data) {
         ExposurePolicy policy = ExposurePolicy.of(file).withDataDirectory(data);
         return new PrefetchingConfigSource((opening, accepted) -> ConfigReader.read(file, policy, opening, accepted));
+    }
+
+    /**
+     * A file to which a {@link ConfigOverlay} adds, and which therefore needs no listeners.
+     *
+     * @param data the node's data directory, which the file may not expose
+     */
+    static ConfigSource forOverlay(Path file, Path data) {
+        ExposurePolicy policy = ExposurePolicy.of(file).withDataDirectory(data);
+        return (opening, accepted) -> ConfigReader.read(file, policy, Scope.BASE, opening, accepted);
+    }
+
+    /** The default settings and nothing else, for a node that gets all its listeners from a {@link ConfigOverlay}. */
+    static ConfigSource defaults() {
+        return (_, _) -> ConfigReader.readDefaults();
     }
 }

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Supplies the current endpoints of autoscaled pools, which change while a configuration is active. They are not part
- * of the configuration, so no revision records a replica's address and the history does not grow with the load.
+ * Supplies the current endpoints of autoscaled pools and of Kubernetes Services, which change while a configuration is
+ * active. They are not part of the configuration, so no revision records a replica's address and the history does not
+ * grow with the load.
  */
 @FunctionalInterface
 public interface DynamicEndpoints {
@@ -30,10 +31,11 @@ public interface DynamicEndpoints {
      */
     final class Filling {
         private final DynamicEndpoints live;
-        private Map<PoolKey, PoolConfig> before = Map.of();
+        /** By name. */
+        private Map<String, FilledPool> before = Map.of();
 
-        /** A pool as it is written down, and the endpoints that it has. */
-        private record PoolKey(PoolConfig written, List<EndpointConfig> endpoints) {}
+        /** A pool as it is written down, and with the endpoints that it has. */
+        private record FilledPool(PoolConfig written, PoolConfig filled) {}
 
         Filling(DynamicEndpoints live) {
             this.live = live;
@@ -41,7 +43,7 @@ public interface DynamicEndpoints {
 
         /** The same configuration with the endpoints of this moment; itself if they are those that it has. */
         Configuration fill(Configuration written) {
-            Map<PoolKey, PoolConfig> filled = new HashMap<>();
+            Map<String, FilledPool> filled = HashMap.newHashMap(before.size());
             List<PoolConfig> pools = new ArrayList<>(written.pools().size());
             boolean isSame = true;
             for (PoolConfig pool : written.pools()) {
@@ -49,11 +51,14 @@ public interface DynamicEndpoints {
                 if (endpoints.equals(pool.endpoints())) {
                     pools.add(pool);
                 } else {
-                    var key = new PoolKey(pool, endpoints);
-                    PoolConfig known = before.get(key);
-                    PoolConfig its = known == null ? pool.with(endpoints) : known;
-                    filled.put(key, its);
-                    pools.add(its);
+                    FilledPool known = before.get(pool.name());
+                    if (known == null
+                            || !known.written.equals(pool)
+                            || !known.filled.endpoints().equals(endpoints)) {
+                        known = new FilledPool(pool, pool.with(endpoints));
+                    }
+                    filled.put(pool.name(), known);
+                    pools.add(known.filled);
                     isSame = false;
                 }
             }

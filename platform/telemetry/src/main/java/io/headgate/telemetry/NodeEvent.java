@@ -34,6 +34,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         AUDIT,
         /** The store that the configuration comes from answers, or does not any more. */
         STORE,
+        /** The Kubernetes controller has synchronised, gained or lost leadership, or found a problem in an object. */
+        KUBERNETES,
         /** A certificate is about to end, or has. */
         CERTIFICATE,
         /** An authenticator has a problem, or no longer has one. */

@@ -71,6 +71,11 @@ public final class AdminServer implements AutoCloseable {
             "sun.net.httpserver.nodelay", "true");
 
     static {
+        limitHttpServers();
+    }
+
+    /** Sets the limits of the JDK's HTTP server. Call it before creating one, or the admin endpoint has none. */
+    public static void limitHttpServers() {
         LIMITS.forEach((name, value) -> {
             if (System.getProperty(name) == null) {
                 System.setProperty(name, value);

@@ -40,6 +40,11 @@ final class AccessLogComponent implements NodeComponent {
         };
     }
 
+    @Override
+    public Change prepareOverlay(Configuration next, ProxySnapshot snapshot) {
+        return Change.NONE;
+    }
+
     /** Reopens the file, because it may have been rotated, unless the open one is blocked by its reader. */
     private @Nullable AccessLogFile open(@Nullable AccessLogConfig wanted) throws IOException {
         AccessLogFile current = active;

@@ -2,8 +2,12 @@ package io.headgate.node;
 
 import io.headgate.autoscale.Autoscaler;
 import io.headgate.configuration.ConfigReloader;
+import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
+import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.drill.PracticeController;
 import io.headgate.drill.run.RunStatus;
 import io.headgate.fleet.SharedConfigSource;
@@ -11,6 +15,7 @@ import io.headgate.fleet.leader.SiteFailoverController;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.handover.HandoverClient;
 import io.headgate.handover.SystemdNotifier;
+import io.headgate.kubernetes.control.ClusterCookieSecret;
 import io.headgate.node.api.NodeAdmin;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.config.EmbeddedMember;
@@ -18,6 +23,8 @@ import io.headgate.node.config.NodeConfigWatcher;
 import io.headgate.node.config.NodeFile;
 import io.headgate.node.config.SecretFile;
 import io.headgate.node.dns.RoundTripRecorder;
+import io.headgate.node.kubernetes.KubernetesComponent;
+import io.headgate.node.kubernetes.KubernetesSettings;
 import io.headgate.process.ControlQueue;
 import io.headgate.process.ControlQueue.Order;
 import io.headgate.process.GracefulShutdown;
@@ -69,7 +76,8 @@ public final class NodeRuntime {
     /**
      * What the command line says.
      *
-     * @param file the configuration, or the node's own part of it
+     * @param file the configuration, or the node's own part of it; {@link #NO_FILE} is allowed with {@code kubernetes}
+     * @param kubernetes null if the node is not a Kubernetes controller
      * @param workers event loops, {@code 1..}
      * @param site null: the one that the configuration says
      * @param roundTrips where to write how far away clients are; null for nowhere
@@ -79,6 +87,7 @@ public final class NodeRuntime {
      */
     public record Settings(
             Path file,
+            @Nullable KubernetesSettings kubernetes,
             int workers,
             IoTransport transport,
             @Nullable String site,
@@ -86,6 +95,9 @@ public final class NodeRuntime {
             Path data,
             boolean isRehearsal,
             List<String> arguments) {
+        /** Stands for the file of a Kubernetes controller that has none, also in the status. */
+        public static final Path NO_FILE = Path.of("(no file)");
+
         public Settings {
             arguments = List.copyOf(arguments);
         }
@@ -118,12 +130,14 @@ public final class NodeRuntime {
         int workers = settings.workers();
         String site = settings.site();
         Path roundTrips = settings.roundTrips();
-        ConfigSource source = own == null ? ConfigSource.ahead(file, settings.data()) : ConfigSource.of(file);
+        ConfigSource source = fileSource();
         var practice = new PracticeController(
                 own == null ? "" : own.atStart().name(),
                 folderOf(file),
                 words -> events.publish(NodeEvent.Kind.DRILL, words));
         var secretFile = new SecretFile(settings.data(), this::tell);
+        PersistenceSecretSource secrets =
+                settings.kubernetes() == null ? secretFile : new ClusterCookieSecret(secretFile);
         try (HandoverClient before = HandoverClient.of(System.getenv());
                 Autoscaler capacity = new Autoscaler(surroundings(before != null));
                 RoundTripRecorder times =
@@ -144,21 +158,23 @@ public final class NodeRuntime {
                                 events,
                                 () -> orders.give(Order.FOLLOW));
                 Proxy proxy = new Proxy(workers, settings.transport(), new ProxyEventLogger(events));
-                ServingNode serving = new ServingNode(new NodeContext(
-                        file,
-                        workers,
-                        settings.data(),
-                        own == null ? null : own.atStart(),
-                        own,
-                        shared,
-                        member,
-                        /* isSuccessor= */ before != null,
-                        settings.isRehearsal(),
-                        shared == null ? secretFile : shared,
-                        proxy,
-                        capacity,
-                        practice,
-                        events))) {
+                ServingNode serving = new ServingNode(
+                        new NodeContext(
+                                file,
+                                workers,
+                                settings.data(),
+                                own == null ? null : own.atStart(),
+                                own,
+                                shared,
+                                member,
+                                /* isSuccessor= */ before != null,
+                                settings.isRehearsal(),
+                                shared == null ? secrets : shared,
+                                proxy,
+                                capacity,
+                                practice,
+                                events),
+                        settings.kubernetes())) {
             if (shared != null) {
                 capacity.lookBy(shared::lookAround);
             }
@@ -167,8 +183,11 @@ public final class NodeRuntime {
                 serving.inherit(before);
             }
             ConfigReloader configuration = shared == null || own == null
-                    ? new ConfigReloader(source, site, secretFile, serving)
+                    ? new ConfigReloader(source, site, secrets, serving)
                     : new ConfigReloader(shared, site == null ? own.atStart().site() : site, shared, serving);
+            if (!awaitCluster(source, serving)) {
+                return CommandLine.ExitCode.SOFTWARE;
+            }
             boolean hasBegun = (shared == null || own == null)
                     ? configuration.load()
                     : begin(configuration, own, shared, serving, proxy);
@@ -198,6 +217,45 @@ public final class NodeRuntime {
             drain(configuration.inForce(), serving, isReplaced);
         }
         return CommandLine.ExitCode.OK;
+    }
+
+    private ConfigSource fileSource() {
+        Path file = settings.file();
+        if (own != null) {
+            return ConfigSource.of(file);
+        }
+        if (settings.kubernetes() == null) {
+            return ConfigSource.ahead(file, settings.data());
+        }
+        return file.equals(Settings.NO_FILE) ? ConfigSource.defaults() : ConfigSource.forOverlay(file, settings.data());
+    }
+
+    /**
+     * Waits until a Kubernetes controller has read its whole cluster. Only the probe port and the admin endpoint are
+     * open meanwhile.
+     *
+     * @return false if the configuration file is invalid
+     */
+    private boolean awaitCluster(ConfigSource source, ServingNode node) throws IOException, InterruptedException {
+        KubernetesComponent kubernetes = node.kubernetes();
+        if (kubernetes == null) {
+            return true;
+        }
+        if (own != null) {
+            node.answerAs(own);
+        } else {
+            switch (source.read(_ -> {}, new ConfigCache())) {
+                case ConfigResult.Valid valid ->
+                    node.admin().become(valid.frontDoor().admin());
+                case ConfigResult.Invalid(var problems) -> {
+                    problems.forEach(node::report);
+                    node.refused(problems.stream().map(ConfigProblem::toString).toList(), /* revision= */ 0);
+                    return false;
+                }
+            }
+        }
+        kubernetes.synchronize(node.admin()::whyUnready);
+        return true;
     }
 
     private static Path folderOf(Path file) {
@@ -331,10 +389,18 @@ public final class NodeRuntime {
             throws InterruptedException {
         var upkeep = new MaintenanceThread(() -> lookAround(configuration, node));
         var estate = new HandoverState(node, proxy, member, upkeep, () -> orders.give(Order.LEAVE));
+        KubernetesComponent kubernetes = node.kubernetes();
+        // A pod is replaced by a rolling update, not by a handover.
         try (upkeep;
                 HealthFeed.Subscription _ = node.followHealth(upkeep::add);
-                var _ = HandoverRequestListener.open(
-                        new HandoverCoordinator(estate, settings.arguments(), events, manager))) {
+                var _ = kubernetes != null
+                        ? null
+                        : HandoverRequestListener.open(
+                                new HandoverCoordinator(estate, settings.arguments(), events, manager))) {
+            if (kubernetes != null) {
+                // Not through the orders: routes and endpoints keep changing while a shutdown is announced.
+                kubernetes.follow(configuration, upkeep::add);
+            }
             node.admin().serving();
             events.publish(NodeEvent.Kind.READY, summary);
             manager.ready(summary);
@@ -373,7 +439,9 @@ public final class NodeRuntime {
      * Ends early when told to stop again.
      */
     private void announce(Duration announce, Duration drain, NodeAdmin admin) throws InterruptedException {
-        if (announce.isZero() || !admin.isWatched()) {
+        // Kubernetes sends a terminating pod new connections until every node has updated its rules.
+        boolean hasBalancer = settings.kubernetes() != null || admin.isWatched();
+        if (announce.isZero() || !hasBalancer) {
             return;
         }
         admin.draining();

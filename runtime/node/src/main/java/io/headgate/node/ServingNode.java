@@ -1,6 +1,7 @@
 package io.headgate.node;
 
 import io.headgate.autoscale.Autoscaler;
+import io.headgate.configuration.ConfigOverlay;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.DynamicEndpoints;
 import io.headgate.configuration.filter.spi.FilterProvider;
@@ -17,6 +18,8 @@ import io.headgate.node.component.NodeContext;
 import io.headgate.node.config.NodeConfigWatcher;
 import io.headgate.node.dns.DnsNode;
 import io.headgate.node.kernel.KernelListeners;
+import io.headgate.node.kubernetes.KubernetesComponent;
+import io.headgate.node.kubernetes.KubernetesSettings;
 import io.headgate.node.sql.SqlListener;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.proxy.Proxy;
@@ -31,6 +34,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a configuration to all components of a running node, or to none. Confined to one thread at a time; the thread
@@ -57,6 +61,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     private final NodeTables tables;
     private final SqlListener sql;
     private final NodeAdmin admin;
+    private final @Nullable KubernetesComponent kubernetes;
 
     /** Whether the proxy has served a configuration. */
     private boolean hasServed;
@@ -66,6 +71,11 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     /** Creates the components, which serve nothing until the first {@link #apply}. */
     public ServingNode(NodeContext context) {
+        this(context, /* cluster= */ null);
+    }
+
+    /** @param cluster null if the node is not a Kubernetes controller */
+    ServingNode(NodeContext context, @Nullable KubernetesSettings cluster) {
         EventLog events = context.events();
         proxy = context.proxy();
         capacity = context.capacity();
@@ -92,6 +102,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new AutoscalingComponent(capacity, proxy));
             components.add(new AccessLogComponent(proxy));
             components.add(new FleetComponent(context, limits));
+            kubernetes = cluster == null ? null : KubernetesComponent.addTo(components, cluster, context);
         } catch (RuntimeException | Error failed) {
             components.close();
             throw failed;
@@ -110,6 +121,11 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         return dns;
     }
 
+    @Nullable
+    KubernetesComponent kubernetes() {
+        return kubernetes;
+    }
+
     // -----------------------------------------------------------------------------------------------------------------
     // Configuration changes.
 
@@ -124,7 +140,12 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     @Override
     public DynamicEndpoints endpoints() {
-        return capacity.endpoints();
+        return kubernetes == null ? capacity.endpoints() : kubernetes.endpoints(capacity.endpoints());
+    }
+
+    @Override
+    public ConfigOverlay overlay() {
+        return kubernetes == null ? ConfigOverlay.NONE : kubernetes.overlay();
     }
 
     @Override
@@ -140,6 +161,12 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     public void refill(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
         components.change(
                 component -> component.prepareEndpoints(frontDoor, snapshot), new Swap(() -> proxy.refill(snapshot)));
+    }
+
+    @Override
+    public void applyOverlay(Configuration merged, ProxySnapshot snapshot) throws IOException {
+        components.change(
+                component -> component.prepareOverlay(merged, snapshot), new Swap(() -> proxy.refill(snapshot)));
     }
 
     /** Gives the proxy a snapshot, or throws and changes nothing. */

@@ -26,17 +26,17 @@ public final class MaintenanceThread implements AutoCloseable {
     private final Semaphore turn = new Semaphore(1);
 
     private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
-    private final Runnable whenIdle;
+    private final Runnable periodic;
     private final Thread thread;
     private volatile boolean isClosed;
 
     /**
      * Begins.
      *
-     * @param whenIdle done whenever there was nothing else for a while
+     * @param periodic runs about twice per second, even if other tasks keep arriving
      */
-    public MaintenanceThread(Runnable whenIdle) {
-        this.whenIdle = whenIdle;
+    public MaintenanceThread(Runnable periodic) {
+        this.periodic = periodic;
         thread = Thread.ofPlatform().daemon().name("headgate-upkeep").start(this::run);
     }
 
@@ -46,10 +46,12 @@ public final class MaintenanceThread implements AutoCloseable {
     }
 
     private void run() {
+        long dueNanos = System.nanoTime() + INTERVAL.toNanos();
         try {
             while (!isClosed) {
-                @Nullable Runnable next = steps.poll(INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
-                Runnable step = next == null ? whenIdle : next;
+                long leftNanos = dueNanos - System.nanoTime();
+                @Nullable Runnable next = leftNanos > 0 ? steps.poll(leftNanos, TimeUnit.NANOSECONDS) : null;
+                Runnable step = next == null ? periodic : next;
                 turn.acquire();
                 try {
                     if (!isClosed) {
@@ -57,6 +59,9 @@ public final class MaintenanceThread implements AutoCloseable {
                     }
                 } finally {
                     turn.release();
+                }
+                if (next == null) {
+                    dueNanos = System.nanoTime() + INTERVAL.toNanos();
                 }
             }
         } catch (InterruptedException _) {

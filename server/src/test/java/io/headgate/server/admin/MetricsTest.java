@@ -9,6 +9,7 @@ import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.node.certificates.SealingKeyStatus;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
+import io.headgate.node.kubernetes.KubernetesRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.process.JvmRow;
@@ -158,6 +159,20 @@ final class MetricsTest {
                         List.of(new ReadinessStatus(
                                 "shop", "2030-01-31T08:00:00Z", 1, 0, "sites.west: it is drained")));
                 status.putAll(SealingKeyStatus.RELATION, List.of(new SealingKeyStatus("0a1b", "active", 2, List.of())));
+                status.put(
+                        KubernetesRow.RELATION,
+                        new KubernetesRow(
+                                "https://10.96.0.1",
+                                /* isSynced= */ true,
+                                /* isLeader= */ true,
+                                "edge-1",
+                                1,
+                                Map.of("written", 1L),
+                                0,
+                                List.of(),
+                                List.of(new KubernetesRow.KindRow("Ingress", "watching", 1, null)),
+                                Map.of("rejected", 0L),
+                                List.of()));
                 status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3));
             }
         });

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain time given to running requests at shutdown, {@code 0s..1h}
  * @param tunnelDrain the same for WebSockets and other upgraded connections, {@code drain..24h}
  * @param dns null: no DNS is served
- * @param listeners at least one unless there is {@code dns}, no two on overlapping addresses
+ * @param listeners no two on overlapping addresses
  * @param hosts no two with the same {@link HostConfig#id}, or with the same name on one listener
  * @param pools names are unique
  */
@@ -51,9 +51,6 @@ public record Configuration(
         ANNOUNCE.check("announce", announce);
         DRAIN.check("drain", drain);
         TUNNEL_DRAIN.check("tunnel-drain", tunnelDrain);
-        if (listeners.isEmpty() && dns == null) {
-            throw new IllegalArgumentException("listeners: none (expected: at least one, or dns)");
-        }
     }
 
     /** The named sites; empty means one unnamed site. */

@@ -43,18 +43,28 @@ public final class TopLevelReader {
     private static final TextRule HASH =
             new TextRule(Pattern.compile("[0-9a-f]{64}"), 64, "64 hexadecimal digits, as printed by headgate token");
 
-    private final ReferencedFiles files;
+    /** The part of a node's configuration that a document contains. */
+    public enum Scope {
+        COMPLETE,
+        /** An overlay adds listeners and hosts, which may use the document's limits and issuers. */
+        BASE
+    }
 
-    public TopLevelReader(ReferencedFiles files) {
+    private final ReferencedFiles files;
+    private final Scope scope;
+
+    public TopLevelReader(ReferencedFiles files, Scope scope) {
         this.files = files;
+        this.scope = scope;
     }
 
     public @Nullable Configuration read(YamlSection top) {
         top.notHere("this key belongs in a node file, not in the configuration", "store", "node");
         var objects = new NamedObjectsReader(top);
         // A node may do nothing but answer DNS.
+        boolean isComplete = scope == Scope.COMPLETE;
         List<Named> listenerNames = NamedObjectsReader.named(
-                top.has("dns") ? top.find("listeners") : top.require("listeners", value -> value));
+                isComplete && !top.has("dns") ? top.require("listeners", value -> value) : top.find("listeners"));
         List<Named> hostNames = NamedObjectsReader.named(top.find("hosts"));
         List<Named> poolNames = NamedObjectsReader.named(top.find("pools"));
         DeclaredNames sites = objects.names(ObjectKind.SITES);
@@ -107,12 +117,14 @@ public final class TopLevelReader {
         listenerNames.forEach(entry -> entries.put(entry.name(), entry));
         refuseOverlaps(top, admin, sql, dns, listenerConfigs, entries);
         pools.warnOfUnused();
-        objects.warnOfUnused();
+        if (isComplete) {
+            objects.warnOfUnused();
+        }
         warnOfIdleListeners(listenerConfigs, hostConfigs, entries);
-        if (listenerNames.isEmpty()) {
+        if (isComplete && listenerNames.isEmpty()) {
             top.read("listeners", value -> value.isMapping() ? value.wrong("at least one listener") : null);
         }
-        if (listenerConfigs.isEmpty() && dns == null) {
+        if (isComplete && listenerConfigs.isEmpty() && dns == null) {
             return null;
         }
         return new Configuration(

@@ -15,6 +15,7 @@ import io.headgate.admin.OpenApi;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.PoolConfig;
 import io.headgate.handover.HandoverClient;
 import io.headgate.member.MemberRow;
 import io.headgate.member.StoreMember;
@@ -146,6 +147,28 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         };
     }
 
+    /** Keeps the revision, and the report of a rejected file. */
+    @Override
+    public Change prepareOverlay(Configuration next, ProxySnapshot snapshot) {
+        return () -> {
+            NodeState.InForce before = state.inForce();
+            state = state.with(next);
+            if (before == null || !tlsUsers(before.frontDoor()).equals(tlsUsers(next))) {
+                certificates.serve(CertificateExpiry.of(next));
+            }
+        };
+    }
+
+    /** Returns the parts of a cluster that can have certificates. Listing the certificates reads CA files. */
+    private static List<List<?>> tlsUsers(Configuration configuration) {
+        return List.of(
+                configuration.listeners(),
+                configuration.pools().stream()
+                        .map(PoolConfig::tls)
+                        .filter(Objects::nonNull)
+                        .toList());
+    }
+
     @Override
     public Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) {
         return () -> state = state.with(next);
@@ -245,31 +268,35 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
 
     private Answer ready() {
         readyAsked = clock.instant();
-        Phase phase = state.phase();
-        return switch (phase) {
+        NodeState now = state;
+        String reason = whyUnready(now);
+        return Answer.json(reason == null ? 200 : 503, new Ready(reason == null, now.phase(), reason));
+    }
+
+    /** Returns why the node should get no new clients, or null if it is ready. Any thread. */
+    public @Nullable String whyUnready() {
+        return whyUnready(state);
+    }
+
+    private @Nullable String whyUnready(NodeState now) {
+        return switch (now.phase()) {
             case STARTING ->
-                Answer.json(
-                        503,
-                        new Ready(
-                                false,
-                                phase,
-                                state.inForce() == null
-                                        ? "no configuration is active yet"
-                                        : "the first health checks have not completed yet"));
-            case SERVING -> readyUnlessAComponentObjects();
-            case DRAINING ->
-                Answer.json(503, new Ready(false, phase, "shutting down: send new connections to another node"));
+                now.inForce() == null
+                        ? "no configuration is active yet"
+                        : "the first health checks have not completed yet";
+            case SERVING -> componentObjection();
+            case DRAINING -> "shutting down: send new connections to another node";
         };
     }
 
-    private Answer readyUnlessAComponentObjects() {
+    private @Nullable String componentObjection() {
         for (NodeComponent component : components) {
             String reason = component.unreadyReason();
             if (reason != null) {
-                return Answer.json(503, new Ready(false, Phase.SERVING, reason));
+                return reason;
             }
         }
-        return Answer.json(200, new Ready(true, Phase.SERVING, null));
+        return null;
     }
 
     /** Tells all numbers that a scrape has. */

@@ -56,7 +56,15 @@ public interface NodeComponent extends AutoCloseable {
         return Change.NONE;
     }
 
-    /** Like {@link #prepare}, when only the endpoints of autoscaled pools differ from the active configuration. */
+    /**
+     * Like {@link #prepare}, when only the objects from a Kubernetes cluster differ from the active configuration. That
+     * may happen many times per second.
+     */
+    default Change prepareOverlay(Configuration next, ProxySnapshot snapshot) throws IOException {
+        return prepare(next, snapshot);
+    }
+
+    /** Like {@link #prepare}, when only the endpoints of pools differ from the active configuration. */
     default Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) throws IOException {
         return Change.NONE;
     }

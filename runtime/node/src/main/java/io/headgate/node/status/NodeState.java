@@ -57,7 +57,7 @@ public record NodeState(
         return new NodeState(phase, next, null, applied + 1, refused);
     }
 
-    /** The same configuration, with other endpoints. */
+    /** The same revision, with other endpoints or other objects from a cluster. */
     public NodeState with(Configuration refilled) {
         return inForce == null
                 ? this

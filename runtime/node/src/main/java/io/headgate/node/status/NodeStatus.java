@@ -29,6 +29,7 @@ import io.headgate.node.component.StatusRows;
 import io.headgate.node.config.EmbeddedMemberRow;
 import io.headgate.node.dns.DnsRow;
 import io.headgate.node.kernel.KernelEndpointRow;
+import io.headgate.node.kubernetes.KubernetesRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.NodeState.Phase;
 import io.headgate.process.BuildInfo;
@@ -149,6 +150,10 @@ public record NodeStatus(
                             "shared",
                             "State of the shared configuration; null if the configuration is a file.",
                             SharedConfigRow.RELATION),
+                    reportedPart(
+                            "kubernetes",
+                            "State of the Kubernetes controller; null without --kubernetes.",
+                            KubernetesRow.RELATION),
                     part(
                             "member",
                             "Embedded store member; null if the node has none.",
