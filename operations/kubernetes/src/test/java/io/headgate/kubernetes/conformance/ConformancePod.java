@@ -46,6 +46,10 @@ final class ConformancePod {
     /** A gRPC message without fields: the compression flag and the length. */
     static final int EMPTY_MESSAGE_BYTES = 5;
 
+    /** The example of RFC 6455, section 1.3, like {@link #WEBSOCKET_ACCEPT}. */
+    static final String WEBSOCKET_KEY = "dGhlIHNhbXBsZSBub25jZQ==";
+
+    private static final String WEBSOCKET_ACCEPT = "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=";
     private static final String RESPOND = "respond-";
 
     private final String name;
@@ -156,6 +160,7 @@ final class ConformancePod {
             if (request.headers().contains("upgrade")) {
                 response.setStatus(HttpResponseStatus.SWITCHING_PROTOCOLS);
                 headers.add("connection", "upgrade").add("upgrade", "websocket");
+                headers.add("sec-websocket-accept", WEBSOCKET_ACCEPT);
             } else if (request.headers().get("content-type", "").startsWith("application/grpc")) {
                 headers.add("content-type", "application/grpc");
                 response.content().writeZero(EMPTY_MESSAGE_BYTES);

@@ -77,7 +77,7 @@ final class RequestCheck {
         } else if (check.has("websocket")) {
             request = request("GET", check.path("websocket").asString());
             request.headers().add("connection", "upgrade").add("upgrade", "websocket");
-            request.headers().add("sec-websocket-version", 13).add("sec-websocket-key", "MDEyMzQ1Njc4OWFiY2RlZg==");
+            request.headers().add("sec-websocket-version", 13).add("sec-websocket-key", ConformancePod.WEBSOCKET_KEY);
         } else {
             String[] line = check.required("request").asString().split(" ", 2);
             request = request(line[0], line[1]);

@@ -14,14 +14,14 @@ spec:
         - {type: RequestHeaderModifier, requestHeaderModifier: {set: [{name: x-tier, value: gold}], remove: [x-debug]}}
         - {type: ResponseHeaderModifier, responseHeaderModifier: {add: [{name: x-trail, value: edge}]}}
         - {type: RequestMirror, requestMirror: {backendRef: {name: green-h2c, port: 8080}}}
-      backendRefs: [{name: red-h, port: 8080}]2c
+      backendRefs: [{name: red-h2c, port: 8080}]
     - matches: [{method: {service: shop.Missing}}]
       backendRefs: [{name: missing, port: 8080}]
     - matches: [{method: {service: shop.Idle}}]
       backendRefs: [{name: no-pods, port: 8080}]
     - matches: [{method: {service: shop.Admin}}]
       filters: [{type: ExtensionRef, extensionRef: {group: auth.example.com, kind: Login, name: staff}}]
-      backendRefs: [{name: red-h, port: 8080}]2c
+      backendRefs: [{name: red-h2c, port: 8080}]
 ---
 checks:
   - {object: GRPCRoute shop/backends, conditions: {Accepted: True/Accepted, ResolvedRefs: False/BackendNotFound}}

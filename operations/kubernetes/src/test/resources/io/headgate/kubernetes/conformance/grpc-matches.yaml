@@ -5,18 +5,18 @@ spec:
   parentRefs: [{name: edge}]
   rules:
     - matches: [{method: {method: Watch}}]
-      backendRefs: [{name: blue-h, port: 8080}]2c
+      backendRefs: [{name: blue-h2c, port: 8080}]
     - matches: [{method: {service: shop.Orders}}]
-      backendRefs: [{name: red-h, port: 8080}]2c
+      backendRefs: [{name: red-h2c, port: 8080}]
     - name: cancel
       matches: [{method: {service: shop.Orders, method: Cancel}}]
-      backendRefs: [{name: green-h, port: 8080}]2c
+      backendRefs: [{name: green-h2c, port: 8080}]
     - matches: [{method: {service: shop.Orders}, headers: [{name: X-Plan, value: free}]}]
-      backendRefs: [{name: blue-h, port: 8080}]2c
+      backendRefs: [{name: blue-h2c, port: 8080}]
     - matches: [{method: {service: shop.Orders}, headers: [{name: x-plan, value: free}, {name: x-zone, value: a}]}]
-      backendRefs: [{name: green-h, port: 8080}]2c
+      backendRefs: [{name: green-h2c, port: 8080}]
     - matches: [{method: {type: RegularExpression, service: '^shop\.v[0-9]\.Stock$', method: Get|List}}]
-      backendRefs: [{name: green-h, port: 8080}]2c
+      backendRefs: [{name: green-h2c, port: 8080}]
 ---
 checks:
   - {object: GRPCRoute shop/methods, conditions: {Accepted: True/Accepted, ResolvedRefs: True/ResolvedRefs}}
@@ -40,7 +40,7 @@ spec:
   parentRefs: [{name: edge, sectionName: http}]
   hostnames: [api.example.com]
   rules:
-    - backendRefs: [{name: blue-h, port: 8080}]2c
+    - backendRefs: [{name: blue-h2c, port: 8080}]
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

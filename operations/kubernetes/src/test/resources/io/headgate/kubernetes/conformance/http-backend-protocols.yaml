@@ -5,7 +5,7 @@ spec:
   parentRefs: [{name: edge}]
   rules:
     - matches: [{path: {value: /h2c}}]
-      backendRefs: [{name: red-h, port: 8080}]2c
+      backendRefs: [{name: red-h2c, port: 8080}]
     - matches: [{path: {value: /socket}}]
       backendRefs: [{name: green-ws, port: 8080}]
     - backendRefs: [{name: red, port: 8080}]

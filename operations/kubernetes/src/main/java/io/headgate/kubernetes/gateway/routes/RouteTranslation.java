@@ -77,18 +77,19 @@ final class RouteTranslation {
     private void addRule(int index, SpecField rule) {
         String name = name(index, rule);
         Map<String, RuleMatch> matches = matches(index, rule, name);
-        if (!problems.containsKey(index)) {
-            try {
-                boolean matchesPrefixes = matches.values().stream()
-                        .allMatch(match -> match.config().path() instanceof MatchConfig.PathMatch.Prefix);
-                List<RuleShare> shares = RuleShare.of(
-                        rule, refs, filters -> new RuleFilterReader(context, refs, matchesPrefixes).read(filters));
+        boolean matchesPrefixes = matches.values().stream()
+                .allMatch(match -> match.config().path() instanceof MatchConfig.PathMatch.Prefix);
+        try {
+            // Also after an invalid match, so that ResolvedRefs covers the rule's backends.
+            List<RuleShare> shares = RuleShare.of(
+                    rule, refs, filters -> new RuleFilterReader(context, refs, matchesPrefixes).read(filters));
+            if (!problems.containsKey(index)) {
                 addRoutes(matches, shares, limits());
                 noteExperimentalFields(rule);
                 return;
-            } catch (RuntimeException e) {
-                addProblem(index, e);
             }
+        } catch (RuntimeException e) {
+            addProblem(index, e);
         }
         try {
             addRoutes(matches, List.of(RuleShare.rejectingAll(refs, "invalid-route")), List.of());
