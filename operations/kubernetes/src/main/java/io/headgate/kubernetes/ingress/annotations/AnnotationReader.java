@@ -111,7 +111,7 @@ final class AnnotationReader {
 
     /** Reads {@link #LIMITS} or {@link #ISSUER}. Returns null if it is absent or invalid. */
     <T> @Nullable T readOwn(String name, Function<AnnotationValue, T> conversion) {
-        return annotations.containsKey(name) ? convert(name, name.equals(LIMITS), conversion) : null;
+        return annotations.getOrDefault(name, "").isBlank() ? null : convert(name, name.equals(LIMITS), conversion);
     }
 
     private <T> @Nullable T convert(String name, boolean blocks, Function<AnnotationValue, T> conversion) {
@@ -122,7 +122,7 @@ final class AnnotationReader {
             if (blocks) {
                 block(name, INVALID, e.problem());
             } else {
-                report(Severity.IGNORED, INVALID, name, e.problem());
+                report(Severity.IGNORED, INVALID, name, sentence(e.problem()) + " It is ignored.");
             }
             return null;
         }
@@ -179,17 +179,20 @@ final class AnnotationReader {
 
     private void block(String name, String reason, String problem) {
         String shortName = name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name;
-        String sentence = problem.endsWith(".") ? problem : problem + ".";
         if (ignoredAnnotations.contains(shortName)) {
-            report(Severity.IGNORED, IGNORED, name, sentence + " It is ignored because of --ignore-annotation.");
+            report(Severity.IGNORED, IGNORED, name, sentence(problem) + " It is ignored because of --ignore-annotation.");
         } else {
             blocking.add(name);
-            report(Severity.REJECTED, reason, name, sentence + " The Ingress is blocked.");
+            report(Severity.REJECTED, reason, name, sentence(problem) + " The Ingress is blocked.");
         }
     }
 
     private void report(Severity severity, String reason, String name, String problem) {
         notices.add(new ObjectNotice(ingress.id(), severity, reason, name + ": " + problem));
+    }
+
+    private static String sentence(String problem) {
+        return problem.endsWith(".") ? problem : problem + ".";
     }
 
     private static String fullName(NginxAnnotation annotation) {

@@ -34,9 +34,12 @@ record RewriteAnnotations(
     }
 
     static RewriteAnnotations read(AnnotationReader reader) {
+        boolean useRegex = reader.flag(USE_REGEX);
+        Target target = reader.read(REWRITE_TARGET, RewriteAnnotations::target);
         return new RewriteAnnotations(
-                reader.flag(USE_REGEX),
-                reader.read(REWRITE_TARGET, RewriteAnnotations::target),
+                // A blocked Ingress has to match the requests that it was meant for.
+                useRegex || reader.isBlockedBy(USE_REGEX) || reader.isBlockedBy(REWRITE_TARGET),
+                target,
                 reader.read(UPSTREAM_VHOST, value -> NginxTemplates.translate(value, Template.Kind.HOST)),
                 reader.read(X_FORWARDED_PREFIX, value -> NginxTemplates.translate(value, Template.Kind.HEADER)));
     }
