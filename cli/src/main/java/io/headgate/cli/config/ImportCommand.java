@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -30,10 +31,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Translate an nginx, HAProxy, Caddy or Envoy ratelimit configuration.",
+            "Translate an nginx, HAProxy, Caddy or Envoy ratelimit configuration, or check Ingresses.",
             "Prints the Headgate configuration to standard output, and the directives that it did not translate to"
                     + " standard error. If it cannot translate an access restriction, the affected routes deny every"
-                    + " request and the exit code is 1."
+                    + " request and the exit code is 1.",
+            "Ingresses need no translation. For the format ingress, it prints what would work with run --kubernetes"
+                    + " and what would not, and changes nothing."
         },
         mixinStandardHelpOptions = true)
 public final class ImportCommand implements Callable<Integer> {
@@ -44,21 +47,34 @@ public final class ImportCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "FORMAT",
-            description = "Format of the file: nginx, haproxy, caddy or ratelimit.")
+            description = "Format of the file: nginx, haproxy, caddy, ratelimit or ingress.")
     private SourceFormat format = SourceFormat.NGINX;
 
     @Parameters(
             index = "1..*",
-            arity = "1..*",
+            arity = "0..*",
             paramLabel = "FILE",
-            description = "File to translate, with the files that it includes. Only ratelimit takes several.")
+            description = "File to translate, with the files that it includes. Only ratelimit and ingress take several,"
+                    + " and ingress also takes directories, and - for standard input.")
     private List<Path> sources = List.of();
 
+    @Mixin
+    private IngressImport ingresses = new IngressImport();
+
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
+        if (format == SourceFormat.INGRESS) {
+            return ingresses.run(spec, sources);
+        }
+        if (ingresses.hasOptions()) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "Only the format ingress takes options.");
+        }
+        if (sources.isEmpty()) {
+            throw new CommandLine.ParameterException(spec.commandLine(), "Missing required parameter: 'FILE'");
+        }
         if (sources.size() > 1 && format != SourceFormat.RATELIMIT) {
             throw new CommandLine.ParameterException(
-                    spec.commandLine(), "Only the format ratelimit takes several files.");
+                    spec.commandLine(), "Only the formats ratelimit and ingress take several files.");
         }
         ImportResult result;
         try {
@@ -69,6 +85,7 @@ public final class ImportCommand implements Callable<Integer> {
                 case CADDY -> ImportResult.of(new CaddyImporter(), sources.getFirst());
                 case RATELIMIT ->
                     ImportResult.of(sources, (files, ledger) -> RateLimitImporter.translate(sources, files, ledger));
+                case INGRESS -> throw new IllegalStateException("Ingresses are not translated");
             };
         } catch (SourceException e) {
             return CommandError.say(spec, String.valueOf(e.getMessage()));

@@ -14,7 +14,8 @@ public enum SourceFormat {
             "a Caddyfile",
             "(reverse_proxy|php_fastcgi|file_server|respond|redir|handle|handle_path|route|encode|header|tls|import)"
                     + "(\\s.*)?(?<!;)$"),
-    RATELIMIT("a configuration of Envoy's rate limit service", "(domain|descriptors):");
+    RATELIMIT("a configuration of Envoy's rate limit service", "(domain|descriptors):"),
+    INGRESS("a Kubernetes manifest", "apiVersion:");
 
     private final String description;
     private final Pattern typicalLine;

@@ -47,6 +47,15 @@ public final class SourceFiles {
     }
 
     /**
+     * Reads standard input to its end.
+     *
+     * @throws SourceException if it is too large
+     */
+    public String readStandardInput() throws IOException {
+        return text(System.in, "standard input");
+    }
+
+    /**
      * Reads an included file.
      *
      * @param from the directive that includes it
@@ -69,17 +78,7 @@ public final class SourceFiles {
 
     private String text(Path file, String place) {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(remainingBytes + 1);
-            if (bytes.length > remainingBytes) {
-                throw new SourceException(
-                        place + file + ": the configuration is larger than " + (MAX_BYTES >> 20) + " MiB");
-            }
-            remainingBytes -= bytes.length;
-            String text = decode(bytes);
-            if (text.indexOf('\0') >= 0) {
-                throw new SourceException(place + file + " is not a text file");
-            }
-            return text.replace("\r\n", "\n");
+            return text(in, place + file);
         } catch (NoSuchFileException _) {
             throw new SourceException(place + file + " does not exist");
         } catch (AccessDeniedException _) {
@@ -87,6 +86,19 @@ public final class SourceFiles {
         } catch (IOException e) {
             throw new SourceException(place + file + " cannot be read: " + e.getMessage());
         }
+    }
+
+    private String text(InputStream in, String name) throws IOException {
+        byte[] bytes = in.readNBytes(remainingBytes + 1);
+        if (bytes.length > remainingBytes) {
+            throw new SourceException(name + ": the configuration is larger than " + (MAX_BYTES >> 20) + " MiB");
+        }
+        remainingBytes -= bytes.length;
+        String text = decode(bytes);
+        if (text.indexOf('\0') >= 0) {
+            throw new SourceException(name + " is not a text file");
+        }
+        return text.replace("\r\n", "\n");
     }
 
     private static String decode(byte[] bytes) {

@@ -30,7 +30,8 @@ public record ClusterObject(
             Comparator.comparing(ClusterObject::created).thenComparing(ClusterObject::key);
 
     /** The keys of Secrets and ConfigMaps that the controller reads. All others are dropped, and use no memory. */
-    private static final Set<String> DATA_KEYS = Set.of("tls.crt", "tls.key", "ca.crt", "ca.crl", "auth", "gateway-ports");
+    private static final Set<String> DATA_KEYS =
+            Set.of("tls.crt", "tls.key", "ca.crt", "ca.crl", "auth", "gateway-ports");
 
     /** Repeats the whole object, including the data of a Secret. */
     private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";

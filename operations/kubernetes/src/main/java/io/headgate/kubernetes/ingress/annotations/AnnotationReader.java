@@ -180,7 +180,11 @@ final class AnnotationReader {
     private void block(String name, String reason, String problem) {
         String shortName = name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : name;
         if (ignoredAnnotations.contains(shortName)) {
-            report(Severity.IGNORED, IGNORED, name, sentence(problem) + " It is ignored because of --ignore-annotation.");
+            report(
+                    Severity.IGNORED,
+                    IGNORED,
+                    name,
+                    sentence(problem) + " It is ignored because of --ignore-annotation.");
         } else {
             blocking.add(name);
             report(Severity.REJECTED, reason, name, sentence(problem) + " The Ingress is blocked.");

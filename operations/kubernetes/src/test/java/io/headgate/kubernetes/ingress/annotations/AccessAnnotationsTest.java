@@ -55,8 +55,10 @@ final class AccessAnnotationsTest {
         assertThat(status("whitelist-source-range=10.0.0.0/8")).isEqualTo(403);
         assertThat(status("allowlist-source-range=10.0.0.0/8, 127.0.0.1")).isEqualTo(200);
         assertThat(status("denylist-source-range=10.0.0.0/8")).isEqualTo(200);
-        assertThat(status("allowlist-source-range=127.0.0.1", "denylist-source-range=127.0.0.0/8")).isEqualTo(403);
-        assertThat(status("allowlist-source-range=127.0.0.0/8", "denylist-source-range=127.0.0.0/32")).isEqualTo(200);
+        assertThat(status("allowlist-source-range=127.0.0.1", "denylist-source-range=127.0.0.0/8"))
+                .isEqualTo(403);
+        assertThat(status("allowlist-source-range=127.0.0.0/8", "denylist-source-range=127.0.0.0/32"))
+                .isEqualTo(200);
     }
 
     @Test
@@ -64,7 +66,10 @@ final class AccessAnnotationsTest {
         testbed.annotate("auth-type=basic", "auth-secret=users", "auth-realm=Staff only");
         for (boolean isHttp2 : List.of(false, true)) {
             Reply anonymous = testbed.http("/").http2(isHttp2).send();
-            Reply known = testbed.http("/").http2(isHttp2).header("authorization", ADA).send();
+            Reply known = testbed.http("/")
+                    .http2(isHttp2)
+                    .header("authorization", ADA)
+                    .send();
 
             assertThat(anonymous.status()).isEqualTo(401);
             assertThat(anonymous.header("www-authenticate")).contains("realm=\"Staff only\"");
@@ -73,10 +78,12 @@ final class AccessAnnotationsTest {
         }
 
         testbed.bed.apply(Manifests.secret("users", Map.of("auth", "ada:{PLAIN}changed")));
-        assertThat(testbed.http("/").header("authorization", ADA).send().status()).isEqualTo(401);
+        assertThat(testbed.http("/").header("authorization", ADA).send().status())
+                .isEqualTo(401);
 
         testbed.bed.delete(ResourceKind.SECRET, "users");
-        assertThat(testbed.http("/").header("authorization", ADA).send().status()).isEqualTo(503);
+        assertThat(testbed.http("/").header("authorization", ADA).send().status())
+                .isEqualTo(503);
     }
 
     @Test
@@ -89,12 +96,17 @@ final class AccessAnnotationsTest {
     @Test
     void satisfyAnyAcceptsTheAddressOrThePassword() throws Exception {
         String[] basic = {"auth-type=basic", "auth-secret=users"};
-        assertThat(status(basic[0], basic[1], "whitelist-source-range=127.0.0.1")).isEqualTo(401);
-        assertThat(status(basic[0], basic[1], "whitelist-source-range=127.0.0.1", "satisfy=any")).isEqualTo(200);
+        assertThat(status(basic[0], basic[1], "whitelist-source-range=127.0.0.1"))
+                .isEqualTo(401);
+        assertThat(status(basic[0], basic[1], "whitelist-source-range=127.0.0.1", "satisfy=any"))
+                .isEqualTo(200);
         assertThat(status("whitelist-source-range=10.0.0.1", "satisfy=any")).isEqualTo(403);
-        assertThat(status(basic[0], basic[1], "denylist-source-range=10.0.0.1", "satisfy=any")).isEqualTo(401);
-        assertThat(status(basic[0], basic[1], "whitelist-source-range=10.0.0.1", "satisfy=any")).isEqualTo(401);
-        assertThat(testbed.http("/").header("authorization", ADA).send().status()).isEqualTo(200);
+        assertThat(status(basic[0], basic[1], "denylist-source-range=10.0.0.1", "satisfy=any"))
+                .isEqualTo(401);
+        assertThat(status(basic[0], basic[1], "whitelist-source-range=10.0.0.1", "satisfy=any"))
+                .isEqualTo(401);
+        assertThat(testbed.http("/").header("authorization", ADA).send().status())
+                .isEqualTo(200);
     }
 
     @Test
@@ -105,7 +117,10 @@ final class AccessAnnotationsTest {
                 "auth-method=POST",
                 "auth-response-headers=Remote-User, saw-host,saw-x-original-url,saw-x-original-method");
 
-        Reply reply = testbed.http("/a?b=1").method("DELETE").header("remote-user", "forged").send();
+        Reply reply = testbed.http("/a?b=1")
+                .method("DELETE")
+                .header("remote-user", "forged")
+                .send();
 
         assertThat(testbed.login.received()).containsExactly("POST /check?to=shop.example.com");
         assertThat(reply.backend()).isEqualTo("web");
@@ -150,7 +165,9 @@ final class AccessAnnotationsTest {
     }
 
     private Reply decided(int status) throws IOException, InterruptedException {
-        return testbed.http("/a%20b?c=1&d").header("echo-status", Integer.toString(status)).send();
+        return testbed.http("/a%20b?c=1&d")
+                .header("echo-status", Integer.toString(status))
+                .send();
     }
 
     @Test
@@ -162,7 +179,8 @@ final class AccessAnnotationsTest {
         }
 
         assertThat(statuses).containsExactly(200, 200, 200, 429);
-        assertThat(status("limit-rpm=1", "limit-burst-multiplier=2", "limit-whitelist=127.0.0.0/8")).isEqualTo(200);
+        assertThat(status("limit-rpm=1", "limit-burst-multiplier=2", "limit-whitelist=127.0.0.0/8"))
+                .isEqualTo(200);
     }
 
     @Test
@@ -170,7 +188,9 @@ final class AccessAnnotationsTest {
         testbed.annotate("limit-connections=1");
         var held = new FutureTask<>(testbed.http("/").header("echo-hold", "1")::send);
         Thread.startVirtualThread(held);
-        Await.until("the first request is at the backend", () -> !testbed.web.received().isEmpty());
+        Await.until(
+                "the first request is at the backend",
+                () -> !testbed.web.received().isEmpty());
 
         assertThat(testbed.get("/").status()).isEqualTo(429);
         testbed.web.release();
@@ -200,10 +220,14 @@ final class AccessAnnotationsTest {
         var authority = CertificateIssuer.create("clients", from, life);
         CertifiedKey ada = authority.issue("ada", List.of("ada.test"), from, life);
         CertifiedKey bob = authority.issue("bob", List.of("bob.test"), from, life);
-        testbed.bed.apply(Manifests.secret("ca", Map.of("ca.crt", authority.own().certificatesPem())));
+        testbed.bed.apply(
+                Manifests.secret("ca", Map.of("ca.crt", authority.own().certificatesPem())));
         testbed.annotate("auth-tls-secret=default/ca", "auth-tls-match-cn=CN=(ada|eve)");
 
-        Reply reply = testbed.https("/").clientCertificate(ada).header("ssl-client-verify", "forged").send();
+        Reply reply = testbed.https("/")
+                .clientCertificate(ada)
+                .header("ssl-client-verify", "forged")
+                .send();
 
         assertThat(reply.saw("ssl-client-verify")).isEqualTo("SUCCESS");
         assertThat(reply.saw("ssl-client-subject-dn")).contains("CN=ada");
@@ -214,7 +238,8 @@ final class AccessAnnotationsTest {
         testbed.annotate("auth-tls-secret=default/ca", "auth-tls-verify-client=optional");
         assertThat(testbed.https("/").send().saw("ssl-client-verify")).isEqualTo("NONE");
 
-        testbed.bed.apply(Manifests.secret("ca", Map.of("ca.crt", authority.own().certificatesPem(), "ca.crl", "x")));
+        testbed.bed.apply(
+                Manifests.secret("ca", Map.of("ca.crt", authority.own().certificatesPem(), "ca.crl", "x")));
         assertThat(testbed.https("/").send().status()).isEqualTo(503);
     }
 }

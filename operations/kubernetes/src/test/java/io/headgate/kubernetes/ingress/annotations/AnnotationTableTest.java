@@ -30,7 +30,12 @@ final class AnnotationTableTest {
 
     AnnotationTableTest() throws GeneralSecurityException {
         secret = Manifests.secret(
-                "all", Map.of("auth", "ada:{PLAIN}x", "ca.crt", Manifests.certificate("ca").certificatesPem()));
+                "all",
+                Map.of(
+                        "auth",
+                        "ada:{PLAIN}x",
+                        "ca.crt",
+                        Manifests.certificate("ca").certificatesPem()));
     }
 
     private IngressAnnotations parse(String... annotations) {
@@ -61,7 +66,8 @@ final class AnnotationTableTest {
                         .takeWhile(line -> !line.startsWith("## "))
                         .filter(line -> line.startsWith("| `")))
                 .containsExactlyElementsOf(Stream.of(NginxAnnotation.values())
-                        .filter(annotation -> kinds.contains(annotation.support().name()))
+                        .filter(annotation ->
+                                kinds.contains(annotation.support().name()))
                         .map(AnnotationTableTest::row)
                         .toList());
     }
@@ -76,7 +82,8 @@ final class AnnotationTableTest {
 
                 assertThat(parsed.isBlocked()).as(annotation.shortName()).isEqualTo(restricts);
                 assertThat(parsed.notices()).as(annotation.shortName()).hasSize(1);
-                assertThat(parse(annotation.shortName() + "=" + neutral).notices()).isEmpty();
+                assertThat(parse(annotation.shortName() + "=" + neutral).notices())
+                        .isEmpty();
             }
         }
     }
@@ -131,7 +138,9 @@ final class AnnotationTableTest {
         assertThat(options.usesClusterIp()).isTrue();
         assertThat(options.connectTimeout()).hasHours(24);
         assertThat(Stream.of("$binary_remote_addr", "$uri", "$http_x_user_id", "${cookie_Id}")
-                        .map(key -> parse("load-balance=ewma", "upstream-hash-by=" + key).poolOptions("/").policy()))
+                        .map(key -> parse("load-balance=ewma", "upstream-hash-by=" + key)
+                                .poolOptions("/")
+                                .policy()))
                 .containsExactly(
                         new BalancingPolicyConfig.Maglev(new HashKey.SourceAddress()),
                         new BalancingPolicyConfig.Maglev(new HashKey.Path()),
@@ -141,9 +150,9 @@ final class AnnotationTableTest {
 
     @Test
     void thousandsOfAnnotationsHaveFewNoticesWithTheCauseOfTheBlockFirst() {
-        IngressAnnotations parsed = parse(Stream.concat(
-                        IntStream.range(0, 500).mapToObj(i -> "headgate.io/a" + i + "=x"), Stream.of("zzz=x"))
-                .toArray(String[]::new));
+        IngressAnnotations parsed = parse(
+                Stream.concat(IntStream.range(0, 500).mapToObj(i -> "headgate.io/a" + i + "=x"), Stream.of("zzz=x"))
+                        .toArray(String[]::new));
 
         assertThat(parsed.notices()).hasSize(64);
         assertThat(parsed.notices().getFirst().message()).contains("zzz: unknown annotation");

@@ -53,7 +53,9 @@ final class AnnotationTestbed implements AutoCloseable {
                 Set.of(ignoredAnnotations));
         bed = new TranslationTestbed(ControllerSettings.defaults("headgate", ingresses), AnnotationTestbed::translator);
         bed.useFilters(
-                Stream.concat(limits.providers().stream(), Stream.of(authenticators)).toList(), configuration -> {
+                Stream.concat(limits.providers().stream(), Stream.of(authenticators))
+                        .toList(),
+                configuration -> {
                     authenticators.adopt(configuration);
                     limits.adopt(configuration);
                 });

@@ -75,9 +75,16 @@ final class BlockedIngressTest {
                 "configuration-snippet=deny all;"));
         testbed.annotate("proxy-body-size=1");
 
-        assertThat(testbed.http("/").header("x-group", "beta-2").send().backend()).isEqualTo("next");
-        assertThat(testbed.http("/").header("x-group", "no-beta").send().backend()).isEqualTo("web");
-        assertThat(testbed.http("/").header("x-group", "latest").method("POST").body("12").send().status())
+        assertThat(testbed.http("/").header("x-group", "beta-2").send().backend())
+                .isEqualTo("next");
+        assertThat(testbed.http("/").header("x-group", "no-beta").send().backend())
+                .isEqualTo("web");
+        assertThat(testbed.http("/")
+                        .header("x-group", "latest")
+                        .method("POST")
+                        .body("12")
+                        .send()
+                        .status())
                 .isEqualTo(413);
         assertThat(testbed.notices()).singleElement().asString().endsWith("ignored: configuration-snippet");
     }

@@ -44,7 +44,9 @@ final class ForwardingAnnotationsTest {
         testbed.annotatePath(
                 "/(shop|cart)/(.*)", "rewrite-target=/$2", "x-forwarded-prefix=/$1", "upstream-vhost=web.internal:81");
 
-        Reply reply = testbed.http("/cart/items").header("x-forwarded-prefix", "/forged").send();
+        Reply reply = testbed.http("/cart/items")
+                .header("x-forwarded-prefix", "/forged")
+                .send();
 
         assertThat(reply.saw("x-forwarded-prefix")).isEqualTo("/cart");
         assertThat(reply.saw("host")).isEqualTo("web.internal:81");
@@ -78,8 +80,15 @@ final class ForwardingAnnotationsTest {
     void otherNamesServeOrRedirect() throws Exception {
         testbed.annotate("server-alias=a.example.com, b.example.com", "from-to-www-redirect=true");
 
-        assertThat(testbed.bed.request("ingress-http", "b.example.com", "/").send().backend()).isEqualTo("web");
-        assertThat(testbed.bed.request("ingress-http", "www.shop.example.com", "/a").send().header("location"))
+        assertThat(testbed.bed
+                        .request("ingress-http", "b.example.com", "/")
+                        .send()
+                        .backend())
+                .isEqualTo("web");
+        assertThat(testbed.bed
+                        .request("ingress-http", "www.shop.example.com", "/a")
+                        .send()
+                        .header("location"))
                 .isEqualTo("http://shop.example.com/a");
     }
 
@@ -114,7 +123,8 @@ final class ForwardingAnnotationsTest {
     void theListedStatusesAreRetried() throws Exception {
         testbed.annotate("proxy-next-upstream=error http_503", "proxy-next-upstream-tries=2");
 
-        assertThat(testbed.http("/").header("echo-status", "503").send().status()).isEqualTo(503);
+        assertThat(testbed.http("/").header("echo-status", "503").send().status())
+                .isEqualTo(503);
         assertThat(testbed.web.received()).hasSize(2);
     }
 
@@ -174,7 +184,10 @@ final class ForwardingAnnotationsTest {
 
         assertThat(cookie).startsWith("INGRESSCOOKIE=").contains("Path=/cart", "SameSite=Strict", "Max-Age=600");
         for (int i = 0; i < 3; i++) {
-            assertThat(testbed.http("/cart").header("cookie", cookie.split(";", -1)[0]).send().backend())
+            assertThat(testbed.http("/cart")
+                            .header("cookie", cookie.split(";", -1)[0])
+                            .send()
+                            .backend())
                     .isEqualTo(first.backend());
         }
     }
@@ -200,8 +213,10 @@ final class ForwardingAnnotationsTest {
     void aCorsWildcardStandsForOneLabel() throws Exception {
         testbed.annotate("enable-cors=true", "cors-allow-origin=https://*.example.org, https://*");
 
-        Reply allowed = testbed.http("/").header("origin", "https://a.example.org").send();
-        Reply deeper = testbed.http("/").header("origin", "https://a.b.example.org").send();
+        Reply allowed =
+                testbed.http("/").header("origin", "https://a.example.org").send();
+        Reply deeper =
+                testbed.http("/").header("origin", "https://a.b.example.org").send();
 
         assertThat(allowed.header("access-control-allow-origin")).isEqualTo("https://a.example.org");
         assertThat(allowed.header("access-control-allow-credentials")).isEqualTo("true");

@@ -1,0 +1,137 @@
+package io.headgate.kubernetes.review;
+
+import io.headgate.kubernetes.cluster.ClusterObject;
+import io.headgate.kubernetes.cluster.ClusterState;
+import io.headgate.kubernetes.cluster.ObjectId;
+import io.headgate.kubernetes.cluster.ResourceKind;
+import io.headgate.kubernetes.ingress.IngressTranslator;
+import io.headgate.kubernetes.ingress.annotations.IngressAnnotations;
+import io.headgate.kubernetes.translation.ClusterTranslator.Declared;
+import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.translation.ObjectNotice;
+import io.headgate.kubernetes.translation.ObjectNotice.Severity;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The findings about a set of Ingresses.
+ *
+ * @param notices of every Ingress, in the order of their names; empty for one that is served as it is
+ * @param assumed the Services and Secrets that were not available, and are assumed to be valid
+ */
+public record IngressReview(Map<ObjectId, List<ObjectNotice>> notices, List<ObjectId> assumed) {
+    private static final String CLASS_ANNOTATION = "kubernetes.io/ingress.class";
+
+    /** The controller does not know these, although they may restrict access. */
+    private static final List<String> FOREIGN_PREFIXES = List.of(
+            "alb.ingress.kubernetes.io/",
+            "appgw.ingress.kubernetes.io/",
+            "haproxy-ingress.github.io/",
+            "haproxy.org/",
+            "ingress.kubernetes.io/",
+            "konghq.com/",
+            "nginx.com/",
+            "nginx.org/",
+            "projectcontour.io/",
+            "traefik.ingress.kubernetes.io/");
+
+    /**
+     * Reviews the Ingresses among {@code objects}. Each class is reviewed as if it had a controller of its own.
+     *
+     * @param incomplete the kinds of which more objects may exist
+     * @param ignoredAnnotations the controller's setting, like {@code allowsExternalNames}
+     */
+    public static IngressReview of(
+            List<ClusterObject> objects,
+            Set<ResourceKind> incomplete,
+            Set<String> ignoredAnnotations,
+            boolean allowsExternalNames) {
+        var cluster = new ClusterState();
+        objects.stream()
+                .filter(object -> object.id().kind() != ResourceKind.INGRESS_CLASS)
+                .forEach(cluster::put);
+        List<ClusterObject> ingresses = cluster.all(ResourceKind.INGRESS);
+        Map<ObjectId, List<ObjectNotice>> notices = new TreeMap<>(Comparator.comparing(ObjectId::key));
+        ingresses.forEach(ingress -> cluster.remove(ingress.id()));
+        var view = new CompletedView(cluster, ingresses, incomplete);
+        ingresses.stream()
+                .collect(Collectors.groupingBy(IngressReview::className))
+                .forEach((name, ofClass) -> {
+                    ofClass.forEach(cluster::put);
+                    Map<ObjectId, List<ObjectNotice>> found = new IngressTranslator(
+                                    settings(name, ignoredAnnotations, allowsExternalNames))
+                            .translate(view, declared(ofClass)).notices().stream()
+                                    .collect(Collectors.groupingBy(ObjectNotice::object));
+                    for (ClusterObject ingress : ofClass) {
+                        cluster.remove(ingress.id());
+                        Stream<ObjectNotice> own = found.getOrDefault(ingress.id(), List.of()).stream();
+                        notices.put(
+                                ingress.id(),
+                                Stream.concat(own, foreignAnnotations(ingress)).toList());
+                    }
+                });
+        return new IngressReview(Collections.unmodifiableMap(notices), view.assumed());
+    }
+
+    private static String className(ClusterObject ingress) {
+        return ingress.spec()
+                .path("ingressClassName")
+                .asString(ingress.annotations().getOrDefault(CLASS_ANNOTATION, ""));
+    }
+
+    private static ControllerSettings settings(
+            String className, Set<String> ignoredAnnotations, boolean allowsExternalNames) {
+        ControllerSettings defaults = ControllerSettings.defaults("headgate", ControllerSettings.Ingresses.DEFAULT);
+        var ingresses = new ControllerSettings.Ingresses(
+                defaults.ingresses().httpPort(),
+                defaults.ingresses().httpsPort(),
+                Set.of(className),
+                /* servesWithoutClass= */ true,
+                /* defaultCertificate= */ null,
+                /* reservesHosts= */ false,
+                ignoredAnnotations);
+        return new ControllerSettings(
+                defaults.controllerName(),
+                defaults.namespace(),
+                defaults.service(),
+                defaults.publishedAddresses(),
+                defaults.bindAddress(),
+                defaults.trustedProxies(),
+                defaults.proxyProtocol(),
+                allowsExternalNames,
+                ingresses,
+                defaults.gatewayPorts(),
+                defaults.gatewayServiceType());
+    }
+
+    /** Assumes that the operator declares the limits and issuers that the Ingresses name. */
+    private static Declared declared(List<ClusterObject> ingresses) {
+        return new Declared(names(ingresses, IngressAnnotations.LIMITS), names(ingresses, IngressAnnotations.ISSUER));
+    }
+
+    private static Set<String> names(List<ClusterObject> ingresses, String annotation) {
+        return ingresses.stream()
+                .flatMap(ingress -> Stream.of(
+                        ingress.annotations().getOrDefault(annotation, "").split(",", -1)))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<ObjectNotice> foreignAnnotations(ClusterObject ingress) {
+        return ingress.annotations().keySet().stream()
+                .filter(name -> FOREIGN_PREFIXES.stream().anyMatch(name::startsWith))
+                .sorted()
+                .map(name -> new ObjectNotice(
+                        ingress.id(),
+                        Severity.DEGRADED,
+                        "ForeignAnnotation",
+                        name + ": belongs to another controller. Replace it if it restricts access."));
+    }
+}

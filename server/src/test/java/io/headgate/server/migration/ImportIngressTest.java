@@ -1,0 +1,136 @@
+package io.headgate.server.migration;
+
+import static io.headgate.server.testing.RunningStore.headgate;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.headgate.server.testing.RunningStore.Run;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ImportIngressTest {
+    private static final String NGINX = "nginx.ingress.kubernetes.io/";
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    private static String ingress(String name, String className, String annotation, String value) {
+        return """
+                {"apiVersion": "networking.k8s.io/v1", "kind": "Ingress",
+                 "metadata": {"namespace": "shop", "name": "%s", "annotations": {"%s": "%s"}},
+                 "spec": {"ingressClassName": "%s",
+                   "tls": [{"hosts": ["shop.example.com"], "secretName": "tls"}],
+                   "rules": [{"host": "shop.example.com", "http": {"paths": [{"path": "/", "pathType": "Prefix",
+                     "backend": {"service": {"name": "web", "port": {"name": "http"}}}}]}}]}}
+                """.formatted(name, annotation, value, className);
+    }
+
+    private String write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve("nested"));
+        return Files.writeString(directory.resolve(name), text).toString();
+    }
+
+    @Test
+    void reportsEachIngressOfADirectoryWithTheMostSeriousLast() throws IOException {
+        write("a.yaml", ingress("admin", "a", NGINX + "server-snippet", "deny all;"));
+        write("b.yml", ingress("blog", "b", "traefik.ingress.kubernetes.io/router.middlewares", "auth"));
+        write("nested/c.json", ingress("cart", "c", NGINX + "proxy-buffer-size", "8k"));
+        write("nested/d.yaml", ingress("docs", "d", NGINX + "auth-tls-secret", "shop/ca"));
+        write("README.md", "Not a manifest.");
+
+        Run run = headgate("import", "ingress", directory.toString());
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.out().lines().map(line -> line.replaceFirst("(io/[a-z.-]+): .*", "$1")))
+                .containsExactly(
+                        "Secret shop/ca: not checked: it was not in the input",
+                        "Secret shop/tls: not checked: it was not in the input",
+                        "Service shop/web: not checked: it was not in the input",
+                        "Ingress shop/docs: translated",
+                        "Ingress shop/cart: differs: " + NGINX + "proxy-buffer-size",
+                        "Ingress shop/blog: unsupported: traefik.ingress.kubernetes.io/router.middlewares",
+                        "Ingress shop/admin: denied: " + NGINX + "server-snippet",
+                        "4 Ingresses: 1 translated, 1 with a difference, 1 unsupported, 1 denied",
+                        "Headgate would not serve the denied Ingresses. Change them before you switch to it.");
+        assertThat(headgate("import", "ingress", directory.toString(), "--ignore-annotation", "server-snippet")
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
+    void objectsInTheInputAndConflictsWithinAClassAreChecked() throws IOException {
+        Run run = headgate(
+                "import",
+                "ingress",
+                "--namespace=shop",
+                write("a.yaml", ingress("a", "nginx", "team", "a")),
+                write("b.yaml", ingress("b", "nginx", "team", "b")),
+                write("web.yaml", "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {ports: [{port: 81}]}"));
+
+        assertThat(run.out()).contains("Service shop/web has no port", "an older Ingress");
+    }
+
+    @Test
+    void badInputAndBadUsageAreToldApart() throws IOException {
+        String manifest = write("a.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: a}");
+
+        assertThat(headgate("import", "ingress", manifest).err()).contains("no Ingress");
+        assertThat(headgate("import", "ingress", write("b.yaml", "a: [")).exitCode())
+                .isEqualTo(1);
+        assertThat(headgate("import", "nginx", manifest).err()).contains("headgate import ingress");
+        assertThat(headgate("import", "ingress").exitCode()).isEqualTo(2);
+        assertThat(headgate("import", "ingress", manifest, "--context", "a").exitCode())
+                .isEqualTo(2);
+        assertThat(headgate("import", "nginx", manifest, "--context", "a").exitCode())
+                .isEqualTo(2);
+        assertThat(headgate("import", "nginx").exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void aClusterIsOnlyReadAndItsSecretsMayBeForbidden() throws IOException {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        HttpServer api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        api.createContext("/", exchange -> {
+            try (exchange) {
+                String path = exchange.getRequestURI().getPath();
+                requests.add(exchange.getRequestMethod() + " " + path);
+                String items = path.endsWith("/ingresses") ? ingress("web", "nginx", "team", "a") : "";
+                byte[] body =
+                        ("{\"metadata\": {\"resourceVersion\": \"1\"}, \"items\": [" + items + "]}").getBytes(UTF_8);
+                exchange.getResponseHeaders().add("Content-Type", "application/json");
+                exchange.sendResponseHeaders(path.endsWith("/secrets") ? 403 : 200, body.length);
+                exchange.getResponseBody().write(body);
+            }
+        });
+        api.start();
+        try {
+            String kubeconfig = write("config", """
+                    current-context: test
+                    contexts: [{name: test, context: {cluster: test, user: test}}]
+                    clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
+                    users: [{name: test, user: {}}]
+                    """.formatted(api.getAddress().getPort()));
+
+            Run run = headgate("import", "ingress", "--kubeconfig", kubeconfig, "-n", "shop");
+
+            assertThat(run.out())
+                    .as(run.err())
+                    .contains("Secret shop/tls: not checked", "Service shop/web does not exist", "1 Ingress: ");
+            assertThat(requests)
+                    .containsExactly(
+                            "GET /apis/networking.k8s.io/v1/namespaces/shop/ingresses",
+                            "GET /api/v1/namespaces/shop/services",
+                            "GET /api/v1/namespaces/shop/secrets");
+        } finally {
+            api.stop(0);
+        }
+    }
+}
