@@ -11,6 +11,7 @@ import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.ListenerConfig.Certificate;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.pki.CertificateValidity;
+import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.PemFile;
 import io.headgate.pki.TrustedCas;
 import io.headgate.telemetry.Relation;
@@ -74,6 +75,7 @@ public record CertificateExpiry(String file, String use, Instant due, Instant en
             if (listener instanceof ListenerConfig.Http http
                     && http.transport() instanceof ListenerConfig.Transport.Tls tls) {
                 tls.certificates().forEach(certificate -> ends.add(of(certificate, "listener " + http.name())));
+                ends.addAll(ofNames(http.name(), tls.names()));
             } else if (listener instanceof ListenerConfig.RateLimit inquiries && inquiries.tls() != null) {
                 ends.add(of(inquiries.tls().certificate(), "listener " + inquiries.name()));
             }
@@ -95,6 +97,28 @@ public record CertificateExpiry(String file, String use, Instant due, Instant en
             ends.add(of(frontDoor.sql().certificate(), "sql"));
         }
         return distinct(ends);
+    }
+
+    /**
+     * These have no files, so a row is called {@code LISTENER/PATTERN} after the first name that uses its keys. It has
+     * the times of the key that expires first.
+     */
+    private static List<CertificateExpiry> ofNames(String listener, ListenerConfig.TlsNames names) {
+        List<CertificateExpiry> ends = new ArrayList<>();
+        Set<List<CertifiedKey>> seen = new HashSet<>();
+        for (ListenerConfig.NamedCertificate named : names.certificates()) {
+            if (seen.add(named.keys())) {
+                named.keys().stream()
+                        .map(key -> CertificateValidity.of(key.leaf()))
+                        .min(Comparator.comparing(CertificateValidity::until))
+                        .ifPresent(validity -> ends.add(new CertificateExpiry(
+                                listener + "/" + named.pattern(),
+                                "listener " + listener,
+                                validity.due(),
+                                validity.until())));
+            }
+        }
+        return ends;
     }
 
     private static List<CertificateExpiry> ofClientAuth(Configuration configuration) {

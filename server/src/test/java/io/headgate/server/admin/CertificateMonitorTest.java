@@ -6,6 +6,11 @@ import io.headgate.admin.CertificateExpiry;
 import io.headgate.admin.CertificateMonitor;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.HostPattern;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.NamedObjects;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.member.TlsFiles;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
@@ -14,6 +19,8 @@ import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.OpenSslCa;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +28,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,5 +126,49 @@ class CertificateMonitorTest {
             watch.serve(List.of());
             Await.until("the second one", () -> watch.ends().equals(List.of(end)));
         }
+    }
+
+    @Test
+    void aCertificateForSniNamesIsListedOnceUnderItsFirstName() throws Exception {
+        Instant from = Instant.parse("2030-01-01T00:00:00Z");
+        List<CertifiedKey> keys =
+                List.of(CertificateIssuer.selfSigned("a", List.of("a.example"), from, Duration.ofDays(9)));
+        var names = new ListenerConfig.TlsNames(
+                List.of(
+                        new ListenerConfig.NamedCertificate(new HostPattern.Exact("a.example"), keys),
+                        new ListenerConfig.NamedCertificate(new HostPattern.Any(), keys)),
+                List.of(),
+                /* isolated= */ false);
+        var tls = new ListenerConfig.Transport.Tls(
+                List.of(), ListenerConfig.TlsVersion.TLS_1_2, List.of(), List.of(), /* clientAuth= */ null, names);
+        SourcePosition source = SourcePosition.wholeFile("model");
+        var listener = new ListenerConfig.Http(
+                source,
+                "web",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                /* socketFile= */ null,
+                tls,
+                /* http2= */ true,
+                List.of(),
+                /* proxyProtocol= */ false,
+                ListenerConfig.Http.Timeouts.DEFAULT,
+                ListenerConfig.Http.Limits.DEFAULT);
+        var configuration = new Configuration(
+                source,
+                new NamedObjects(Map.of()),
+                /* admin= */ null,
+                /* sql= */ null,
+                /* accessLog= */ null,
+                Duration.ZERO,
+                Duration.ZERO,
+                Duration.ZERO,
+                /* dns= */ null,
+                List.of(listener),
+                List.of(),
+                List.of());
+
+        assertThat(CertificateExpiry.of(configuration))
+                .map(each -> each.words(from))
+                .containsExactly("web/a.example of listener web expires at 2030-01-10T00:00:00Z");
     }
 }
