@@ -185,7 +185,7 @@ final class GatewayReader {
         return List.copyOf(kinds);
     }
 
-    /** Returns the listener with its conflicts and overlaps with the others on its port. No listener wins a conflict. */
+    /** Returns the listener with its conflicts and overlaps on its port. No listener wins a conflict. */
     private static GatewayListener compared(GatewayListener listener, List<GatewayListener> all) {
         ListenerProtocol protocol = listener.protocol();
         if (protocol == null) {

@@ -13,10 +13,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,9 @@ record GatewayService(
 
     /** The most that the API server accepts in one EndpointSlice. */
     private static final int MAX_ENDPOINTS = 1_000;
+
+    /** The most listeners of a Gateway. A Service with more ports has only copied the label, and reserves none. */
+    private static final int MAX_PORTS = 64;
 
     private static final List<String> ADDRESS_TYPES = List.of("IPv4", "IPv6");
 
@@ -97,12 +102,11 @@ record GatewayService(
     }
 
     /** Returns the Services of Gateways, including deleted ones, by the ports in the pods that they lead to. */
-    static Map<Integer, ObjectKey> targetPorts(ClusterView view, ControllerSettings settings) {
-        Map<Integer, ObjectKey> services = new HashMap<>();
+    static Map<Integer, Set<ObjectKey>> targetPorts(ClusterView view, ControllerSettings settings) {
+        Map<Integer, Set<ObjectKey>> services = new HashMap<>();
         for (ClusterObject service : view.all(ResourceKind.SERVICE)) {
-            if (isOurs(service, settings)) {
-                for (JsonNode port : service.spec().path("ports")) {
-                    services.putIfAbsent(port.path("targetPort").asInt(0), service.key());
+            JsonNode ports = service.spec().path("ports");
+if (isOurs(service, settings) && ports.size() <= MAX_PORTS) { for (JsonNode port : ports) { services.computeIfAbsent(port.path("targetPort").asInt(0), _ -> new HashSet<>()).add(service.key());
                 }
             }
         }

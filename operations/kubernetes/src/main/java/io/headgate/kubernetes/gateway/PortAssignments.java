@@ -29,8 +29,8 @@ import tools.jackson.databind.node.ObjectNode;
  * The port in the pods for each port of a Gateway, as stored in the controller's ConfigMap. Immutable. The ConfigMap
  * has a line for each, such as {@code 10442 shop/web 443/TCP}.
  *
- * <p>The search for a free port starts at a hash of the Gateway's port. With the lowest free port, a leader that has not
- * seen its last write yet could swap the ports of two new Gateways, and one's clients would reach the other's routes.
+ * <p>The search for a free port starts at a hash of the Gateway's port. With the lowest free port, a leader that has
+ * not seen its last write could swap the ports of two new Gateways, and one's clients would reach the other's routes.
  */
 final class PortAssignments {
     private static final String CONFIG_MAP = "headgate-gateway-ports";
@@ -107,7 +107,7 @@ final class PortAssignments {
     }
 
     private void assign(ClusterView view, List<GatewayPort> missing, SortedMap<Integer, GatewayPort> next) {
-        Map<Integer, ObjectKey> targeted = GatewayService.targetPorts(view, settings);
+        Map<Integer, Set<ObjectKey>> targeted = GatewayService.targetPorts(view, settings);
         IntRange range = settings.gatewayPorts();
         var free = new TreeSet<Integer>();
         for (int podPort = range.min(); podPort <= range.max(); podPort++) {
@@ -117,10 +117,10 @@ final class PortAssignments {
         }
         int characters = text(next).length();
         for (GatewayPort port : missing) {
-            ObjectKey service = GatewayService.key(port.gateway());
+            Set<ObjectKey> own = Set.of(GatewayService.key(port.gateway()));
             int start = range.min() + (int) (hash(port) % (range.max() - range.min() + 1));
             Predicate<Integer> isAvailable =
-                    podPort -> targeted.getOrDefault(podPort, service).equals(service);
+                    podPort -> targeted.getOrDefault(podPort, own).equals(own);
             Optional<Integer> found = free.tailSet(start).stream()
                     .filter(isAvailable)
                     .findFirst()

@@ -17,6 +17,8 @@ import io.headgate.kubernetes.translation.OwnedObject;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -163,6 +165,14 @@ class GatewayServiceTest {
 
         cluster.delete(SERVICE, "shop/lingering");
         assertThat(podPort("c")).isEqualTo(freed);
+    }
+
+    @Test
+    void aServiceWithMorePortsThanAnyGatewayReservesNone() {
+        String ports = IntStream.range(8080, 8180).mapToObj(port -> "{ targetPort: " + port + " }").collect(Collectors.joining(", "));
+        cluster.apply(manifest(SERVICE, "shop/copy", "labels: { headgate.io/managed-by: headgate }", "ports: [" + ports + "]"));
+        cluster.gateway("shop/web", HTTP);
+        assertThat(podPort("web")).isBetween(8081, 8082);
     }
 
     @Test

@@ -145,7 +145,7 @@ final class GatewayTestbed implements AutoCloseable {
         return bed.request(listener(gateway, port), host, target);
     }
 
-    /** Returns the Service that responds to a request, or else the status, or {@code closed} if there is no response. */
+    /** Returns the Service that responds to a request, or else the status, or {@code closed} for no response. */
     static String outcome(TestbedRequest request) throws InterruptedException {
         try {
             TestbedRequest.Reply reply = request.send();
@@ -205,7 +205,7 @@ final class GatewayTestbed implements AutoCloseable {
         return listenerStatus(gateway, name).path("attachedRoutes").asInt(-1);
     }
 
-    /** Returns a condition among the {@code conditions} of {@code holder} as {@code STATUS/REASON}, or {@code absent}. */
+    /** Returns one of the {@code conditions} of {@code holder} as {@code STATUS/REASON}, or {@code absent}. */
     static String condition(JsonNode holder, String type) {
         return holder.path("conditions")
                 .valueStream()

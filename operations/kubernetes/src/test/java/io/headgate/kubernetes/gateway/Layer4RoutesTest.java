@@ -119,9 +119,25 @@ class Layer4RoutesTest {
     }
 
     @Test
+    void aPortCanChangeItsProtocol() throws InterruptedException {
+        cluster.bed().service("shop/db", 80);
+        cluster.bed().service("shop/store", 80);
+        cluster.route(TCP_ROUTE, "shop/db", "db", TO_WEB);
+        cluster.route(HTTP_ROUTE, "shop/store", "store", TO_WEB);
+        assertThat(connect()).isEqualTo("shop/db");
+        cluster.gateway("shop/web", "listeners: [{ name: http, protocol: HTTP, port: 53 }]");
+        assertThat(connect()).isEqualTo("shop/store");
+        cluster.gateway("shop/web", "listeners: [{ name: tcp, protocol: TCP, port: 53 }]");
+        assertThat(connect()).isEqualTo("shop/db");
+    }
+
+    @Test
     void aUdpRouteRelaysDatagrams() throws IOException {
         cluster.bed().service("shop/dns", 80, EchoBackend.Protocol.UDP);
+        cluster.bed().service("shop/dns", 80);
+        cluster.route(TCP_ROUTE, "shop/dns", "dns", TO_WEB);
         cluster.route(UDP_ROUTE, "shop/dns", "dns", TO_WEB);
+        assertThat(cluster.translation().pools()).as("one for each transport").hasSize(2);
         assertThat(cluster.attachedRoutes("shop/web", "udp")).isOne();
         try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             socket.setSoTimeout(Math.toIntExact(Await.LIMIT.toMillis()));
