@@ -106,7 +106,10 @@ record GatewayService(
         Map<Integer, Set<ObjectKey>> services = new HashMap<>();
         for (ClusterObject service : view.all(ResourceKind.SERVICE)) {
             JsonNode ports = service.spec().path("ports");
-if (isOurs(service, settings) && ports.size() <= MAX_PORTS) { for (JsonNode port : ports) { services.computeIfAbsent(port.path("targetPort").asInt(0), _ -> new HashSet<>()).add(service.key());
+            if (isOurs(service, settings) && ports.size() <= MAX_PORTS) {
+                for (JsonNode port : ports) {
+                    services.computeIfAbsent(port.path("targetPort").asInt(0), _ -> new HashSet<>())
+                            .add(service.key());
                 }
             }
         }

@@ -3,6 +3,7 @@ package io.headgate.kubernetes.gateway;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.kubernetes.backend.BackendPool;
+import io.headgate.kubernetes.backend.ServiceBackends;
 import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ObjectId;
@@ -10,6 +11,8 @@ import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.kubernetes.cluster.ViewCache;
 import io.headgate.kubernetes.gateway.routes.BackendTlsPolicies;
+import io.headgate.kubernetes.gateway.routes.RouteContext;
+import io.headgate.kubernetes.gateway.routes.RouteTranslator;
 import io.headgate.kubernetes.translation.ClusterTranslation;
 import io.headgate.kubernetes.translation.ClusterTranslator;
 import io.headgate.kubernetes.translation.ControllerSettings;
@@ -19,10 +22,12 @@ import io.headgate.kubernetes.translation.StatusUpdate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +42,16 @@ public final class GatewayTranslator implements ClusterTranslator {
             ResourceKind.UDP_ROUTE);
 
     private final ControllerSettings settings;
-    private final RouteBinder binder;
+    private final RouteTranslator httpRoutes;
+    private final ServiceBackends backends;
     private final ViewCache<GatewayKey, ParsedGateway> parsedGateways = new ViewCache<>();
     private final ViewCache<ServiceKey, GatewayService> services = new ViewCache<>();
     private final ViewCache<String, PortAssignments> storedPorts = new ViewCache<>();
+
+    /** By the instance of the route, which is replaced when the route changes. */
+    private IdentityHashMap<ClusterObject, RouteBinder> binders = new IdentityHashMap<>();
+
+    private RouteBinder.Parents parents = new RouteBinder.Parents(Map.of(), Set.of());
 
     private record GatewayKey(ObjectKey gateway, StatusCondition classAccepted) {}
 
@@ -48,28 +59,40 @@ public final class GatewayTranslator implements ClusterTranslator {
 
     public GatewayTranslator(ControllerSettings settings) {
         this.settings = settings;
-        this.binder = new RouteBinder(settings);
+        this.httpRoutes = new RouteTranslator(settings);
+        this.backends = new ServiceBackends(settings);
     }
 
     @Override
     public ClusterTranslation translate(ClusterView cluster, Declared declared) {
         ClusterTranslation translation = new Pass(cluster).translate(declared);
-        binder.evictUnused();
+
         parsedGateways.evictUnused();
         services.evictUnused();
         return translation;
+    }
+
+    private RouteRules translateRules(ClusterView view, ClusterObject route, RouteContext context) {
+        return ListenerProtocol.HTTP.routeKinds().contains(route.id().kind())
+                ? RouteRules.of(httpRoutes.translate(view, route, context))
+                : Layer4Rules.translate(view, backends, route);
+    }
+
+    /** Reads an object through the view of a cache, which makes the cached result depend on it. */
+    private static ClusterObject current(ClusterView view, ClusterObject object) {
+        return Objects.requireNonNull(view.find(object.id().kind(), object.key()));
     }
 
     /** The state of one translation. */
     private final class Pass {
         private final ClusterView cluster;
         private final Map<ObjectKey, ParsedGateway> gateways = new LinkedHashMap<>();
-        private final Map<RouteBinder.ListenerKey, List<RouteAttachment>> attachments = new LinkedHashMap<>();
+        private final Map<RouteAttachment.ListenerKey, List<RouteAttachment>> attachments = new LinkedHashMap<>();
 
         private final List<ListenerConfig> listeners = new ArrayList<>();
         private final List<HostConfig> hosts = new ArrayList<>();
         private final Map<String, BackendPool> pools = new LinkedHashMap<>();
-        private final Map<ObjectId, StatusUpdate> statuses = new LinkedHashMap<>();
+        private final Map<ObjectId, StatusUpdate> statuses = LinkedHashMap.newLinkedHashMap(binders.size());
         private final Set<ObjectNotice> notices = new LinkedHashSet<>();
         private final List<OwnedObject> owned = new ArrayList<>();
 
@@ -124,7 +147,7 @@ public final class GatewayTranslator implements ClusterTranslator {
                     ParsedGateway gateway = parsedGateways.get(
                             cluster,
                             new GatewayKey(object.key(), classAccepted),
-                            view -> GatewayReader.read(view, RouteBinder.current(view, object), classAccepted));
+                            view -> GatewayReader.read(view, current(view, object), classAccepted));
                     gateways.put(object.key(), gateway);
                     notices.addAll(gateway.notices());
                 }
@@ -132,22 +155,31 @@ public final class GatewayTranslator implements ClusterTranslator {
         }
 
         private void bindRoutes(Set<String> limits) {
+            parents = parents.with(gateways, limits);
+            IdentityHashMap<ClusterObject, RouteBinder> previous = binders;
+            binders = new IdentityHashMap<>(previous.size());
             for (ResourceKind kind : ROUTE_KINDS) {
                 for (ClusterObject route : cluster.all(kind)) {
-                    RouteBinder.BoundRoute bound = binder.bind(cluster, route, gateways, limits);
+                    RouteBinder binder = previous.get(route);
+                    if (binder == null) {
+                        binder = new RouteBinder(
+                                route, settings.controllerName(), GatewayTranslator.this::translateRules);
+                    }
+                    binders.put(route, binder);
+                    RouteBinder.BoundRoute bound = binder.bind(cluster, parents);
                     statuses.put(route.id(), bound.status());
                     notices.addAll(bound.notices());
-                    bound.attachments()
-                            .forEach((listener, attachment) -> attachments
-                                    .computeIfAbsent(listener, _ -> new ArrayList<>())
-                                    .add(attachment));
+                    for (RouteAttachment attachment : bound.attachments()) {
+                        attachments
+                                .computeIfAbsent(attachment.listener(), _ -> new ArrayList<>())
+                                .add(attachment);
+                    }
                 }
             }
         }
 
         private List<RouteAttachment> attachmentsOf(GatewayListener listener) {
-            return attachments.getOrDefault(
-                    new RouteBinder.ListenerKey(listener.port().gateway(), listener.name()), List.of());
+            return attachments.getOrDefault(RouteAttachment.ListenerKey.of(listener), List.of());
         }
 
         /** Gives each BackendTLSPolicy an entry for each Gateway with a route to one of the policy's Services. */
@@ -159,8 +191,11 @@ public final class GatewayTranslator implements ClusterTranslator {
                 for (ObjectKey service : BackendTlsPolicies.targets(policy)) {
                     ancestors.addAll(gatewaysByService.getOrDefault(service, Set.of()));
                 }
-                List<StatusCondition> conditions =
-                        ancestors.isEmpty() ? List.of() : binder.policyConditions(cluster, policy);
+                List<StatusCondition> conditions = ancestors.isEmpty()
+                        ? List.of()
+                        : httpRoutes.policyConditions(cluster, policy).stream()
+                                .map(StatusCondition::of)
+                                .toList();
                 Map<ParentReference, List<StatusCondition>> entries = new LinkedHashMap<>();
                 ancestors.forEach(gateway -> entries.put(ParentReference.to(gateway), conditions));
                 statuses.put(
@@ -207,7 +242,8 @@ public final class GatewayTranslator implements ClusterTranslator {
                     var merged = new PortListeners(gateway, ofPort, this::attachmentsOf);
                     listeners.add(merged.listener(settings, podPort));
                     hosts.addAll(merged.hosts());
-                    pools.putAll(merged.pools());
+                    merged.pools()
+                            .forEach(pool -> pools.putIfAbsent(pool.config().name(), pool));
                 }
             });
         }
@@ -218,7 +254,7 @@ public final class GatewayTranslator implements ClusterTranslator {
             GatewayService service = services.get(
                     cluster,
                     new ServiceKey(object.key(), stored),
-                    view -> GatewayService.of(view, settings, RouteBinder.current(view, object), stored));
+                    view -> GatewayService.of(view, settings, current(view, object), stored));
             owned.addAll(service.objects());
             StatusCondition obstacle = lastingObstacle(gateway, service, next);
             if (obstacle != null) {

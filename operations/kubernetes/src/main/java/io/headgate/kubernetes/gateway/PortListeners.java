@@ -18,11 +18,13 @@ import io.headgate.kubernetes.translation.ControllerSettings;
 import io.headgate.kubernetes.values.ListenerBuilder;
 import io.headgate.kubernetes.values.RouteBuilder;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The listeners of one port of a Gateway, which become one Headgate listener and its hosts.
@@ -37,7 +39,7 @@ final class PortListeners {
     private final ParsedGateway gateway;
     private final GatewayPort port;
     private final Map<HostPattern, GatewayListener> listeners = new LinkedHashMap<>();
-    private final Map<String, BackendPool> pools = new LinkedHashMap<>();
+    private final List<BackendPool> pools = new ArrayList<>();
 
     /** The rules by the hostnames of the routes and listeners, oldest route first. */
     private final Map<HostPattern, List<RouteRules>> byHostname = new LinkedHashMap<>();
@@ -71,10 +73,7 @@ final class PortListeners {
                 byHostname.computeIfAbsent(hostname, _ -> new ArrayList<>()).add(attachment.rules());
             }
         }
-        attachment
-                .rules()
-                .pools()
-                .forEach(pool -> pools.putIfAbsent(pool.config().name(), pool));
+        pools.addAll(attachment.rules().pools());
     }
 
     /** Returns the listener with the most specific hostname among those that cover {@code hostname}. */
@@ -95,8 +94,8 @@ final class PortListeners {
         return listeners.values().stream().anyMatch(listener -> listener.protocol() == protocol);
     }
 
-    /** Returns the pools of the routes, by their names. */
-    Map<String, BackendPool> pools() {
+    /** Returns the pools of the routes, with repetitions. */
+    List<BackendPool> pools() {
         return pools;
     }
 
@@ -146,42 +145,51 @@ final class PortListeners {
         if (!has(ListenerProtocol.HTTP) && !has(ListenerProtocol.HTTPS)) {
             return List.of();
         }
-        Map<HostPattern, List<RouteConfig>> sorted = new LinkedHashMap<>();
-        byHostname.forEach((hostname, rules) -> sorted.put(hostname, inOrder(rules)));
         String listenerName = port.listenerName();
         SourcePosition position = position();
+        Map<HostPattern, List<RouteConfig>> sorted = new HashMap<>();
         List<HostConfig> hosts = new ArrayList<>();
-        for (HostPattern hostname : sorted.keySet()) {
-            hosts.add(host(position, listenerName, hostname, withFallbacks(hostname, sorted)));
-        }
-        if (!sorted.containsKey(Hostnames.ANY)) {
+        byHostname.forEach((hostname, rules) ->
+                hosts.add(host(position, listenerName, hostname, withFallbacks(hostname, inOrder(rules), sorted))));
+        if (!byHostname.containsKey(Hostnames.ANY)) {
             hosts.add(host(position, listenerName, Hostnames.ANY, List.of()));
         }
         return hosts;
     }
 
-    /** Sorts the routes of one hostname. A route that has several hostnames with the same intersection occurs once. */
     private static List<RouteConfig> inOrder(List<RouteRules> rules) {
         List<RankedRoute> ranked = new ArrayList<>();
         rules.forEach(each -> ranked.addAll(each.routes()));
         ranked.sort(RankedRoute.ORDER);
-        Map<String, RouteConfig> byName = LinkedHashMap.newLinkedHashMap(ranked.size());
-        ranked.forEach(route -> byName.putIfAbsent(route.config().name(), route.config()));
-        return List.copyOf(byName.values());
+        return ranked.stream().map(RankedRoute::config).toList();
     }
 
-    /** Returns the routes of a hostname, followed by those of the less specific hostnames of the same listener. */
-    private List<RouteConfig> withFallbacks(HostPattern hostname, Map<HostPattern, List<RouteConfig>> sorted) {
-        Map<String, RouteConfig> byName = new LinkedHashMap<>();
-        for (HostPattern covering : Hostnames.covering(hostname)) {
-            List<RouteConfig> routes = sorted.getOrDefault(covering, List.of());
-            routes.forEach(route -> byName.putIfAbsent(route.name(), route));
-            // Nothing is reached behind a route for all requests, which most hostnames end with.
-            boolean isExhaustive = !routes.isEmpty() && routes.getLast().match().equals(EVERY_REQUEST);
-            if (isExhaustive || listeners.containsKey(covering)) {
-                break;
+    /**
+     * Returns a hostname's own routes, followed by those of the less specific hostnames of the same listener.
+     *
+     * @param sorted a cache of the routes of less specific hostnames
+     */
+    private List<RouteConfig> withFallbacks(
+            HostPattern hostname, List<RouteConfig> own, Map<HostPattern, List<RouteConfig>> sorted) {
+        List<RouteConfig> routes = own;
+        List<HostPattern> covering = Hostnames.covering(hostname);
+        for (int i = 1; i < covering.size() && !listeners.containsKey(covering.get(i - 1)); i++) {
+            List<RouteRules> wider = byHostname.getOrDefault(covering.get(i), List.of());
+            if (!wider.isEmpty() && !matchesEveryRequest(routes)) {
+                routes = union(routes, sorted.computeIfAbsent(covering.get(i), _ -> inOrder(wider)));
             }
         }
+        return routes;
+    }
+
+    private static boolean matchesEveryRequest(List<RouteConfig> routes) {
+        return !routes.isEmpty() && routes.getLast().match().equals(EVERY_REQUEST);
+    }
+
+    /** Concatenates routes. One that has both hostnames keeps its first place. */
+    private static List<RouteConfig> union(List<RouteConfig> first, List<RouteConfig> second) {
+        Map<String, RouteConfig> byName = new LinkedHashMap<>();
+        Stream.concat(first.stream(), second.stream()).forEach(route -> byName.putIfAbsent(route.name(), route));
         return List.copyOf(byName.values());
     }
 

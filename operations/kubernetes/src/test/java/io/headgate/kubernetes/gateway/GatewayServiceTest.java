@@ -169,8 +169,11 @@ class GatewayServiceTest {
 
     @Test
     void aServiceWithMorePortsThanAnyGatewayReservesNone() {
-        String ports = IntStream.range(8080, 8180).mapToObj(port -> "{ targetPort: " + port + " }").collect(Collectors.joining(", "));
-        cluster.apply(manifest(SERVICE, "shop/copy", "labels: { headgate.io/managed-by: headgate }", "ports: [" + ports + "]"));
+        String ports = IntStream.range(8080, 8180)
+                .mapToObj(port -> "{ targetPort: " + port + " }")
+                .collect(Collectors.joining(", "));
+        cluster.apply(manifest(
+                SERVICE, "shop/copy", "labels: { headgate.io/managed-by: headgate }", "ports: [" + ports + "]"));
         cluster.gateway("shop/web", HTTP);
         assertThat(podPort("web")).isBetween(8081, 8082);
     }
