@@ -8,7 +8,7 @@ import io.headgate.configuration.read.AddressReader;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.kubernetes.client.KubernetesAccess;
 import io.headgate.kubernetes.cluster.ObjectKey;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.InvalidObjectException;
 import io.headgate.kubernetes.values.ObjectValues;
 import io.headgate.node.kubernetes.KubernetesSettings;

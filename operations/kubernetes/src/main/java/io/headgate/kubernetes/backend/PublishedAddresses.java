@@ -5,7 +5,7 @@ import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.cluster.ResourceKind;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

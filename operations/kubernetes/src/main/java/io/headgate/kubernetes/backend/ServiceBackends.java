@@ -13,7 +13,7 @@ import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.cluster.ResourceKind;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.ObjectValues;
 import io.headgate.pki.AddressText;
 import java.net.InetAddress;

@@ -6,7 +6,7 @@ import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ObjectId;
 import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.cluster.ResourceKind;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.OwnedObject;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

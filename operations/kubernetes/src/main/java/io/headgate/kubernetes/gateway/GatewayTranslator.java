@@ -15,7 +15,7 @@ import io.headgate.kubernetes.gateway.routes.RouteContext;
 import io.headgate.kubernetes.gateway.routes.RouteTranslator;
 import io.headgate.kubernetes.translation.ClusterTranslation;
 import io.headgate.kubernetes.translation.ClusterTranslator;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.ObjectNotice;
 import io.headgate.kubernetes.translation.OwnedObject;
 import io.headgate.kubernetes.translation.StatusUpdate;

@@ -14,7 +14,7 @@ import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.kubernetes.backend.BackendPool;
 import io.headgate.kubernetes.gateway.routes.RankedRoute;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.ListenerBuilder;
 import io.headgate.kubernetes.values.RouteBuilder;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.headgate.kubernetes.ingress;
 import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ResourceKind;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import java.util.HashSet;
 import java.util.Set;
 

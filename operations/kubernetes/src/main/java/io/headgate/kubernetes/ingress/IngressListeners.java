@@ -13,7 +13,7 @@ import io.headgate.kubernetes.cluster.ObjectId;
 import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.kubernetes.ingress.IngressNotices.Reason;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.ListenerBuilder;
 import io.headgate.pki.CertifiedKey;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.headgate.kubernetes.ingress.HostClaims.Claim;
 import io.headgate.kubernetes.translation.ClusterTranslation;
 import io.headgate.kubernetes.translation.ClusterTranslator;
 import io.headgate.kubernetes.translation.ClusterTranslator.Declared;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ObjectId;
 import io.headgate.kubernetes.ingress.annotations.IngressAnnotations;
 import io.headgate.kubernetes.translation.ClusterTranslator.Declared;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.ObjectNotice;
 import java.util.List;
 import java.util.Map;

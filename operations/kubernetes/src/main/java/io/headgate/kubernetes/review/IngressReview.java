@@ -7,7 +7,7 @@ import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.kubernetes.ingress.IngressTranslator;
 import io.headgate.kubernetes.ingress.annotations.IngressAnnotations;
 import io.headgate.kubernetes.translation.ClusterTranslator.Declared;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.ObjectNotice;
 import io.headgate.kubernetes.translation.ObjectNotice.Severity;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import io.headgate.configuration.model.ListenerConfig.Tcp;
 import io.headgate.configuration.model.ListenerConfig.Transport;
 import io.headgate.configuration.model.ListenerConfig.Udp;
 import io.headgate.configuration.yaml.SourcePosition;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

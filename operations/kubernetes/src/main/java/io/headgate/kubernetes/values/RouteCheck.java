@@ -13,7 +13,7 @@ import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.SourcePosition;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

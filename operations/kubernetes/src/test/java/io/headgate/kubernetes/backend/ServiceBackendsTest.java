@@ -14,7 +14,7 @@ import io.headgate.kubernetes.backend.BackendResolution.Unresolved;
 import io.headgate.kubernetes.cluster.ClusterState;
 import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.testing.TranslationTestbed;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -29,7 +29,7 @@ import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.kubernetes.translation.ClusterTranslation;
 import io.headgate.kubernetes.translation.ClusterTranslator;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.ListenerBuilder;
 import io.headgate.kubernetes.values.RouteBuilder;
 import io.headgate.proxy.route.ProxySnapshot;

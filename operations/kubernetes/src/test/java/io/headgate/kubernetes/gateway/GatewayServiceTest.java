@@ -12,7 +12,7 @@ import io.headgate.configuration.yaml.IntRange;
 import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.translation.ClusterTranslation;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.OwnedObject;
 import java.net.InetAddress;
 import java.util.List;

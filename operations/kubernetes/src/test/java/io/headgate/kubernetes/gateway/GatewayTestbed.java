@@ -11,7 +11,7 @@ import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.testing.TestbedRequest;
 import io.headgate.kubernetes.testing.TranslationTestbed;
 import io.headgate.kubernetes.translation.ClusterTranslation;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.OwnedObject;
 import io.headgate.kubernetes.translation.StatusUpdate;
 import java.io.IOException;

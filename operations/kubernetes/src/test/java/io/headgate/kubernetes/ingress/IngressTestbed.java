@@ -7,7 +7,7 @@ import io.headgate.configuration.model.CidrBlock;
 import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.testing.TestbedRequest;
 import io.headgate.kubernetes.testing.TranslationTestbed;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;
 import java.time.InstantSource;

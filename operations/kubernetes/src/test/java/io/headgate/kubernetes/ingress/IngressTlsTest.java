@@ -10,7 +10,7 @@ import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.testing.TestbedRequest.Reply;
 import io.headgate.kubernetes.translation.ClusterTranslator;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.ObjectValues;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;

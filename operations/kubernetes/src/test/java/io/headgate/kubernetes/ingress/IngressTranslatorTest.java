@@ -24,7 +24,7 @@ import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.testing.TranslationTestbed;
 import io.headgate.kubernetes.translation.ClusterTranslation;
 import io.headgate.kubernetes.translation.ClusterTranslator.Declared;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.StatusUpdate;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;

@@ -12,7 +12,7 @@ import io.headgate.kubernetes.control.ClusterCookieSecret;
 import io.headgate.kubernetes.control.ControllerStatus;
 import io.headgate.kubernetes.gateway.GatewayTranslator;
 import io.headgate.kubernetes.ingress.IngressTranslator;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.ObjectNotice;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeComponents;

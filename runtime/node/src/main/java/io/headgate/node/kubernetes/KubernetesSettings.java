@@ -1,7 +1,7 @@
 package io.headgate.node.kubernetes;
 
 import io.headgate.kubernetes.client.KubernetesAccess;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 
 /**
  * The command line of {@code headgate run --kubernetes}.

@@ -3,7 +3,7 @@ package io.headgate.kubernetes.gateway.routes;
 import io.headgate.kubernetes.backend.ServiceBackends;
 import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterView;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import java.util.List;
 
 /** Translates HTTPRoutes and GRPCRoutes. Sans-I/O and deterministic; confined to one thread. */

@@ -12,7 +12,7 @@ import io.headgate.kubernetes.backend.ServiceBackends;
 import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.translation.ClusterTranslator.Declared;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.ObjectNotice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -14,7 +14,7 @@ import io.headgate.kubernetes.testing.TestbedRequest.Reply;
 import io.headgate.kubernetes.testing.TranslationTestbed;
 import io.headgate.kubernetes.translation.ClusterTranslation;
 import io.headgate.kubernetes.translation.ClusterTranslator;
-import io.headgate.kubernetes.translation.ControllerSettings;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.ratelimit.RateLimits;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;

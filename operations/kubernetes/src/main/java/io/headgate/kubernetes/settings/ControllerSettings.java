@@ -1,4 +1,4 @@
-package io.headgate.kubernetes.translation;
+package io.headgate.kubernetes.settings;
 
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.yaml.IntRange;
