@@ -73,8 +73,14 @@ class HttpStatusesPageTest {
             "429 limited",
             "429 quota-exceeded",
             "500 auth-unavailable",
+            "500 invalid-backend",
+            "500 invalid-route",
             "502 endpoint-down",
-            "503 file-changed");
+            "503 file-changed",
+            "503 ingress-blocked",
+            "503 invalid-backend",
+            "503 invalid-route",
+            "503 not-applied");
 
     private static final Pattern PREFLIGHT_REJECTION = Pattern.compile("reject\\(request, \"(cors-[a-z-]+)\"\\)");
     private static final Pattern STATUS = Pattern.compile("\\b[2-5]\\d\\d\\b");

@@ -10,9 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.kubernetes.cluster.ObjectKey;
+import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.translation.ClusterTranslation;
-import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.translation.OwnedObject;
 import java.net.InetAddress;
 import java.util.List;
