@@ -3,7 +3,7 @@
  * {@code README.md} in this module explains how to run them and what the columns mean.
  *
  * <ul>
- *   <li>{@code proxy}, {@code dns}, {@code store} and {@code sql} compare Headgate with its peers.
+ *   <li>{@code proxy}, {@code dns}, {@code store}, {@code sql} and {@code kubernetes} compare Headgate with its peers.
  *   <li>{@code sizes} compares Headgate with itself on growing inputs.
  *   <li>{@code harness}, {@code load} and {@code process} are shared: rounds and reports, load generators, and child
  *       processes.

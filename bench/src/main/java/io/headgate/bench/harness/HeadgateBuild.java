@@ -76,10 +76,15 @@ public record HeadgateBuild(String name, Path root, String arguments) implements
 
     /** How to run the configuration in {@code file} with one worker. */
     public ServerLaunch launch(Path file) {
+        return launch(List.of(file.toString(), "--workers", "1"));
+    }
+
+    /** How to start {@code headgate run} with these arguments. */
+    public ServerLaunch launch(List<String> runArguments) {
         Map<Boolean, List<String>> forRun = Arrays.stream(arguments.split(" "))
                 .collect(Collectors.partitioningBy(argument -> argument.startsWith("--transport=")));
-        List<String> command =
-                new ArrayList<>(List.of(launcher().toString(), "run", file.toString(), "--workers", "1"));
+        List<String> command = new ArrayList<>(List.of(launcher().toString(), "run"));
+        command.addAll(runArguments);
         command.addAll(forRun.get(true));
         return new ServerLaunch(command, Map.of("HEADGATE_OPTS", String.join(" ", forRun.get(false))));
     }

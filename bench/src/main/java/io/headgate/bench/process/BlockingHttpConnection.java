@@ -46,7 +46,12 @@ public final class BlockingHttpConnection implements AutoCloseable {
 
     /** Sends a GET and reads its whole answer; the connection stays open. */
     public Answer get(String path) throws IOException {
-        var request = "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\n\r\n";
+        return get("127.0.0.1:" + port, path);
+    }
+
+    /** The same with another {@code Host} header. */
+    public Answer get(String host, String path) throws IOException {
+        var request = "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         // Nothing is pipelined, so the buffer is empty again after each answer and need not outlive it.
         var input = new BufferedInputStream(socket.getInputStream());
