@@ -19,18 +19,13 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** A kube-apiserver with its etcd, and an administrator's client for both. Thread-safe. */
 final class ControlPlane implements AutoCloseable {
-    /** etcd accepts 128 operations in a transaction. */
-    static final int MAX_STORED_AT_ONCE = 100;
-
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern STORED_VALUE = Pattern.compile("\"value\":\"([^\"]+)\"");
 
@@ -176,14 +171,12 @@ final class ControlPlane implements AutoCloseable {
         return new String(Base64.getDecoder().decode(value.group(1)), StandardCharsets.UTF_8);
     }
 
-    /** Writes up to {@link #MAX_STORED_AT_ONCE} keys to etcd, from where the API server passes them to its watchers. */
-    void store(Map<String, String> values) throws IOException, InterruptedException {
-        callEtcd(
-                "txn",
-                values.entrySet().stream()
-                        .map(entry -> "{\"request_put\":{\"key\":\"%s\",\"value\":\"%s\"}}"
-                                .formatted(base64(entry.getKey()), base64(entry.getValue())))
-                        .collect(Collectors.joining(",", "{\"success\":[", "]}")));
+    /**
+     * Writes a key to etcd, from where the API server passes it to its watchers. Several keys in a transaction would
+     * share a resource version, and a watch that resumed from it would miss some.
+     */
+    void store(String key, String value) throws IOException, InterruptedException {
+        callEtcd("put", "{\"key\":\"" + base64(key) + "\",\"value\":\"" + base64(value) + "\"}");
     }
 
     private static String base64(String text) {

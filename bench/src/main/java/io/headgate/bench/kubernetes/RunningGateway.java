@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 
 /** A running controller with its own GatewayClass, namespace, Gateway, Services and routes. */
 final class RunningGateway implements AutoCloseable {
@@ -134,12 +133,8 @@ final class RunningGateway implements AutoCloseable {
     void fill(int count) throws IOException, InterruptedException {
         String original = cluster.stored(etcdKey(FIRST_ROUTE));
         while (routes < count) {
-            var batch = new LinkedHashMap<String, String>();
-            while (routes < count && batch.size() < ControlPlane.MAX_STORED_AT_ONCE) {
-                BenchRoute route = nextRoute();
-                batch.put(etcdKey(route), route.copyOf(FIRST_ROUTE, original));
-            }
-            cluster.store(batch);
+            BenchRoute route = nextRoute();
+            cluster.store(etcdKey(route), route.copyOf(FIRST_ROUTE, original));
         }
         try (var connection = connect()) {
             for (int number = routes - 1; number >= 0; number--) {
