@@ -90,8 +90,7 @@ final class StubApiServer implements AutoCloseable {
             } else if (forbidden.contains(target[0])) {
                 fail(exchange, 403, target[0] + " is forbidden");
             } else if (!exchange.getRequestMethod().equals("GET")) {
-                write(exchange, target, (ObjectNode)
-                        JsonMapper.shared().readTree(exchange.getRequestBody().readAllBytes()));
+                write(exchange, target, JsonMapper.shared().readTree(exchange.getRequestBody().readAllBytes()));
             } else if (query.contains("watch=")) {
                 watch(exchange, target[0], Integer.parseInt(query.replaceFirst(".*resourceVersion=(\\d+).*", "$1")));
             } else {
@@ -115,14 +114,17 @@ final class StubApiServer implements AutoCloseable {
         }
     }
 
-    private synchronized void write(HttpExchange exchange, String[] target, ObjectNode body) throws IOException {
-        JsonNode current = find(target[0], body.at("/metadata/name").asString());
-        if (!current.at("/metadata/resourceVersion").equals(body.at("/metadata/resourceVersion"))) {
+    /** @param body an object, or for a status a JSON Patch of the resource version and the status */
+    private synchronized void write(HttpExchange exchange, String[] target, JsonNode body) throws IOException {
+        boolean isStatus = target.length == 3;
+        JsonNode current = find(target[0], isStatus ? target[1] : body.at("/metadata/name").asString());
+        JsonNode version = body.at(isStatus ? "/0/value" : "/metadata/resourceVersion");
+        if (!current.at("/metadata/resourceVersion").equals(version)) {
             fail(exchange, 409, "conflict");
             return;
         }
-        boolean isStatus = target.length == 3;
-        ObjectNode next = isStatus ? ((ObjectNode) current.deepCopy()).set("status", body.path("status")) : body;
+        ObjectNode next =
+                isStatus ? ((ObjectNode) current.deepCopy()).set("status", body.at("/1/value")) : (ObjectNode) body;
         respond(exchange, 200, store(target[0], next).toString());
     }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -193,19 +194,29 @@ public final class KubernetesClient implements AutoCloseable {
      * @throws IllegalArgumentException if the object has no resource version
      */
     public WriteResult update(ApiResource resource, ObjectNode object) throws InterruptedException {
-        return replace(resource.path(ObjectName.of(object)), object);
+        String path = resource.path(ObjectName.of(object));
+        requireResourceVersion(path, object);
+        return write("PUT", path + FIELD_MANAGER, JSON_TYPE, object);
     }
 
-    /** As {@link #update}, for the {@code status} subresource. The API server ignores the object's {@code spec}. */
+    /**
+     * As {@link #update}, but replaces only the {@code status}. This is a patch, because a PUT to the status of a
+     * built-in kind also replaces the object's annotations, labels and finalizers.
+     */
     public WriteResult updateStatus(ApiResource resource, ObjectNode object) throws InterruptedException {
-        return replace(resource.path(ObjectName.of(object)) + "/status", object);
+        String path = resource.path(ObjectName.of(object)) + "/status";
+        requireResourceVersion(path, object);
+        ArrayNode patch = JsonNodeFactory.instance.arrayNode();
+        for (String field : List.of("/metadata/resourceVersion", "/status")) {
+            patch.addObject().put("op", "add").put("path", field).set("value", object.requiredAt(field));
+        }
+        return write("PATCH", path + FIELD_MANAGER, "application/json-patch+json", patch);
     }
 
-    private WriteResult replace(String path, ObjectNode object) throws InterruptedException {
+    private static void requireResourceVersion(String path, ObjectNode object) {
         if (object.path("metadata").path("resourceVersion").asString("").isEmpty()) {
             throw new IllegalArgumentException(path + " has no resourceVersion, so it could overwrite another change");
         }
-        return write("PUT", path + FIELD_MANAGER, JSON_TYPE, object);
     }
 
     /**

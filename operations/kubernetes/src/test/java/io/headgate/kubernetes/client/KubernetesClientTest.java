@@ -43,7 +43,6 @@ final class KubernetesClientTest {
     @CsvSource(textBlock = """
             create, POST,   ?fieldManager=headgate,                application/json
             update, PUT,    /api?fieldManager=headgate,            application/json
-            status, PUT,    /api/status?fieldManager=headgate,     application/json
             apply,  PATCH,  /api?fieldManager=headgate&force=true, application/apply-patch+yaml
             """)
     void aWriteSendsTheObjectToItsPath(String write, String method, String suffix, String type) throws Exception {
@@ -51,7 +50,6 @@ final class KubernetesClientTest {
         Future<WriteResult> result = inBackground(() -> switch (write) {
             case "create" -> client.create(SERVICES, object);
             case "update" -> client.update(SERVICES, object);
-            case "status" -> client.updateStatus(SERVICES, object);
             default -> client.apply(SERVICES, object);
         });
         Call call = server.respond(200, OBJECT.replace("7", "8"));
@@ -59,6 +57,19 @@ final class KubernetesClientTest {
         assertThat(call.header("Content-Type")).isEqualTo(type);
         assertThat(call.body()).isEqualTo(OBJECT);
         assertThat(result.get()).isEqualTo(new WriteResult.Written(json(OBJECT.replace("7", "8"))));
+    }
+
+    @Test
+    void aStatusUpdatePatchesOnlyTheStatusOfTheKnownVersion() throws Exception {
+        ObjectNode object = json(OBJECT).set("status", json("{\"phase\":\"new\"}"));
+        Future<WriteResult> result = inBackground(() -> client.updateStatus(SERVICES, object));
+        Call call = server.respond(409, "{}");
+        assertThat(call.line()).isEqualTo("PATCH /api/v1/namespaces/shop/services/api/status?fieldManager=headgate");
+        assertThat(call.header("Content-Type")).isEqualTo("application/json-patch+json");
+        assertThat(call.body()).isEqualToIgnoringWhitespace("""
+                [{"op": "add", "path": "/metadata/resourceVersion", "value": "7"},
+                 {"op": "add", "path": "/status", "value": {"phase": "new"}}]""");
+        assertThat(result.get()).isEqualTo(new WriteResult.Conflict());
     }
 
     @Test
