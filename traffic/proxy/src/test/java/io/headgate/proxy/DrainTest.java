@@ -2,10 +2,13 @@ package io.headgate.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.route.ProxySnapshot;
+import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.TestClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -79,6 +82,38 @@ class DrainTest {
             assertThat(busy.ended()).isTrue();
             assertThat(drained.get()).isTrue();
         }
+    }
+
+    @Test
+    void aConnectionOfARemovedListenerGetsOneMoreResponse() throws Exception {
+        try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("done");
+                RawHttp1Connection client =
+                        proxy.serve(SnapshotBuilder.to(endpoint)).connect()) {
+            assertThat(client.send(GET).read().field("connection")).isEmpty();
+            removeListener(endpoint);
+
+            RawHttp1Connection.Message last = client.send(GET).read();
+            assertThat(last.body()).isEqualTo("done");
+            assertThat(last.field("connection")).contains("close");
+            assertThat(client.ended()).isTrue();
+        }
+    }
+
+    @Test
+    void anHttp2ConnectionOfARemovedListenerIsClosed() throws Exception {
+        try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("done");
+                TestClient client = TestClient.Version.HTTP2.connect(
+                        proxy.serve(SnapshotBuilder.to(endpoint)).proxy().localAddress(SnapshotBuilder.LISTENER))) {
+            assertThat(client.post("").answer().status()).isEqualTo(200);
+            removeListener(endpoint);
+
+            RunningProxy.await("the connection to close", () -> proxy.listenerStats().open() == 0);
+        }
+    }
+
+    private void removeListener(ScriptedEndpoint endpoint) throws IOException {
+        List<Pool> pools = SnapshotBuilder.to(endpoint).build().pools();
+        proxy.proxy().swap(new ProxySnapshot(/* revision= */ 2, List.of(), pools));
     }
 
     @Test

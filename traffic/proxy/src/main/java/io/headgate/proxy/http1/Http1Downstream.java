@@ -412,7 +412,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         long nowNanos = System.nanoTime();
         listener.stats().requests++;
         http11 = head.minorVersion() >= 1;
-        keepAlive = head.keepAlive() && !worker.draining();
+        keepAlive = head.keepAlive() && !worker.draining() && !listener.isRemoved();
         headRequest = head.method() == RequestMethod.HEAD;
         responseStarted = false;
         bodyChunked = head.framing() == BodyFraming.CHUNKED;
@@ -941,6 +941,11 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
      * The worker drains: the next response is the last one and says so. An idle connection stays for it, as the client
      * may be sending a request at this moment, which it could not know to be lost.
      */
+    @Override
+    public boolean isListenerRemoved() {
+        return listener.isRemoved();
+    }
+
     @Override
     public void drain() {
         keepAlive = false;

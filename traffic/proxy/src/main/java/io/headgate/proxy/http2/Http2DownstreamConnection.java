@@ -88,7 +88,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
                 listener.listener().http2Streams(),
                 Http2Constants.MAX_HEADER_LIST_SIZE,
                 listener.limits().headBytes());
-        if (worker.draining()) {
+        if (worker.draining() || listener.isRemoved()) {
             drain();
         }
     }
@@ -295,6 +295,11 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
             connection.goAway(connection.lastPeerStream(), Http2Constants.NO_ERROR);
             connection.close();
         }
+    }
+
+    @Override
+    public boolean isListenerRemoved() {
+        return listener.isRemoved();
     }
 
     @Override

@@ -18,6 +18,7 @@ public final class HttpWorkerListener {
     private long headTimeoutNanos;
     private long idleTimeoutNanos;
     private long bodyTimeoutNanos;
+    private boolean isRemoved;
 
     HttpWorkerListener(HttpListener listener, ListenerStats stats, int workers) {
         this.listener = listener;
@@ -40,6 +41,15 @@ public final class HttpWorkerListener {
         headTimeoutNanos = next.timeouts().head().toNanos();
         idleTimeoutNanos = next.timeouts().idle().toNanos();
         bodyTimeoutNanos = next.timeouts().body().toNanos();
+    }
+
+    void remove() {
+        isRemoved = true;
+    }
+
+    /** Returns whether the configuration no longer has this listener, so that its routes are out of date. */
+    public boolean isRemoved() {
+        return isRemoved;
     }
 
     public HttpListener listener() {

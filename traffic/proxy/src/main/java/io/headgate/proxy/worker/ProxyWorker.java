@@ -148,6 +148,11 @@ public final class ProxyWorker {
             return true;
         }
 
+        /** Whether it is an HTTP connection whose listener is no longer configured. */
+        default boolean isListenerRemoved() {
+            return false;
+        }
+
         /** Whether it is an HTTP connection that has been upgraded. */
         default boolean isTunnel() {
             return false;
@@ -304,7 +309,7 @@ public final class ProxyWorker {
         listeners.clear();
         for (Listener listener : next.listeners()) {
             if (listener instanceof HttpListener http) {
-                HttpWorkerListener same = old.get(http.name());
+                HttpWorkerListener same = old.remove(http.name());
                 if (same == null) {
                     same = new HttpWorkerListener(http, listenerStats(http.name()), count);
                 } else {
@@ -312,6 +317,11 @@ public final class ProxyWorker {
                 }
                 listeners.put(http.name(), same);
             }
+        }
+        if (!old.isEmpty()) {
+            // A busy connection would otherwise be served by the removed routes for as long as its client likes.
+            old.values().forEach(HttpWorkerListener::remove);
+            connections().stream().filter(Drainable::isListenerRemoved).forEach(Drainable::drain);
         }
     }
 
