@@ -100,12 +100,13 @@
   </build>
 
   <profiles>
-    <!-- Drills with a pair of real databases. Who builds without tests, as the launcher does, has no jar of them. -->
+    <!-- Fixtures of other modules' tests. A build without tests, such as the launcher's, does not have these jars. -->
     <profile>
       <id>tested</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
         <dependency><groupId>io.headgate</groupId><artifactId>headgate-failover</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -26,4 +26,15 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-ratelimit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The conformance cases, which the system tests run against a real API server. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

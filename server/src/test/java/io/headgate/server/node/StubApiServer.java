@@ -90,7 +90,10 @@ final class StubApiServer implements AutoCloseable {
             } else if (forbidden.contains(target[0])) {
                 fail(exchange, 403, target[0] + " is forbidden");
             } else if (!exchange.getRequestMethod().equals("GET")) {
-                write(exchange, target, JsonMapper.shared().readTree(exchange.getRequestBody().readAllBytes()));
+                write(
+                        exchange,
+                        target,
+                        JsonMapper.shared().readTree(exchange.getRequestBody().readAllBytes()));
             } else if (query.contains("watch=")) {
                 watch(exchange, target[0], Integer.parseInt(query.replaceFirst(".*resourceVersion=(\\d+).*", "$1")));
             } else {
@@ -117,7 +120,8 @@ final class StubApiServer implements AutoCloseable {
     /** @param body an object, or for a status a JSON Patch of the resource version and the status */
     private synchronized void write(HttpExchange exchange, String[] target, JsonNode body) throws IOException {
         boolean isStatus = target.length == 3;
-        JsonNode current = find(target[0], isStatus ? target[1] : body.at("/metadata/name").asString());
+        JsonNode current =
+                find(target[0], isStatus ? target[1] : body.at("/metadata/name").asString());
         JsonNode version = body.at(isStatus ? "/0/value" : "/metadata/resourceVersion");
         if (!current.at("/metadata/resourceVersion").equals(version)) {
             fail(exchange, 409, "conflict");

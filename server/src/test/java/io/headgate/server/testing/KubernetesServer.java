@@ -104,7 +104,7 @@ public final class KubernetesServer implements AutoCloseable {
                 "--authorization-mode=RBAC",
                 // Nobody makes the accounts that pods have by default.
                 "--disable-admission-plugins=ServiceAccount"));
-        if (StorePrograms.run(program.toString(), "--help").contains(ENDING_PODS.replace("=true", ""))) {
+        if (hasEndingPodsGate(program)) {
             command.add("--feature-gates=" + ENDING_PODS);
         }
         command.addAll(more);
@@ -118,6 +118,10 @@ public final class KubernetesServer implements AutoCloseable {
             return answers();
         });
         return started;
+    }
+
+    private static boolean hasEndingPodsGate(Path program) throws IOException {
+        return StorePrograms.run(program.toString(), "--help").contains(ENDING_PODS.replace("=true", ""));
     }
 
     private boolean answers() throws InterruptedException {
@@ -135,8 +139,26 @@ public final class KubernetesServer implements AutoCloseable {
      * @param names of the controllers, with commas between them
      */
     public StoreMemberProcess controllers(Path program, String names) throws IOException {
-        Path access = Files.writeString(
-                folder.resolve("controllers.yaml"), """
+        List<String> command = new ArrayList<>(List.of(
+                program.toString(),
+                "--kubeconfig=" + kubeconfig(),
+                "--controllers=" + names,
+                "--leader-elect=false",
+                "--secure-port=0"));
+        if (hasEndingPodsGate(program)) {
+            // Versions with this gate also have an insecure port.
+            command.addAll(List.of("--port=0", "--feature-gates=" + ENDING_PODS));
+        }
+        var controllers = new StoreMemberProcess(
+                "kube-controller-manager", command, folder.resolve("kube-controller-manager.log"));
+        controllers.start();
+        return controllers;
+    }
+
+    /** Writes the administrator's kubeconfig, and returns its path. */
+    public Path kubeconfig() throws IOException {
+        return Files.writeString(
+                folder.resolve("kubeconfig"), """
                 apiVersion: v1
                 kind: Config
                 current-context: it
@@ -144,18 +166,6 @@ public final class KubernetesServer implements AutoCloseable {
                 clusters: [{ name: it, cluster: { server: "%s", certificate-authority: "%s" } }]
                 users: [{ name: it, user: { token: %s } }]
                 """.formatted(address(), authorityFile(), ADMINISTRATOR));
-        List<String> command = List.of(
-                program.toString(),
-                "--kubeconfig=" + access,
-                "--controllers=" + names,
-                "--leader-elect=false",
-                "--port=0",
-                "--secure-port=0",
-                "--feature-gates=" + ENDING_PODS);
-        var controllers = new StoreMemberProcess(
-                "kube-controller-manager", command, folder.resolve("kube-controller-manager.log"));
-        controllers.start();
-        return controllers;
     }
 
     /** Ends the API server as a crash does: asked to end, it waits a minute for who watches it. Etcd goes on. */
@@ -202,6 +212,12 @@ public final class KubernetesServer implements AutoCloseable {
     public JsonNode change(String path, String json) throws InterruptedException {
         var body = new Request.Body("application/merge-patch+json", json);
         return administrator.json(new Request("PATCH", path, body, TIMEOUT));
+    }
+
+    /** Creates or updates the object at {@code path} by server-side apply. Unknown fields are errors. */
+    public JsonNode apply(String path, String json) throws InterruptedException {
+        var body = new Request.Body("application/apply-patch+yaml", json);
+        return administrator.json(new Request("PATCH", path + "?fieldManager=test&force=true", body, TIMEOUT));
     }
 
     @Override

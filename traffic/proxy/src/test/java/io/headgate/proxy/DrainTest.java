@@ -3,12 +3,12 @@ package io.headgate.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.route.ProxySnapshot;
-import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestClient;
+import io.headgate.proxy.upstream.Pool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -107,7 +107,8 @@ class DrainTest {
             assertThat(client.post("").answer().status()).isEqualTo(200);
             removeListener(endpoint);
 
-            RunningProxy.await("the connection to close", () -> proxy.listenerStats().open() == 0);
+            RunningProxy.await(
+                    "the connection to close", () -> proxy.listenerStats().open() == 0);
         }
     }
 

@@ -1,0 +1,77 @@
+{{/* The labels of all objects, and the selector of the pods. */}}
+{{- define "headgate.labels" -}}
+app.kubernetes.io/name: headgate
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* The metadata of an object in the controller's namespace. Names are fixed, as a namespace has one installation. */}}
+{{- define "headgate.metadata" -}}
+name: headgate
+namespace: {{ .Release.Namespace | quote }}
+labels:
+  {{- include "headgate.labels" . | nindent 2 }}
+{{- end }}
+
+{{- define "headgate.subjects" -}}
+- kind: ServiceAccount
+  name: headgate
+  namespace: {{ .Release.Namespace | quote }}
+{{- end }}
+
+{{/* Not empty if Gateways are enabled. */}}
+{{- define "headgate.hasGateways" -}}
+{{- $enabled := toString .Values.gateway.enabled }}
+{{- $hasCrds := .Capabilities.APIVersions.Has "gateway.networking.k8s.io/v1/GatewayClass" }}
+{{- if or (eq $enabled "true") (and (eq $enabled "auto") $hasCrds) }}true{{ end }}
+{{- end }}
+
+{{- define "headgate.gracePeriodSeconds" -}}
+{{- if .Values.terminationGracePeriodSeconds }}
+{{- int .Values.terminationGracePeriodSeconds }}
+{{- else if pick (.Values.config | default dict) "announce" "drain" "tunnel-drain" }}
+{{- fail "config sets the times of a shutdown. Set terminationGracePeriodSeconds to more than announce plus drain." }}
+{{- else }}
+{{- 45 }}
+{{- end }}
+{{- end }}
+
+{{/* The container's arguments, as a YAML list. */}}
+{{- define "headgate.args" -}}
+{{- $args := list "run" "--kubernetes" "--controller-service=headgate" "--data=/var/lib/headgate" }}
+{{- $options := dict
+  "allow-external-names" .Values.allowExternalNames
+  "bind-address" .Values.bindAddress
+  "controller-name" .Values.controllerName
+  "default-certificate" .Values.ingress.defaultCertificate
+  "gateway-ports" .Values.gateway.ports
+  "gateway-service-type" .Values.gateway.serviceType
+  "http-port" .Values.ports.http
+  "https-port" .Values.ports.https
+  "ignore-annotation" .Values.ingress.ignoreAnnotations
+  "ingress-class" .Values.ingress.otherClasses
+  "ingress-without-class" .Values.ingress.withoutClass
+  "log-format" .Values.logFormat
+  "probe-port" .Values.ports.probe
+  "proxy-protocol" .Values.proxyProtocol
+  "publish-address" .Values.publishAddresses
+  "reserve-hosts" .Values.ingress.reserveHosts
+  "site" .Values.site
+  "transport" .Values.transport
+  "trusted-proxy" .Values.trustedProxies
+  "workers" .Values.workers }}
+{{- range $name, $value := $options }}
+  {{- if not $value }}
+  {{- else if kindIs "bool" $value }}
+    {{- $args = append $args (printf "--%s" $name) }}
+  {{- else }}
+    {{- range kindIs "slice" $value | ternary $value (list $value) }}
+      {{- $args = append $args (printf "--%s=%v" $name .) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- $args = concat $args .Values.extraArgs }}
+{{- if .Values.config }}
+  {{- $args = append $args "/etc/headgate/headgate.yaml" }}
+{{- end }}
+{{- toYaml $args }}
+{{- end }}

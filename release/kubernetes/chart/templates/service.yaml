@@ -1,0 +1,25 @@
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "headgate.metadata" . | nindent 2 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  {{- range $field, $value := omit .Values.service "annotations" "nodePorts" }}
+  {{- if $value }}
+  {{- dict $field $value | toYaml | nindent 2 }}
+  {{- end }}
+  {{- end }}
+  selector:
+    {{- include "headgate.labels" . | nindent 4 }}
+  ports:
+    {{- range $name, $port := dict "http" 80 "https" 443 }}
+    - name: {{ $name }}
+      port: {{ $port }}
+      targetPort: {{ $name }}
+      {{- with get $.Values.service.nodePorts $name }}
+      nodePort: {{ . }}
+      {{- end }}
+    {{- end }}

@@ -1,0 +1,140 @@
+package io.headgate.server.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.headgate.configuration.model.Configuration;
+import io.headgate.server.Main;
+import io.headgate.testkit.Counterparts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import tools.jackson.databind.JsonNode;
+
+/** Renders the chart. With {@code -Dheadgate.rewrite=true} the plain manifests are written instead of compared. */
+@Tag("system-package")
+final class HelmChartTest {
+    private static final Path MANIFESTS = HelmChart.DIRECTORY.resolveSibling("manifests");
+    private static final String HEADER =
+            "# Generated from ../chart by HelmChartTest. See docs/reference/kubernetes/deployment.md.\n";
+
+    @BeforeAll
+    static void requireHelm() {
+        Counterparts.require("helm");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            headgate.yaml    | --set=gateway.enabled=false
+            gateway-api.yaml | --set=gateway.enabled=true --show-only=templates/gateway-api.yaml
+            """)
+    void thePlainManifestsAreThoseOfTheChart(String name, String options) throws IOException {
+        String rendered = HelmChart.render(options.split(" ", -1));
+        Path file = MANIFESTS.resolve(name);
+        if (Boolean.getBoolean("headgate.rewrite")) {
+            Files.writeString(file, HEADER + rendered.replaceAll("(?m)^(# Source: .*)?\n", ""));
+        }
+
+        assertThat(ClusterApi.documents(Files.readString(file)))
+                .containsExactlyInAnyOrderElementsOf(ClusterApi.documents(rendered));
+    }
+
+    @Test
+    void everyOptionForAPodHasAValue() throws IOException {
+        JsonNode pod = pod(
+                "--set=allowExternalNames=true,bindAddress=::,proxyProtocol=true,workers=3,transport=nio,site=east",
+                "--set=logFormat=json,publishAddresses={lb.test,192.0.2.1},trustedProxies={10.0.0.0/8}",
+                "--set=gateway.ports=20000-20099,gateway.serviceType=NodePort",
+                "--set=ingress.otherClasses={nginx},ingress.withoutClass=true,ingress.defaultCertificate=a/b",
+                "--set=ingress.reserveHosts=true,ingress.ignoreAnnotations={server-snippet}");
+        ParseResult run = Main.commandLine()
+                .parseArgs(arguments(pod).toArray(String[]::new))
+                .subcommand();
+
+        assertThat(run.commandSpec().options())
+                .filteredOn(option -> !option.hidden() && !run.hasMatchedOption(option))
+                .extracting(OptionSpec::longestName)
+                .containsExactlyInAnyOrder(
+                        "--help", "--kubeconfig", "--context", "--controller-namespace", "--round-trips");
+        assertThat(arguments(pod))
+                .contains("--workers=3", "--publish-address=lb.test", "--publish-address=192.0.2.1")
+                .endsWith("/etc/headgate/headgate.yaml");
+    }
+
+    @Test
+    void theConfigurationFileIsOptional() throws IOException {
+        assertThat(HelmChart.render("--set=config=null")).doesNotContain("/etc/headgate", "kind: ConfigMap");
+    }
+
+    @Test
+    void theGatewayClassAndItsPermissionsExistOnlyWithTheCrds() throws IOException {
+        String[] forGateways = {"kind: GatewayClass", "gateways/status"};
+
+        assertThat(HelmChart.render()).doesNotContain(forGateways);
+        assertThat(HelmChart.render("--api-versions=gateway.networking.k8s.io/v1/GatewayClass"))
+                .contains(forGateways);
+    }
+
+    @Test
+    void theGracePeriodCoversTheShutdown() throws IOException {
+        assertThat(pod().path("terminationGracePeriodSeconds").asLong())
+                .isGreaterThan(Configuration.DEFAULT_ANNOUNCE
+                        .plus(Configuration.DEFAULT_DRAIN)
+                        .toSeconds());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image=                   | image is required
+            config.drain=5m          | Set terminationGracePeriodSeconds
+            ingress.reserveHost=true | reserveHost
+            """)
+    void anInvalidValueIsNamed(String value, String error) {
+        assertThatThrownBy(() -> HelmChart.render("--set=" + value))
+                .extracting(e -> String.valueOf(e.getMessage()).split("exit code", -1)[1])
+                .asString()
+                .contains(error);
+    }
+
+    @Test
+    void theReferenceListsEveryValue() throws IOException {
+        JsonNode values = ClusterApi.documents(Files.readString(HelmChart.DIRECTORY.resolve("values.yaml")))
+                .getFirst();
+        List<String> names = new ArrayList<>();
+        values.forEachEntry((name, value) -> {
+            if (List.of("gateway", "ingress", "podDisruptionBudget", "ports", "service")
+                    .contains(name)) {
+                value.propertyNames().forEach(inner -> names.add("`" + name + "." + inner + "`"));
+            } else {
+                names.add("`" + name + "`");
+            }
+        });
+
+        assertThat(Path.of("../docs/reference/kubernetes/deployment.md"))
+                .content()
+                .contains(names);
+    }
+
+    private static JsonNode pod(String... options) throws IOException {
+        String[] all = Stream.concat(Stream.of(options), Stream.of("--show-only=templates/deployment.yaml"))
+                .toArray(String[]::new);
+        return ClusterApi.documents(HelmChart.render(all)).getFirst().at("/spec/template/spec");
+    }
+
+    private static List<String> arguments(JsonNode pod) {
+        return pod.at("/containers/0/args")
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
+    }
+}
