@@ -26,6 +26,8 @@ import java.util.Set;
 public final class KubernetesBenchmark {
     private static final Set<String> OPTIONS = Set.of(
             "crds", "routes", "changes", "rounds", "seconds", "warmup", "subjects", "headgate-args", "variant", "out");
+    private static final String FEW_ROUTES = "few-routes";
+    private static final String MANY_ROUTES = "many-routes";
     private static final int BACKEND_PORT = 8080;
     private static final int BACKEND_CONNECTIONS = 4096;
 
@@ -43,7 +45,7 @@ public final class KubernetesBenchmark {
 
     private KubernetesBenchmark(BenchArguments arguments) throws IOException, InterruptedException {
         this.arguments = arguments;
-        rounds = RoundRunner.of(arguments);
+        rounds = new RoundRunner(arguments, arguments.number("rounds", /* minimum= */ 1, 3), arguments.number("seconds", /* minimum= */ 1, 6));
         routes = arguments.number("routes", /* minimum= */ 1, 5000);
         changes = arguments.number("changes", /* minimum= */ 1, 1000);
         subjects = BenchSubject.<ControllerSubject>select(
@@ -108,6 +110,7 @@ public final class KubernetesBenchmark {
 
     private boolean measure() throws IOException, InterruptedException {
         var propagations = new ArrayList<>(measurePropagation());
+        var requests = new ArrayList<>(measureRequests(FEW_ROUTES));
         var churns = new ArrayList<RouteChurn>();
         for (var gateway : gateways) {
             String name = gateway.subject().name();
@@ -117,8 +120,13 @@ public final class KubernetesBenchmark {
             churns.add(RouteChurn.measure(gateway, changes, clock));
         }
         propagations.addAll(measurePropagation());
+        requests.addAll(measureRequests(MANY_ROUTES));
+        return report(new ControllerReport(propagations, churns), requests);
+    }
+
+    private List<RoundMeasurement> measureRequests(String row) throws IOException, InterruptedException {
         awaitRest();
-        return report(new ControllerReport(propagations, churns), RequestCost.measure(gateways, rounds, clock));
+        return RequestCost.measure(row, gateways, rounds, clock);
     }
 
     private List<RoutePropagation> measurePropagation() throws IOException, InterruptedException {
@@ -151,7 +159,7 @@ public final class KubernetesBenchmark {
             throws IOException, InterruptedException {
         var versions = new ArrayList<>(BenchSubject.versions(subjects));
         versions.add("kube-apiserver: " + ControlPlane.version());
-        var comparison = new ComparisonReport("request", List.of(RequestCost.ROW), subjects, requests);
+        var comparison = new ComparisonReport("request", List.of(FEW_ROUTES, MANY_ROUTES), subjects, requests);
         var problems = new ArrayList<>(report.problems());
         problems.addAll(comparison.problems());
         BenchOutput.print(

@@ -11,16 +11,14 @@ import java.io.IOException;
 import java.util.List;
 
 /** Measures the CPU time per request of controllers that alternate in {@link TimeSlices}. */
-record RequestCost(RunningGateway gateway, CpuClock clock) implements RoundRunner.Measured {
-    static final String ROW = "http1";
-
+record RequestCost(String row, RunningGateway gateway, CpuClock clock) implements RoundRunner.Measured {
     private static final int CONNECTIONS = 64;
 
-    static List<RoundMeasurement> measure(List<RunningGateway> gateways, RoundRunner rounds, CpuClock clock)
+    static List<RoundMeasurement> measure(String row, List<RunningGateway> gateways, RoundRunner rounds, CpuClock clock)
             throws IOException, InterruptedException {
         List<RequestCost> all =
-                gateways.stream().map(each -> new RequestCost(each, clock)).toList();
-        return rounds.interleave(ROW, all, (number, seconds) -> round(all, number, seconds));
+                gateways.stream().map(each -> new RequestCost(row, each, clock)).toList();
+        return rounds.interleave(row, all, (number, seconds) -> round(all, number, seconds));
     }
 
     private static List<RoundMeasurement> round(List<RequestCost> subjects, int number, int seconds)
@@ -44,11 +42,11 @@ record RequestCost(RunningGateway gateway, CpuClock clock) implements RoundRunne
         var clients = RequestLoad.eager(gateway.url(new BenchRoute(gateway.routes() / 2)), CONNECTIONS);
         return new Turns(
                 new TimedLoad(clients, gateway.server().pids(), clock),
-                contender().name(),
+                row, contender().name(),
                 round);
     }
 
-    private record Turns(TimedLoad load, String subject, int round) implements TimeSlices.Taker {
+    private record Turns(TimedLoad load, String row, String subject, int round) implements TimeSlices.Taker {
         @Override
         public void takeTurn(long nanos) throws IOException, InterruptedException {
             load.takeTurn(nanos);
@@ -56,7 +54,7 @@ record RequestCost(RunningGateway gateway, CpuClock clock) implements RoundRunne
 
         @Override
         public RoundMeasurement measurement() throws IOException {
-            return load.measurement(ROW, subject, round);
+            return load.measurement(row, subject, round);
         }
 
         @Override
