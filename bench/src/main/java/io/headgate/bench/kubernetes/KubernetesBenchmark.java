@@ -45,7 +45,10 @@ public final class KubernetesBenchmark {
 
     private KubernetesBenchmark(BenchArguments arguments) throws IOException, InterruptedException {
         this.arguments = arguments;
-        rounds = new RoundRunner(arguments, arguments.number("rounds", /* minimum= */ 1, 3), arguments.number("seconds", /* minimum= */ 1, 6));
+        rounds = new RoundRunner(
+                arguments,
+                arguments.number("rounds", /* minimum= */ 1, 3),
+                arguments.number("seconds", /* minimum= */ 1, 6));
         routes = arguments.number("routes", /* minimum= */ 1, 5000);
         changes = arguments.number("changes", /* minimum= */ 1, 1000);
         subjects = BenchSubject.<ControllerSubject>select(

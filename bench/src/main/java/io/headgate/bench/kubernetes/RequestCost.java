@@ -42,7 +42,8 @@ record RequestCost(String row, RunningGateway gateway, CpuClock clock) implement
         var clients = RequestLoad.eager(gateway.url(new BenchRoute(gateway.routes() / 2)), CONNECTIONS);
         return new Turns(
                 new TimedLoad(clients, gateway.server().pids(), clock),
-                row, contender().name(),
+                row,
+                contender().name(),
                 round);
     }
 

@@ -66,7 +66,7 @@ final class WritePlanner {
         }
     }
 
-    private record Observed(String uid, String resourceVersion, JsonNode status, boolean isOwned) {}
+    private record Observed(String uid, String resourceVersion, PackedStatus status, boolean isOwned) {}
 
     /** The manifest that was last applied, and the resource version that resulted. */
     private record Applied(JsonNode manifest, String resourceVersion) {}
@@ -249,7 +249,7 @@ final class WritePlanner {
         if (update == null || object == null) {
             return Optional.empty();
         }
-        JsonNode current = object.status.isObject() ? object.status : JsonNodeFactory.instance.objectNode();
+        JsonNode current = object.status.unpack();
         JsonNode wanted = update.apply(current, now, listening::contains);
         if (wanted.equals(SAME_VALUE, current)) {
             return Optional.empty();

@@ -1,6 +1,7 @@
 package io.headgate.kubernetes.gateway;
 
 import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.kubernetes.backend.BackendPool;
 import io.headgate.kubernetes.backend.ServiceBackends;
@@ -51,6 +52,9 @@ public final class GatewayTranslator implements ClusterTranslator {
     /** By the instance of the route, which is replaced when the route changes. */
     private IdentityHashMap<ClusterObject, RouteBinder> binders = new IdentityHashMap<>();
 
+    /** The hosts of the ports that the last translation has served. */
+    private Map<GatewayPort, Map<HostPattern, PortListeners.OwnRoutes>> hostCaches = Map.of();
+
     private RouteBinder.Parents parents = new RouteBinder.Parents(Map.of(), Set.of());
 
     private record GatewayKey(ObjectKey gateway, StatusCondition classAccepted) {}
@@ -95,6 +99,7 @@ public final class GatewayTranslator implements ClusterTranslator {
         private final Map<ObjectId, StatusUpdate> statuses = LinkedHashMap.newLinkedHashMap(binders.size());
         private final Set<ObjectNotice> notices = new LinkedHashSet<>();
         private final List<OwnedObject> owned = new ArrayList<>();
+        private final Map<GatewayPort, Map<HostPattern, PortListeners.OwnRoutes>> usedHostCaches = new HashMap<>();
 
         Pass(ClusterView cluster) {
             this.cluster = cluster;
@@ -112,6 +117,7 @@ public final class GatewayTranslator implements ClusterTranslator {
                 serve(gateway, stored.of(key));
                 publish(gateway, stored.of(key), next.of(key));
             });
+            hostCaches = usedHostCaches;
             return new ClusterTranslation(
                     listeners,
                     hosts,
@@ -241,7 +247,8 @@ public final class GatewayTranslator implements ClusterTranslator {
                 if (podPort != null && ofPort.stream().anyMatch(gateway::serves)) {
                     var merged = new PortListeners(gateway, ofPort, this::attachmentsOf);
                     listeners.add(merged.listener(settings, podPort));
-                    hosts.addAll(merged.hosts());
+                    hosts.addAll(merged.hosts(
+                            usedHostCaches.computeIfAbsent(port, _ -> hostCaches.getOrDefault(port, new HashMap<>()))));
                     merged.pools()
                             .forEach(pool -> pools.putIfAbsent(pool.config().name(), pool));
                 }

@@ -44,6 +44,9 @@ final class PortListeners {
     /** The rules by the hostnames of the routes and listeners, oldest route first. */
     private final Map<HostPattern, List<RouteRules>> byHostname = new LinkedHashMap<>();
 
+    /** A host with only the routes of its own hostname, and the rules that it was built from. */
+    record OwnRoutes(List<RouteRules> rules, List<RouteConfig> routes, HostConfig host) {}
+
     /**
      * Distributes the routes among the hostnames.
      *
@@ -140,17 +143,33 @@ final class PortListeners {
         return routes.isEmpty() ? List.of() : routes.getFirst().shares();
     }
 
-    /** Returns a host for each hostname, and one that responds with 404 to all other names. None at layer 4. */
-    List<HostConfig> hosts() {
+    /**
+     * Returns a host for each hostname, and one that responds with 404 to all other names. None at layer 4.
+     *
+     * @param cache what the previous translation has built for this port; updated
+     */
+    List<HostConfig> hosts(Map<HostPattern, OwnRoutes> cache) {
+        cache.keySet().retainAll(byHostname.keySet());
         if (!has(ListenerProtocol.HTTP) && !has(ListenerProtocol.HTTPS)) {
             return List.of();
         }
         String listenerName = port.listenerName();
         SourcePosition position = position();
+        boolean hasFallbacks = byHostname.entrySet().stream()
+                .anyMatch(each -> !(each.getKey() instanceof HostPattern.Exact)
+                        && !each.getValue().isEmpty());
         Map<HostPattern, List<RouteConfig>> sorted = new HashMap<>();
-        List<HostConfig> hosts = new ArrayList<>();
-        byHostname.forEach((hostname, rules) ->
-                hosts.add(host(position, listenerName, hostname, withFallbacks(hostname, inOrder(rules), sorted))));
+        List<HostConfig> hosts = new ArrayList<>(byHostname.size() + 1);
+        byHostname.forEach((hostname, rules) -> {
+            OwnRoutes own = cache.get(hostname);
+            if (own == null || !own.rules.equals(rules)) {
+                List<RouteConfig> ordered = inOrder(rules);
+                own = new OwnRoutes(List.copyOf(rules), ordered, host(position, listenerName, hostname, ordered));
+                cache.put(hostname, own);
+            }
+            List<RouteConfig> routes = hasFallbacks ? withFallbacks(hostname, own.routes, sorted) : own.routes;
+            hosts.add(routes.equals(own.routes) ? own.host : host(position, listenerName, hostname, routes));
+        });
         if (!byHostname.containsKey(Hostnames.ANY)) {
             hosts.add(host(position, listenerName, Hostnames.ANY, List.of()));
         }

@@ -8,6 +8,7 @@ import static io.headgate.kubernetes.gateway.GatewayTestbed.json;
 import static io.headgate.kubernetes.gateway.GatewayTestbed.manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.HostPattern;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.kubernetes.cluster.ClusterObject;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -57,8 +59,15 @@ class GatewayTranslatorTest {
                 .toList();
     }
 
-    @Test
-    void aChangeTranslatesOnlyTheRoutesThatItAffects() {
+    private HostConfig host(String name) {
+        return translator.translate(cluster, ClusterTranslator.Declared.NONE).hosts().stream()
+                .filter(host -> host.pattern().toString().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @BeforeEach
+    void createGateway() {
         Manifests.apply(
                 cluster,
                 Manifests.configMap(
@@ -68,6 +77,22 @@ class GatewayTranslatorTest {
                 manifest(GATEWAY_CLASS, "headgate", "controllerName: headgate.io/controller")
                         + manifest(GATEWAY, "shop/web", GATEWAY_SPEC.formatted(""))
                         + manifest(SERVICE, "shop/store", "ports: [{ port: 80 }]"));
+    }
+
+    @Test
+    void aChangeBuildsOnlyTheHostOfItsRoute() {
+        putRoute(1, "store");
+        putRoute(2, "store");
+        HostConfig unchanged = host("h1.test");
+
+        putRoute(102, "store");
+
+        assertThat(host("h1.test")).isSameAs(unchanged);
+        assertThat(host("h2.test").routes()).hasSize(2);
+    }
+
+    @Test
+    void aChangeTranslatesOnlyTheRoutesThatItAffects() {
         IntStream.range(0, ROUTES).forEach(number -> putRoute(number, "store"));
         Map<String, RouteConfig> first = routes();
 
