@@ -937,15 +937,15 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         return outbound == null ? 0 : outbound.totalPendingWriteBytes();
     }
 
-    /**
-     * The worker drains: the next response is the last one and says so. An idle connection stays for it, as the client
-     * may be sending a request at this moment, which it could not know to be lost.
-     */
     @Override
     public boolean isListenerRemoved() {
         return listener.isRemoved();
     }
 
+    /**
+     * The worker drains: the next response is the last one and says so. An idle connection stays for it, as the client
+     * may be sending a request at this moment, which it could not know to be lost.
+     */
     @Override
     public void drain() {
         keepAlive = false;
