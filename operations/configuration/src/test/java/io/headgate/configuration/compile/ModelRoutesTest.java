@@ -110,6 +110,21 @@ final class ModelRoutesTest {
     }
 
     @Test
+    void theCountersOfARemovedRouteAreDroppedAndTheOthersKept() throws Exception {
+        var kept = host("*", "web", respond("kept"));
+        bed.serve(List.of(web), List.of(kept), List.of());
+        assertThat(exchange(web, "GET /", "", "")).endsWith("kept");
+        bed.serve(List.of(web), List.of(kept, host("b.example", "web", respond("removed"))), List.of());
+        try (TlsTestClient client = connect(web)) {
+            assertThat(client.get("b.example")).isEqualTo("200 removed");
+        }
+
+        bed.serve(List.of(web), List.of(kept), List.of());
+
+        assertThat(bed.proxy().stats().routes()).containsOnlyKeys("*");
+    }
+
+    @Test
     void aWildcardCanBeLimitedToOneLabel() throws Exception {
         bed.serve(
                 List.of(web),

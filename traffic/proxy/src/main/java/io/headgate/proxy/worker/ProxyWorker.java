@@ -116,6 +116,13 @@ public final class ProxyWorker {
     private final Map<String, ListenerStats> listenerStats = new HashMap<>();
     private final Map<RouteKey, RouteStats> routeStatsByKey = new HashMap<>();
     private final IdentityHashMap<Route, RouteStats> routeStats = new IdentityHashMap<>();
+
+    /** Whether {@link #routeStatsByKey} may have counters of removed routes. */
+    private boolean hasStaleRouteStats;
+
+    /** The size of {@link #routeStatsByKey} when it last had none. */
+    private int currentRouteStats;
+
     private final Set<Drainable> connections = new LinkedHashSet<>();
     private boolean draining;
     /** Told once when the last connection has closed; set while draining. */
@@ -293,7 +300,7 @@ public final class ProxyWorker {
         adoptListeners(next);
         dropUnconfiguredListenerStats(next);
         if (!hostTables().equals(hostsBefore)) {
-            dropUnconfiguredRouteStats();
+            hostsChanged();
         }
         // Last, as a client that is answered may have its next request begin here.
         held.poolsAreGone(removedPools, nowNanos);
@@ -333,8 +340,19 @@ public final class ProxyWorker {
         listenerStats.values().removeIf(ListenerStats::gone);
     }
 
-    private void dropUnconfiguredRouteStats() {
+    /**
+     * Finding the counters of removed routes visits every route, which is too slow for the event loop when thousands of
+     * routes change often. It waits until the counters are read or their number has doubled.
+     */
+    private void hostsChanged() {
         routeStats.clear();
+        hasStaleRouteStats = true;
+        if (routeStatsByKey.size() > 2 * currentRouteStats) {
+            dropUnconfiguredRouteStats();
+        }
+    }
+
+    private void dropUnconfiguredRouteStats() {
         // Only routes that have had a request have counters.
         Set<RouteKey> gone = new HashSet<>(routeStatsByKey.keySet());
         for (HostTable<VirtualHost> table : hostTables()) {
@@ -346,6 +364,8 @@ public final class ProxyWorker {
             }
         }
         gone.forEach(routeStatsByKey::remove);
+        hasStaleRouteStats = false;
+        currentRouteStats = routeStatsByKey.size();
     }
 
     private List<HostTable<VirtualHost>> hostTables() {
@@ -699,6 +719,9 @@ public final class ProxyWorker {
     public void addTo(ProxyStats total) {
         listenerStats.values().removeIf(ListenerStats::gone);
         listenerStats.forEach((name, stats) -> stats.addTo(total.listener(name)));
+        if (hasStaleRouteStats) {
+            dropUnconfiguredRouteStats();
+        }
         routeStatsByKey.forEach((key, stats) -> stats.addTo(total.route(key.host(), key.route())));
         pools.addTo(total);
         total.addConnectionErrors(connectionErrors);
