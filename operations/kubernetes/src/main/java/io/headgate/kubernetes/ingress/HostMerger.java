@@ -81,7 +81,7 @@ final class HostMerger {
 
     private MergedHost withPaths() {
         HostPaths paths = HostPaths.of(claim, notices);
-        var builder = new HostRoutes(view, backends, claim, paths, notices);
+        var builder = new HostRouteBuilder(view, backends, claim, paths, notices);
         List<RouteConfig> routes = builder.build(hasTls());
         List<BackendPool> pools = new ArrayList<>(builder.pools());
         BackendPool passthrough = passthrough(paths);

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Builds the routes of one host from its paths, with canaries and the redirects to HTTPS. Used once. */
-final class HostRoutes {
+final class HostRouteBuilder {
     /** A path of a canary Ingress. */
     private record Canary(ParsedIngress ingress, Entry entry) {}
 
@@ -38,7 +38,7 @@ final class HostRoutes {
 
     private final List<BackendPool> pools = new ArrayList<>();
 
-    HostRoutes(ClusterView view, ServiceBackends backends, Claim claim, HostPaths paths, IngressNotices notices) {
+    HostRouteBuilder(ClusterView view, ServiceBackends backends, Claim claim, HostPaths paths, IngressNotices notices) {
         this.view = view;
         this.backends = backends;
         this.claim = claim;
