@@ -1,10 +1,12 @@
 package io.headgate.kubernetes.control;
 
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.configuration.error.Attempt;
 import io.headgate.kubernetes.client.WriteResult;
 import io.headgate.kubernetes.control.WritePlanner.Task;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -145,7 +147,7 @@ final class ClusterWriter {
     }
 
     private Duration send(Target target, Task task, ClusterWrite write) throws InterruptedException {
-        Attempt<WriteResult> sent = Attempt.at(() -> target.send(write));
+        Attempt<WriteResult> sent = Attempt.at(() -> sendOrExplain(target, write));
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -156,6 +158,16 @@ final class ClusterWriter {
                 yield WRITE_INTERVAL;
             }
         };
+    }
+
+    /** {@link Attempt} reports the message of a checked exception alone, without a class name and a stack frame. */
+    private static WriteResult sendOrExplain(Target target, ClusterWrite write)
+            throws IOException, InterruptedException {
+        try {
+            return target.send(write);
+        } catch (RemoteApiException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private void completed(Task task, ClusterWrite write, WriteResult result) {
