@@ -152,7 +152,7 @@ final class AnnotationReader {
     private void reportIfUnsupported(String name, String text) {
         NginxAnnotation annotation = NginxAnnotation.named(name.substring(PREFIX.length()));
         if (annotation == null) {
-            block(name, UNSUPPORTED, "unknown annotation, which may restrict access");
+            block(name, UNSUPPORTED, "unknown annotation, which may restrict access. Correct or remove it");
         } else if (!text.isEmpty() && !text.equalsIgnoreCase(annotation.neutralValue())) {
             String description = annotation.description().replace("`", "");
             switch (annotation.support()) {

@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Every annotation of ingress-nginx, with its treatment. docs/reference/kubernetes/annotations.md has this table. */
+/**
+ * Every annotation of ingress-nginx, with its treatment, and harmless ones that manifests often have although it never
+ * read them. docs/reference/kubernetes/annotations.md has this table.
+ */
 enum NginxAnnotation {
     AFFINITY(SUPPORTED, "`cookie`: session persistence with a cookie that Headgate signs."),
     AFFINITY_CANARY_BEHAVIOR(
@@ -78,6 +81,8 @@ enum NginxAnnotation {
     ENABLE_OPENTRACING(IGNORABLE, "Headgate creates no spans. Trace headers are forwarded.", "false"),
     ENABLE_OWASP_CORE_RULES(RESTRICTING, "Headgate has no web application firewall.", "false"),
     ENABLE_REWRITE_LOG(IGNORABLE, "Rewrites are not logged.", "false"),
+    ENABLE_WEBSOCKET(IGNORABLE, "ingress-nginx ignores it too. WebSockets need no setting.", "true"),
+    ENABLE_WEBSOCKETS(IGNORABLE, "ingress-nginx ignores it too. WebSockets need no setting.", "true"),
     FASTCGI_INDEX(RESTRICTING, "An Ingress cannot have a FastCGI backend."),
     FASTCGI_PARAMS_CONFIGMAP(RESTRICTING, "An Ingress cannot have a FastCGI backend."),
     FORCE_SSL_REDIRECT(ENFORCED, "Redirects to HTTPS with 308, even if the host has no certificate."),
@@ -157,8 +162,10 @@ enum NginxAnnotation {
     UPSTREAM_HASH_BY_SUBSET(IGNORABLE, "A key selects one pod, and not a subset.", "false"),
     UPSTREAM_HASH_BY_SUBSET_SIZE(IGNORABLE, "A key selects one pod, and not a subset."),
     UPSTREAM_VHOST(ENFORCED, "The `Host` header that the backend gets."),
+    USE_FORWARDED_HEADERS(IGNORABLE, "ingress-nginx ignores it too. Use `--trusted-proxy`."),
     USE_PORT_IN_REDIRECTS(IGNORABLE, "Redirects do not contain the pod's port.", "false"),
     USE_REGEX(ENFORCED, "Makes all paths of the host case-insensitive regular expressions."),
+    WEBSOCKET_SERVICES(IGNORABLE, "ingress-nginx ignores it too. WebSockets need no setting."),
     WHITELIST_SOURCE_RANGE(ENFORCED, "The same as `allowlist-source-range`, which takes precedence."),
     X_FORWARDED_PREFIX(SUPPORTED, "The value of `X-Forwarded-Prefix` on requests that `rewrite-target` rewrites.");
 
