@@ -254,7 +254,8 @@ final class RequestHeadWriter {
                 out.put(FORWARDED_HOST);
                 out.put(asked);
                 out.putCrlf();
-            } else if (hostReplaced) {
+            } else if (hostReplaced || client.externalPort() > 0) {
+                // Backends that get X-Forwarded-Port build their URLs from it and this header.
                 out.put(FORWARDED_HOST);
                 out.put(head.bytes(), head.authorityStart(), head.authorityEnd());
                 out.putCrlf();

@@ -29,6 +29,11 @@ record RouteAnnotations(
         @Nullable CorsPolicy cors,
         AccessAnnotations access,
         LimitAnnotations limits) {
+    /** ingress-nginx sends these besides the usual forwarding headers, so backends trust their values. */
+    private static final List<Field> CLIENT_HEADERS = List.of(
+            new Field("x-real-ip", Template.parse("${client}", Template.Kind.HEADER)),
+            new Field("x-forwarded-scheme", Template.parse("${scheme}", Template.Kind.HEADER)),
+            new Field("x-scheme", Template.parse("${scheme}", Template.Kind.HEADER)));
 
     static RouteAnnotations read(AnnotationReader reader, AccessAnnotations access, Declared declared) {
         RedirectConfig temporal = redirect(reader, TEMPORAL_REDIRECT, TEMPORAL_REDIRECT_CODE, 302);
@@ -77,6 +82,7 @@ record RouteAnnotations(
             }
             case null -> editor.forwarding(forwarding(/* path= */ null, /* query= */ null));
         }
+        editor.setRequestHeaders(CLIENT_HEADERS);
         access.apply(editor, host, path);
         return editor.filter(proxy.maxBody())
                 .filter(proxy.cookies())

@@ -7,6 +7,7 @@ import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.testing.TestbedRequest.Reply;
 import io.headgate.pki.CertifiedKey;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +38,25 @@ final class ForwardingAnnotationsTest {
 
         assertThat(testbed.get(request).sawTarget()).isEqualTo(expected);
         assertThat(testbed.http(request).http2().send().sawTarget()).isEqualTo(expected);
+    }
+
+    @Test
+    void backendsGetTheForwardingHeadersOfIngressNginxAndNotThoseOfTheClient() throws Exception {
+        testbed.annotate();
+        Map<String, String> expected = Map.of(
+                "x-real-ip", "127.0.0.1",
+                "x-forwarded-host", AnnotationTestbed.HOST,
+                "x-forwarded-scheme", "http",
+                "x-scheme", "http");
+
+        for (var request : List.of(testbed.http("/"), testbed.http("/").http2())) {
+            for (String name : expected.keySet()) {
+                request = request.header(name, "forged");
+            }
+            Reply reply = request.send();
+
+            expected.forEach((name, value) -> assertThat(reply.saw(name)).isEqualTo(value));
+        }
     }
 
     @Test
