@@ -105,7 +105,8 @@ final class FakeWorkloadApi implements AutoCloseable {
     private String pod(String name) {
         String resources = "{\"name\":\"app\",\"resources\":{\"requests\":{\"cpu\":\"" + pods.get(name) + "m\"}}}";
         String condition = name.equals(tooLarge)
-                ? "{\"type\":\"PodResizePending\",\"status\":\"True\",\"reason\":\"Infeasible\",\"message\":\"too large\"}"
+                ? "{\"type\":\"PodResizePending\",\"status\":\"True\",\"reason\":\"Infeasible\","
+                        + "\"message\":\"too large\"}"
                 : "";
         return """
                 {"metadata": {"name": "%s"}, "spec": {"containers": [%s]},

@@ -72,6 +72,7 @@ final class ModelPoolsTest {
             ca,    app.example,   DNS:no.example URI:spiffe://cluster/ap,  50
             other, app.example,   DNS:app.example,                         50
             """)
+    @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
     void anEndpointIsVerifiedAgainstCasInMemoryAndItsSans(
             String trusted, String serverName, String sans, String status, @TempDir Path directory) throws Exception {
         OpenSslCa ca = OpenSslCa.selfSigned(directory, "ca", OpenSslCa.CA);
