@@ -145,6 +145,15 @@ final class MainTest {
     }
 
     @Test
+    void aFileForKubernetesNeedsNoListeners(@TempDir Path directory) throws IOException {
+        String file = Files.writeString(directory.resolve("base.yaml"), "limits: { api: { rate: 10/s } }")
+                .toString();
+
+        assertThat(Run.of("check", file).exitCode()).isEqualTo(1);
+        assertThat(Run.of("check", "--kubernetes", "-o", "json", file)).isEqualTo(new Run(0, "[]\n", ""));
+    }
+
+    @Test
     void aRefusedFileIsExplainedByPlaceAndCounted() {
         var run = Run.of("check", ACCEPTED, refused);
 

@@ -47,6 +47,9 @@ public final class CheckCommand implements Callable<Integer> {
                     + " to standard output.")
     private Output output = Output.TEXT;
 
+    @Option(names = "--kubernetes", description = "Validate files for run --kubernetes, which need no listeners.")
+    private boolean isForKubernetes;
+
     @Override
     public Integer call() {
         List<ConfigProblem> problems = new ArrayList<>();
@@ -66,7 +69,7 @@ public final class CheckCommand implements Callable<Integer> {
                 }
                 case null -> {}
             }
-            switch (ConfigReader.read(file)) {
+            switch (isForKubernetes ? ConfigReader.readForOverlay(file) : ConfigReader.read(file)) {
                 case ConfigResult.Valid(var frontDoor, var warnings) -> {
                     problems.addAll(warnings);
                     warnOfShortage(frontDoor, problems);

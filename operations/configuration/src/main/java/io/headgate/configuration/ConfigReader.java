@@ -63,6 +63,11 @@ public final class ConfigReader {
         return attempt(name, accepted, () -> readFile(file, policy, scope, opening, accepted));
     }
 
+    /** Reads a file to which a {@link ConfigOverlay} adds, and which therefore needs no listeners. */
+    public static ConfigResult readForOverlay(Path file) {
+        return read(file, ExposurePolicy.of(file), Scope.BASE, _ -> {}, new ConfigCache());
+    }
+
     /** Returns a configuration without listeners in which every setting has its default. */
     static ConfigResult readDefaults() {
         var problems = new ProblemCollector();
