@@ -53,13 +53,60 @@ class IngressRoutingTest {
                 /CART             404
                 /help/            a/exact
                 /help             404
+                /about            a/exact
                 /about/           404
+                /ABOUT            404
                 /docs/intro       a/long
                 /docsx            404
                 /caf%C3%A9%20au%20lait/x  a/long
                 /                 404
                 """);
         assertThat(cluster.notices()).isEmpty();
+    }
+
+    @Test
+    void theOrderOfPathsInTheIngressMakesNoDifference() throws Exception {
+        cluster.services("a/exact", "a/short", "a/long");
+        cluster.apply(ingress("a/web")
+                .prefix(SHOP, "/cart/items", "long")
+                .path(SHOP, "Exact", "/help", "exact")
+                .prefix(SHOP, "/help", "short")
+                .prefix(SHOP, "/cart", "short"));
+
+        assertOutcomes(SHOP, """
+                /cart           a/short
+                /cart/total     a/short
+                /cart/items     a/long
+                /cart/items/7   a/long
+                /help           a/exact
+                /help/          a/short
+                """);
+    }
+
+    @Test
+    void hostsOfOneIngressDoNotShareTheirPaths() throws Exception {
+        cluster.services("a/wiki", "a/mail");
+        cluster.apply(ingress("a/web").path("wiki", "Exact", "/start", "wiki").prefix("mail", "/start", "mail"));
+
+        assertThat(cluster.get("wiki", "/start")).isEqualTo("a/wiki");
+        assertThat(cluster.get("wiki", "/start/")).isEqualTo("404");
+        assertThat(cluster.get("mail", "/start")).isEqualTo("a/mail");
+        assertThat(cluster.get("eu.mail", "/start")).isEqualTo("404");
+    }
+
+    @Test
+    void aBackendSelectsThePortOfItsServiceByName() throws Exception {
+        cluster.services("a/web");
+        EchoBackend admin = cluster.bed().service("a/web", 9000);
+        IngressManifest web = ingress("a/web").prefix(SHOP, "/", "web");
+        web.json()
+                .withObject("/spec/rules/0/http/paths/0/backend/service")
+                .putObject("port")
+                .put("name", "port-9000");
+        cluster.apply(web);
+
+        assertThat(cluster.get(SHOP, "/users")).isEqualTo("a/web");
+        assertThat(admin.received()).containsExactly("GET /users");
     }
 
     @Test
@@ -70,6 +117,7 @@ class IngressRoutingTest {
         assertThat(cluster.get("WWW.shop.test:8080", "/app")).isEqualTo("a/exact");
         assertThat(cluster.get("www.shop.test", "/other")).isEqualTo("404");
         assertThat(cluster.get("eu.shop.test", "/")).isEqualTo("a/wild");
+        assertThat(cluster.http("eu.shop.test", "/").send().saw("host")).isEqualTo("eu.shop.test");
         assertThat(cluster.get("x.eu.shop.test", "/")).isEqualTo("404");
         assertThat(cluster.get(SHOP, "/")).isEqualTo("404");
 
@@ -96,7 +144,24 @@ class IngressRoutingTest {
             assertThat(reply.saw("host")).isEqualTo("any.test");
             assertThat(reply.saw("user-agent")).isEqualTo("tester");
             assertThat(reply.saw("x-forwarded-port")).isEqualTo("80");
+            assertThat(reply.sawVersion()).isEqualTo("HTTP/1.1");
         }
+        assertThat(cluster.get("192.0.2.10", "/")).isEqualTo("a/fallback");
+    }
+
+    @Test
+    void aResponseKeepsTheHeadersOfItsBackendAndGetsADate() throws Exception {
+        cluster.services("a/web");
+        cluster.apply(ingress("a/web").defaultBackend("web"));
+
+        Reply reply = cluster.http(SHOP, "/")
+                .header("echo-header", "content-type: text/csv")
+                .header("echo-header", "server: pod")
+                .send();
+        assertThat(reply.header("content-type")).isEqualTo("text/csv");
+        assertThat(reply.header("server")).isEqualTo("pod");
+        assertThat(reply.header("date")).endsWith(" GMT");
+        assertThat(cluster.http(SHOP, "/").send().header("server")).isNull();
     }
 
     @Test
@@ -113,17 +178,23 @@ class IngressRoutingTest {
     }
 
     @Test
-    void requestsAreSpreadOverAllPods() throws Exception {
+    void requestsAreSpreadOverAllPodsAfterAScaleUp() throws Exception {
         cluster.services("a/web");
-        cluster.bed()
-                .endpoint("a/web", "http", cluster.bed().backend("second", EchoBackend.Protocol.HTTP1), "ready: true");
         cluster.apply(ingress("a/web").defaultBackend("web"));
+        assertThat(cluster.get(SHOP, "/")).isEqualTo("a/web");
 
-        Set<String> pods = new HashSet<>();
-        for (int i = 0; i < 100 && pods.size() < 2; i++) {
-            pods.add(cluster.get(SHOP, "/"));
+        Set<String> pods = new HashSet<>(Set.of("a/web"));
+        while (pods.size() < 10) {
+            String pod = "pod-" + pods.size();
+            EchoBackend backend = cluster.bed().backend(pod, EchoBackend.Protocol.HTTP1);
+            cluster.bed().endpoint("a/web", "http", backend, "ready: true");
+            pods.add(pod);
         }
-        assertThat(pods).containsExactlyInAnyOrder("a/web", "second");
+        Set<String> reached = new HashSet<>();
+        for (int i = 0; i < 1000 && !reached.containsAll(pods); i++) {
+            reached.add(cluster.get(SHOP, "/"));
+        }
+        assertThat(reached).isEqualTo(pods);
     }
 
     @Test

@@ -68,6 +68,7 @@ class IngressTlsTest {
         assertThat(certificateOf("free.test")).isEqualTo(selfSigned());
         assertThat(outcome(cluster.https(SHOP, "/"))).isEqualTo("a/web");
         assertThat(outcome(cluster.https(SHOP, "/").http2())).isEqualTo("a/web");
+        assertThat(cluster.https(SHOP, "/").send().saw("host")).isEqualTo(SHOP);
         assertThat(outcome(cluster.https("free.test", "/"))).isEqualTo("404");
 
         cluster.bed().delete(ResourceKind.SECRET, "a/tls");
@@ -125,6 +126,23 @@ class IngressTlsTest {
         assertThat(cluster.get("plain.test", "/")).isEqualTo("a/web");
         assertThat(outcome(cluster.http("plain.test", "/login").header("x-forwarded-proto", "https")))
                 .isEqualTo("308 https://plain.test/login");
+    }
+
+    @Test
+    void aHostThatItsIngressDoesNotListForTlsIsRedirectedToTheDefaultCertificate() throws Exception {
+        cluster.services("a/web");
+        secret("a/tls", SHOP);
+        cluster.apply(ingress("a/web")
+                .prefix(SHOP, "/", "web")
+                .prefix("*.apps.test", "/", "web")
+                .tls("tls", SHOP));
+
+        assertThat(cluster.get("x.apps.test", "/")).isEqualTo("308 https://x.apps.test/");
+        Reply reply = cluster.https("x.apps.test", "/").send();
+        assertThat(reply.backend()).isEqualTo("a/web");
+        assertThat(reply.saw("host")).isEqualTo("x.apps.test");
+        assertThat(reply.certificate()).isEqualTo(selfSigned());
+        assertThat(cluster.get("y.x.apps.test", "/")).isEqualTo("404");
     }
 
     @Test
