@@ -266,7 +266,7 @@ class ProxyTest {
         Route route = new Route(
                 "*",
                 "all",
-                new RouteAction.ToPool(pool),
+                new RouteAction.ToPool(pool.name()),
                 0,
                 null,
                 HeaderEdits.NONE,

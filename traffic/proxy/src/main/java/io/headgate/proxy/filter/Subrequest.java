@@ -25,12 +25,6 @@ public record Subrequest(
         long timeoutNanos,
         int maxBodyBytes,
         Handler handler) {
-    /** Creates a {@code GET} request. */
-    public Subrequest(
-            String pool, ByteSink head, HeaderEdits edits, long timeoutNanos, int maxBodyBytes, Handler handler) {
-        this(pool, RequestMethod.GET, head, edits, timeoutNanos, maxBodyBytes, handler);
-    }
-
     /**
      * Receives the result, on the request's event loop: either {@link #onComplete} or {@link #onFailure} is called
      * once, unless the subrequest is cancelled.

@@ -1,6 +1,5 @@
 package io.headgate.proxy.route;
 
-import io.headgate.proxy.upstream.Pool;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +16,6 @@ public record PoolShares(List<Share> shares) {
      * @param weight {@code 0..}
      */
     public record Share(@Nullable String pool, int weight) {}
-
-    /** Returns the shares that send every client to one pool. */
-    public static PoolShares of(Pool pool) {
-        return new PoolShares(List.of(new Share(pool.name(), 1)));
-    }
 
     /** Returns the name of the pool for a drawn number, or null if the client is rejected. */
     public @Nullable String choose(long randomBits) {

@@ -1,6 +1,5 @@
 package io.headgate.proxy.route;
 
-import io.headgate.proxy.upstream.Pool;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +11,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface RouteAction {
 
     /** It goes to an endpoint of one pool. */
-    record ToPool(String pool) implements RouteAction {
-        public ToPool(Pool pool) {
-            this(pool.name());
-        }
-    }
+    record ToPool(String pool) implements RouteAction {}
 
     /**
      * It goes to one of several pools, drawn by weight for each request.

@@ -186,11 +186,6 @@ public record Pool(
                 implements Persistence {
             /** How long a cookie without a ttl is honoured: the browser forgets it earlier. */
             public static final Duration SESSION = Duration.ofDays(1);
-
-            /** Creates a cookie for all paths of the host, with {@code SameSite=Lax}. */
-            public SignedCookie(String name, @Nullable Duration ttl, Supplier<List<CookieSecret>> secrets) {
-                this(name, ttl, secrets, "; Path=/; HttpOnly; SameSite=Lax", /* alwaysSecure= */ false);
-            }
         }
     }
 

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class PersistenceTest {
     private static final byte[] SECRET = "a secret of at least 32 bytes, as it has to be".getBytes(US_ASCII);
     private static final List<CookieSecret> SECRETS = List.of(CookieSecret.lasting(SECRET));
-    private static final Pool.Persistence COOKIE = new Pool.Persistence.SignedCookie("hg", null, () -> SECRETS);
+    private static final Pool.Persistence COOKIE = signedCookie(/* ttl= */ null, () -> SECRETS);
 
     @AutoClose
     private final RunningProxy proxy = new RunningProxy(2);
@@ -131,7 +133,7 @@ class PersistenceTest {
         CookieSecret next = CookieSecret.lasting("another one, which has at least 32 bytes, too".getBytes(US_ASCII));
         var secrets = new AtomicReference<>(List.of(old));
         proxy.serve(SnapshotBuilder.to(one, two, three)
-                .persistence(new Pool.Persistence.SignedCookie("hg", null, secrets::get)));
+                .persistence(signedCookie(/* ttl= */ null, secrets::get)));
         String cookie = cookieFor("two");
         secrets.set(List.of(old, next));
         assertThat(get(cookie).field("set-cookie")).as("it has one").isEmpty();
@@ -157,7 +159,7 @@ class PersistenceTest {
                 .hasValueSatisfying(value -> assertThat(value).endsWith("; Path=/; HttpOnly; SameSite=Lax"));
         TestCertificate certificate = TestCertificate.of("localhost", "127.0.0.1");
         proxy.serve(SnapshotBuilder.to(one)
-                .persistence(new Pool.Persistence.SignedCookie("hg", Duration.ofHours(1), () -> SECRETS))
+                .persistence(signedCookie(Duration.ofHours(1), () -> SECRETS))
                 .tls(certificate.server()));
         var address = proxy.proxy().localAddress(SnapshotBuilder.LISTENER);
         try (RawHttp1Connection client = new RawHttp1Connection(TestCertificate.trusting(certificate)
@@ -167,6 +169,11 @@ class PersistenceTest {
                     .hasValueSatisfying(value ->
                             assertThat(value).endsWith("; Path=/; HttpOnly; SameSite=Lax; Secure; Max-Age=3600"));
         }
+    }
+
+    private static Pool.Persistence signedCookie(@Nullable Duration ttl, Supplier<List<CookieSecret>> secrets) {
+        return new Pool.Persistence.SignedCookie(
+                "hg", ttl, secrets, "; Path=/; HttpOnly; SameSite=Lax", /* alwaysSecure= */ false);
     }
 
     private RawHttp1Connection.Message get(String cookie) throws Exception {

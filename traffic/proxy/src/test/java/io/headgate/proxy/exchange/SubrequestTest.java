@@ -4,6 +4,7 @@ import static io.headgate.proxy.testing.ScriptedEndpoint.ok;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
@@ -73,7 +74,7 @@ final class SubrequestTest {
             var head = new ByteSink(0);
             head.put("GET " + path + " HTTP/1.1\r\nhost: a\r\n\r\n");
             request.subrequest(new Subrequest(
-                    pool, head, HeaderEdits.NONE, timeout.toNanos(), MAX_BODY_BYTES, new Echo(request.resumer())));
+                    pool, RequestMethod.GET, head, HeaderEdits.NONE, timeout.toNanos(), MAX_BODY_BYTES, new Echo(request.resumer())));
             return new FilterResult.Suspend(
                     new RequestQueue("subrequests", 1, 1024),
                     request.nowNanos() + LONG.toNanos(),

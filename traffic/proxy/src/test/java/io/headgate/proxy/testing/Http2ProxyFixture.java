@@ -110,7 +110,7 @@ public final class Http2ProxyFixture implements AutoCloseable {
         Route route = new Route(
                 "*",
                 "all",
-                new RouteAction.ToPool(pool),
+                new RouteAction.ToPool(pool.name()),
                 0,
                 null,
                 HeaderEdits.NONE,

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,13 +132,13 @@ public final class Layer4Snapshot {
     public ProxySnapshot tcp() {
         Map<String, Pool> built = build();
         Map<String, PoolShares> byName = new LinkedHashMap<>();
-        names.forEach((name, pool) -> byName.put(name, PoolShares.of(Objects.requireNonNull(built.get(pool)))));
+        names.forEach((name, pool) -> byName.put(name, only(pool)));
         TcpListener listener = new TcpListener(
                 SnapshotBuilder.LISTENER,
                 bind,
                 byName.isEmpty()
                         ? new TcpListener.Target.ToPools(
-                                PoolShares.of(Objects.requireNonNull(built.get(SnapshotBuilder.POOL))))
+                                only(SnapshotBuilder.POOL))
                         : new TcpListener.Target.ByServerName(HostTable.of(byName)),
                 proxyProtocolFrom,
                 head,
@@ -154,7 +153,7 @@ public final class Layer4Snapshot {
         UdpListener listener = new UdpListener(
                 SnapshotBuilder.LISTENER,
                 bind,
-                PoolShares.of(Objects.requireNonNull(built.get(SnapshotBuilder.POOL))),
+                only(SnapshotBuilder.POOL),
                 idle,
                 maxConnections,
                 drain);
@@ -164,6 +163,10 @@ public final class Layer4Snapshot {
     /** The pools without a listener. */
     public ProxySnapshot nothing() {
         return new ProxySnapshot(/* revision= */ 2, List.of(), List.copyOf(build().values()));
+    }
+
+    private static PoolShares only(String pool) {
+        return new PoolShares(List.of(new PoolShares.Share(pool, 1)));
     }
 
     private Map<String, Pool> build() {

@@ -298,7 +298,7 @@ public final class SnapshotBuilder {
         Route route = new Route(
                 "*",
                 name,
-                chosen == null ? new RouteAction.ToPool(pool) : chosen,
+                chosen == null ? new RouteAction.ToPool(pool.name()) : chosen,
                 hasPrefix ? ((PathMatch.Prefix) special.path()).path().length() : 0,
                 special.rewrite(),
                 requestEdits,
