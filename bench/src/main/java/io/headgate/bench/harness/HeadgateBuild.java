@@ -79,7 +79,7 @@ public record HeadgateBuild(String name, Path root, String arguments) implements
         return launch(List.of(file.toString(), "--workers", "1"));
     }
 
-    /** How to start {@code headgate run} with these arguments. */
+    /** Returns the launch of {@code headgate run} with these arguments. */
     public ServerLaunch launch(List<String> runArguments) {
         Map<Boolean, List<String>> forRun = Arrays.stream(arguments.split(" "))
                 .collect(Collectors.partitioningBy(argument -> argument.startsWith("--transport=")));

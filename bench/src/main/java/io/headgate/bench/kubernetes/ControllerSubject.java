@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** A Gateway API controller that also proxies the traffic. */
 interface ControllerSubject extends BenchSubject {
     /**
-     * Where a controller runs.
+     * The directory, cluster and port of one run of a controller.
      *
      * @param folder an empty directory
      * @param namespace the Kubernetes namespace of its Gateway and routes

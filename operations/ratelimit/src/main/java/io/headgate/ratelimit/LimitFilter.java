@@ -17,7 +17,7 @@ final class LimitFilter implements HttpFilter {
     /** The name under which a route without a pool has its limiter. */
     static final String NO_POOL = "";
 
-    /** How late the timer of a suspended request may be before the request is rejected. */
+    /** The longest delay of a suspended request's timer before the request is rejected. */
     private static final long TIMER_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ThreadLocal<WorkerLimitContext> desks;

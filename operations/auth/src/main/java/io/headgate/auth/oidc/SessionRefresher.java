@@ -13,7 +13,7 @@ import java.util.function.Function;
  * the browser before it had the new cookie get the remembered result. Thread-safe.
  */
 final class SessionRefresher {
-    /** How long an old cookie leads to its successor. */
+    /** The time for which an old cookie leads to its successor. */
     static final Duration RETENTION = Duration.ofMinutes(1);
 
     /** The pause before the provider is asked again for a session whose refresh has failed. */

@@ -225,7 +225,7 @@ final class ForwardAuthComparisonTest {
     }
 
     /**
-     * What is compared.
+     * The parts of an exchange that are compared.
      *
      * @param knownDifferences the status and the name of each response header that is left out
      */

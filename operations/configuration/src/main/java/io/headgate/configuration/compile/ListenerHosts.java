@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The hosts of one listener, and the table that finds them by all their names. */
 record ListenerHosts(List<ServedHost> hosts, HostTable<VirtualHost> table) {
-    /** What a table depends on of one host. */
+    /** The properties of one host that the table depends on. */
     record ServedHost(HostPattern pattern, List<HostPattern> aliases, boolean oneLabelWildcards, VirtualHost routes) {}
 
     /** Builds the table, or returns {@code before} if that has the same hosts. */

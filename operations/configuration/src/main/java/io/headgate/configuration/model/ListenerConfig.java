@@ -536,8 +536,8 @@ public sealed interface ListenerConfig {
     }
 
     /**
-     * What an https listener does for particular SNI names. The most exact pattern of both lists decides; of equal
-     * ones, the first that is passed through, and else the first. Has no YAML key.
+     * The certificates and passthrough rules of an https listener, by SNI name. The most exact pattern of both lists
+     * decides; of equal ones, the first that is passed through, and else the first. Has no YAML key.
      *
      * @param passthrough names whose connections are relayed without being decrypted. Requests for them get 421.
      * @param isolated whether a request also gets 421 if its host selects another pattern than its SNI name does

@@ -203,7 +203,7 @@ public record RateLimitConfig(
     }
 
     /**
-     * What a limit tells its clients.
+     * The headers and the response that a limit sends to its clients.
      *
      * @param fields the headers besides {@code Retry-After}
      * @param response the content of a 429; null for the built-in text

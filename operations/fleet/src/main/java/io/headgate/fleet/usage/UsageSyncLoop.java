@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class UsageSyncLoop implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long a process that exits tries to store its last counts. */
+    /** The timeout for storing the last counts when the process exits. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration CLOSE_PAUSE = Duration.ofMillis(200);

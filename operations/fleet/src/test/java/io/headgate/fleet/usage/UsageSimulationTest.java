@@ -57,7 +57,7 @@ class UsageSimulationTest {
         private final List<Reset> resets = new ArrayList<>();
         private final long[] admitted = new long[KEYS];
 
-        /** What all processes had admitted before their last successful rounds. */
+        /** The amounts that all processes had admitted before their last successful rounds. */
         private final long[] durable = new long[KEYS];
 
         private int started;

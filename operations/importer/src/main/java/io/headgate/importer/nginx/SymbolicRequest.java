@@ -78,7 +78,7 @@ final class SymbolicRequest {
     final Map<String, ValueTemplate> variables = new HashMap<>();
 
     /**
-     * What authentication has found, by the placeholders of nginx's variables. A route is selected before it runs, so
+     * The results of authentication, by the placeholders of nginx's variables. A route is selected before it runs, so
      * the values stay unknown to conditions and paths.
      */
     final Map<ValueTemplate, ValueTemplate> identity = new HashMap<>();

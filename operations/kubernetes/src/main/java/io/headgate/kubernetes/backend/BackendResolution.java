@@ -8,7 +8,7 @@ public sealed interface BackendResolution {
     /** There is no pool. {@code message} is for a condition or an Event. */
     record Unresolved(Reason reason, String message) implements BackendResolution {}
 
-    /** Why a reference has no pool. */
+    /** The reason that a reference has no pool. */
     enum Reason {
         SERVICE_NOT_FOUND,
         PORT_NOT_FOUND,

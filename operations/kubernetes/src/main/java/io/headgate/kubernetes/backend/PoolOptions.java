@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a route uses a Service. Routes with the same Service, port and options share a pool.
+ * The options with which a route uses a Service. Routes with the same Service, port and options share a pool.
  *
  * @param protocol null: as the port's {@code appProtocol} says
  * @param tls null: clear text

@@ -131,9 +131,11 @@ final class KubeconfigTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            current-context: kind | current-context: gone | contexts: no entry named gone (expected: one of [kind, other, strange, plugin])
+            current-context: kind | current-context: gone | \
+                contexts: no entry named gone (expected: one of [kind, other, strange, plugin])
             current-context: kind | x: y | current-context is not set. Set it with kubectl config use-context.
-            current-context: kind | current-context: strange | auth-provider is not supported. Use client-certificate, token, tokenFile or exec instead.
+            current-context: kind | current-context: strange | \
+                auth-provider is not supported. Use client-certificate, token, tokenFile or exec instead.
             - name: kind | - name: [ | in YAML
             """)
     void aMissingOrUnsupportedEntryIsNamed(String old, String changed, String problem) throws IOException {

@@ -102,7 +102,8 @@ class GatewayRoutingTest {
                   - { name: any, protocol: HTTP, port: 80 }
                   - { name: one, protocol: HTTP, port: 80, hostname: a.test }
                   - { name: two, protocol: HTTP, port: 80, hostname: a.test }
-                  - { name: odd, protocol: HTTP, port: 80, hostname: b.test, allowedRoutes: { namespaces: { from: Any } } }
+                  - { name: odd, protocol: HTTP, port: 80, hostname: b.test,
+                      allowedRoutes: { namespaces: { from: Any } } }
                 """);
         route("store", "name: web", "", "/");
         assertThat(get("a.test/")).isEqualTo("404");

@@ -208,8 +208,10 @@ class GatewayStatusTest {
         cluster.gateway("shop/web", """
                 listeners:
                   - { name: plain, protocol: HTTP, port: 80 }
-                  - { name: some, protocol: HTTP, port: 81, allowedRoutes: { kinds: [{ kind: TCPRoute }, { kind: HTTPRoute }] } }
-                  - { name: none, protocol: HTTP, port: 82, allowedRoutes: { kinds: [{ group: a.io, kind: HTTPRoute }] } }
+                  - { name: some, protocol: HTTP, port: 81,
+                      allowedRoutes: { kinds: [{ kind: TCPRoute }, { kind: HTTPRoute }] } }
+                  - { name: none, protocol: HTTP, port: 82,
+                      allowedRoutes: { kinds: [{ group: a.io, kind: HTTPRoute }] } }
                 """);
         assertThat(cluster.listenerStatus("shop/web", "plain").findValuesAsString("kind"))
                 .containsExactly("HTTPRoute", "GRPCRoute");

@@ -58,9 +58,12 @@ class GatewayTlsTest {
         CertifiedKey own = cluster.bed().tlsSecret("shop/own", "unrelated.example");
         cluster.gateway("shop/web", """
                 listeners:
-                  - { name: https, protocol: HTTPS, port: 443, hostname: "*.test", tls: { certificateRefs: [{ name: tls }] } }
-                  - { name: own, protocol: HTTPS, port: 443, hostname: a.test, tls: { certificateRefs: [{ name: own }] } }
-                  - { name: new, protocol: HTTPS, port: 443, hostname: n.test, tls: { certificateRefs: [{ name: new }] } }
+                  - { name: https, protocol: HTTPS, port: 443, hostname: "*.test",
+                      tls: { certificateRefs: [{ name: tls }] } }
+                  - { name: own, protocol: HTTPS, port: 443, hostname: a.test,
+                      tls: { certificateRefs: [{ name: own }] } }
+                  - { name: new, protocol: HTTPS, port: 443, hostname: n.test,
+                      tls: { certificateRefs: [{ name: new }] } }
                 """);
         assertThat(servedFor("a.test")).isEqualTo(own.leaf()).isNotEqualTo(servedFor("b.test"));
         assertThat(get("n.test", "n.test")).as("without its Secret").isEqualTo("closed");
@@ -75,8 +78,10 @@ class GatewayTlsTest {
     void aHostOfAnotherListenerThanTheServerNamesIsMisdirected() throws InterruptedException {
         cluster.gateway("shop/web", """
                 listeners:
-                  - { name: exact, protocol: HTTPS, port: 443, hostname: a.test, tls: { certificateRefs: [{ name: tls }] } }
-                  - { name: wide, protocol: HTTPS, port: 443, hostname: "*.test", tls: { certificateRefs: [{ name: tls }] } }
+                  - { name: exact, protocol: HTTPS, port: 443, hostname: a.test,
+                      tls: { certificateRefs: [{ name: tls }] } }
+                  - { name: wide, protocol: HTTPS, port: 443, hostname: "*.test",
+                      tls: { certificateRefs: [{ name: tls }] } }
                 """);
         assertThat(get("a.test", "a.test")).isEqualTo("shop/store");
         assertThat(get("b.test", "c.test")).isEqualTo("shop/store");

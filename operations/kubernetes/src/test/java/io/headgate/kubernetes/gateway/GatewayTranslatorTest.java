@@ -36,12 +36,13 @@ class GatewayTranslatorTest {
     private final ClusterState cluster = new ClusterState();
 
     private void putRoute(int number, String service) {
-        cluster.put(
-                ClusterObject.of(HTTP_ROUTE, (ObjectNode) json("""
+        String route = """
                 {'metadata': {'namespace': 'shop', 'name': 'r%d'},
                  'spec': {'parentRefs': [{'name': 'web'}], 'hostnames': ['h%d.test'],
                           'rules': [{'matches': [{'path': {'value': '/%d'}}],
-                                     'backendRefs': [{'name': '%s', 'port': 80}]}]}}""".formatted(number, number % 100, number, service))));
+                                     'backendRefs': [{'name': '%s', 'port': 80}]}]}}
+                """.formatted(number, number % 100, number, service);
+        cluster.put(ClusterObject.of(HTTP_ROUTE, (ObjectNode) json(route)));
     }
 
     private Map<String, RouteConfig> routes() {

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class EchoBackend implements AutoCloseable {
     static final int MAX_BODY_BYTES = 16 << 20;
 
-    /** What it speaks. */
+    /** The protocol that the backend serves. */
     public enum Protocol {
         HTTP1,
         H2C,

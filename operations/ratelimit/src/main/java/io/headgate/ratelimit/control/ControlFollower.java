@@ -33,7 +33,7 @@ final class ControlFollower implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How long a starting node waits for the orders before it serves with those in its file. */
+    /** The time that a starting node waits for the orders before it serves with those in its file. */
     private static final Duration FIRST_READ_TIMEOUT = Duration.ofSeconds(2);
 
     private final LimitControl.Fleet fleet;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * status and use the {@link QuotaAdmin} methods.
  */
 public final class Quotas implements QuotaAdmin, AutoCloseable {
-    /** How long a configuration with a new quota waits for the stored counts, and a handover for the last batch. */
+    /** The timeout for reading the stored counts of a new quota, and for storing the last batch in a handover. */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(3);
 
     private final UsageSyncLoop usage;

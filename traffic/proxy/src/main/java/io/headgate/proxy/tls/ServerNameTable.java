@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listener does for particular SNI names: serve certain certificates, whichever names they contain, or pass the
- * connection through. The most exact pattern decides. Immutable.
+ * Maps SNI names to the certificates that a listener serves for them, whichever names those contain, or to passthrough.
+ * The most exact pattern decides. Immutable.
  */
 public final class ServerNameTable {
     public static final ServerNameTable EMPTY = new ServerNameTable(

@@ -132,8 +132,7 @@ class PersistenceTest {
         CookieSecret old = CookieSecret.lasting(SECRET);
         CookieSecret next = CookieSecret.lasting("another one, which has at least 32 bytes, too".getBytes(US_ASCII));
         var secrets = new AtomicReference<>(List.of(old));
-        proxy.serve(SnapshotBuilder.to(one, two, three)
-                .persistence(signedCookie(/* ttl= */ null, secrets::get)));
+        proxy.serve(SnapshotBuilder.to(one, two, three).persistence(signedCookie(/* ttl= */ null, secrets::get)));
         String cookie = cookieFor("two");
         secrets.set(List.of(old, next));
         assertThat(get(cookie).field("set-cookie")).as("it has one").isEmpty();

@@ -74,7 +74,13 @@ final class SubrequestTest {
             var head = new ByteSink(0);
             head.put("GET " + path + " HTTP/1.1\r\nhost: a\r\n\r\n");
             request.subrequest(new Subrequest(
-                    pool, RequestMethod.GET, head, HeaderEdits.NONE, timeout.toNanos(), MAX_BODY_BYTES, new Echo(request.resumer())));
+                    pool,
+                    RequestMethod.GET,
+                    head,
+                    HeaderEdits.NONE,
+                    timeout.toNanos(),
+                    MAX_BODY_BYTES,
+                    new Echo(request.resumer())));
             return new FilterResult.Suspend(
                     new RequestQueue("subrequests", 1, 1024),
                     request.nowNanos() + LONG.toNanos(),

@@ -137,8 +137,7 @@ public final class Layer4Snapshot {
                 SnapshotBuilder.LISTENER,
                 bind,
                 byName.isEmpty()
-                        ? new TcpListener.Target.ToPools(
-                                only(SnapshotBuilder.POOL))
+                        ? new TcpListener.Target.ToPools(only(SnapshotBuilder.POOL))
                         : new TcpListener.Target.ByServerName(HostTable.of(byName)),
                 proxyProtocolFrom,
                 head,
@@ -151,12 +150,7 @@ public final class Layer4Snapshot {
     public ProxySnapshot udp() {
         Map<String, Pool> built = build();
         UdpListener listener = new UdpListener(
-                SnapshotBuilder.LISTENER,
-                bind,
-                only(SnapshotBuilder.POOL),
-                idle,
-                maxConnections,
-                drain);
+                SnapshotBuilder.LISTENER, bind, only(SnapshotBuilder.POOL), idle, maxConnections, drain);
         return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.copyOf(built.values()));
     }
 
