@@ -64,7 +64,8 @@ labels:
   {{- else if kindIs "bool" $value }}
     {{- $args = append $args (printf "--%s" $name) }}
   {{- else }}
-    {{- range kindIs "slice" $value | ternary $value (list $value) }}
+    {{- /* Helm reads --set 'list={}' as a list of one empty string. */}}
+    {{- range kindIs "slice" $value | ternary $value (list $value) | compact }}
       {{- $args = append $args (printf "--%s=%v" $name .) }}
     {{- end }}
   {{- end }}

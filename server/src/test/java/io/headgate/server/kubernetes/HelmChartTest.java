@@ -72,6 +72,11 @@ final class HelmChartTest {
     }
 
     @Test
+    void emptyBracesClearAList() throws IOException {
+        assertThat(arguments(pod("--set=publishAddresses={}"))).isEqualTo(arguments(pod()));
+    }
+
+    @Test
     void theConfigurationFileIsOptional() throws IOException {
         assertThat(HelmChart.render("--set=config=null")).doesNotContain("/etc/headgate", "kind: ConfigMap");
     }
