@@ -30,7 +30,8 @@ final class ChartValues {
             long mebibytes = Long.parseLong(memory.group(1)) * (memory.group(2).equals("Gi") ? 1024 : 1);
             options.add("-XX:MaxRAM=" + mebibytes + "m");
             if (mebibytes < SERVER_CLASS_MEBIBYTES) {
-                options.add("-XX:+NeverActAsServerClassMachine");
+                // Not NeverActAsServerClassMachine: that also disables the optimizing compiler, which a pod has.
+                options.add("-XX:+UseSerialGC");
             }
         }
         var given = JAVA_OPTIONS.matcher(values);

@@ -15,7 +15,7 @@ final class ChartValuesTest {
                   limits: {memory: 1Gi}
                 javaOptions: "-Da=1 -Db=2"
                 """))
-                .containsExactly("-XX:MaxRAM=1024m", "-XX:+NeverActAsServerClassMachine", "-Da=1", "-Db=2");
+                .containsExactly("-XX:MaxRAM=1024m", "-XX:+UseSerialGC", "-Da=1", "-Db=2");
     }
 
     @Test
