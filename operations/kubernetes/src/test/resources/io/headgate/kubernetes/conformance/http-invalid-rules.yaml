@@ -11,6 +11,12 @@ spec:
       backendRefs: [{name: green, port: 8080}]
     - matches: [{path: {type: RegularExpression, value: "/broken("}}, {path: {value: /sibling}}]
       backendRefs: [{name: green, port: 8080}]
+    - matches: [{path: {value: /staff}, headers: [{name: x-role, type: RegularExpression, value: "("}]}]
+      backendRefs: [{name: green, port: 8080}]
+    - matches: [{path: {type: RegularExpression, value: "/api/(v1"}}]
+      backendRefs: [{name: green, port: 8080}]
+    - matches: [{path: {value: /api}}]
+      backendRefs: [{name: blue, port: 8080}]
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
@@ -43,6 +49,10 @@ checks:
   - {request: GET /, backend: red}
   - {request: GET /framing, status: 500}
   - {request: GET /sibling, status: 500}
+  - {request: GET /broken/page, status: 500}
+  - {request: GET /staff, headers: {x-role: admin}, status: 500}
+  - {request: GET /staff, backend: red}
+  - {request: GET /api/v1, backend: blue}
   - {object: HTTPRoute shop/extension, conditions: {Accepted: True/Accepted, ResolvedRefs: False/InvalidKind}}
   - {request: GET /admin, status: 500}
   - {request: GET /half, shares: [{percent: 50, backend: green}, {percent: 50, status: 500}]}

@@ -27,8 +27,9 @@ public record RoutePrecedence(Specificity specificity, Instant created, String o
      *
      * @param pathLength the characters of the path or of the gRPC service
      * @param methodLength 1 for an HTTP method, or the characters of the gRPC method; 0 for none
+     * @param isPartial whether these are the valid conditions of an invalid match, which yield to an equal valid one
      */
-    public record Specificity(PathKind kind, int pathLength, int methodLength, int headers, int queryParameters)
+    public record Specificity(PathKind kind, int pathLength, int methodLength, int headers, int queryParameters, boolean isPartial)
             implements Comparable<Specificity> {
         @Override
         public int compareTo(Specificity other) {
@@ -36,7 +37,8 @@ public record RoutePrecedence(Specificity specificity, Instant created, String o
             order = order != 0 ? order : Integer.compare(other.pathLength, pathLength);
             order = order != 0 ? order : Integer.compare(other.methodLength, methodLength);
             order = order != 0 ? order : Integer.compare(other.headers, headers);
-            return order != 0 ? order : Integer.compare(other.queryParameters, queryParameters);
+            order = order != 0 ? order : Integer.compare(other.queryParameters, queryParameters);
+            return order != 0 ? order : Boolean.compare(isPartial, other.isPartial);
         }
     }
 

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * one another, and each takes its part of the requests that are left: weights of 1, 1 and 2 become chances of 1/4, 1/3
  * and 1.
  *
- * <p>An invalid rule keeps its valid matches and rejects their requests. If it were left out, they would reach a less
- * specific rule, and so bypass its filters.
+ * <p>An invalid rule rejects the requests that meet the valid conditions of its matches. If it were left out, they
+ * would reach a less specific rule, and so bypass its filters.
  */
 final class RouteTranslation {
     private static final String LIMITS = "headgate.io/limits";
@@ -110,7 +110,7 @@ final class RouteTranslation {
                 ruleName.replace('.', '_'));
     }
 
-    /** Returns the valid matches of a rule by the names of their routes. */
+    /** Returns the matches of a rule, as far as they are valid, by the names of their routes. */
     private Map<String, RuleMatch> matches(int index, SpecField rule, String name) {
         List<SpecField> items = List.of();
         try {
@@ -121,8 +121,11 @@ final class RouteTranslation {
         Map<String, RuleMatch> matches = new LinkedHashMap<>();
         for (int i = 0; i < items.size(); i++) {
             try {
-                RuleMatch match = refs.isGrpc() ? RuleMatch.grpc(items.get(i)) : RuleMatch.http(items.get(i));
-                matches.put(items.size() == 1 ? name : name + "." + i, match);
+                var reader = new RuleMatchReader(problem -> addProblem(index, problem));
+                RuleMatch match = refs.isGrpc() ? reader.grpc(items.get(i)) : reader.http(items.get(i));
+                if (match != null) {
+                    matches.put(items.size() == 1 ? name : name + "." + i, match);
+                }
             } catch (RuntimeException e) {
                 addProblem(index, e);
             }
@@ -207,7 +210,7 @@ final class RouteTranslation {
 
     private TranslatedRoute result(int ruleCount) {
         String summary =
-                RouteCondition.summary(problems.values().stream().distinct().toList());
+                RouteCondition.summary(problems.values().stream().distinct().toList()) + ". An invalid rule rejects the requests that meet its valid conditions, if it has any.";
         boolean isAccepted = problems.isEmpty() || problems.size() < ruleCount;
         RouteCondition accepted = isAccepted
                 ? new RouteCondition(RouteCondition.ACCEPTED, /* isTrue= */ true, "Accepted", "The route is accepted.")
@@ -236,7 +239,7 @@ final class RouteTranslation {
             return null;
         }
         // The API prescribes the first two words.
-        String message = "Dropped Rule(s) " + problems.keySet() + ", whose requests are rejected: " + summary;
+        String message = "Dropped Rule(s) " + problems.keySet() + ": " + summary;
         return new RouteCondition("PartiallyInvalid", /* isTrue= */ true, UNSUPPORTED_VALUE, message);
     }
 }

@@ -143,14 +143,39 @@ final class RouteTranslatorTest {
                 "[{matches: [{path: {type: Glob, value: /}}]}]",
                 "[{matches: [{path: {value: relative}}]}]",
                 "[{matches: [{headers: {name: a}}]}]",
-                "[{matches: [{queryParams: [{name: a, type: Prefix, value: b}]}]}]"
+                "[{matches: [{path: {type: RegularExpression, value: '.*('}}]}]"
             })
-    void anUnreadableMatchMatchesNothing(String rules) {
+    void aMatchWithoutValidConditionsMatchesNothing(String rules) {
         TranslatedRoute route = http(rules);
         assertThat(route.routes()).isEmpty();
         assertThat(route.accepted().reason()).isEqualTo("UnsupportedValue");
         assertThat(route.partiallyInvalid()).isNull();
         assertThat(route.notices()).extracting(ObjectNotice::severity).containsExactly(ObjectNotice.Severity.REJECTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/admin/(.*, /admin/", "^/admin(, /admin", "/admins?(, /admin", "/a/b*(, /a/"})
+    void anInvalidExpressionRejectsThePathsWithItsLiteralStart(String regex, String start) {
+        TranslatedRoute route =
+                http("[{matches: [{path: {type: RegularExpression, value: '%s'}}], %s}]".formatted(regex, WEB));
+        assertThat(configs(route)).singleElement().satisfies(config -> {
+            assertThat(config.match().path()).isEqualTo(new MatchConfig.PathMatch.StartsWith(start));
+            assertThat(config.action()).isEqualTo(ActionConfig.Respond.error(500, "invalid-route"));
+        });
+        assertThat(route.accepted().message()).contains("matches[0].path.value", "rejects the requests");
+    }
+
+    @Test
+    void anInvalidGrpcMethodRejectsTheCallsOfItsService() {
+        TranslatedRoute route = translate(
+                ResourceKind.GRPC_ROUTE,
+                "app",
+                "",
+                "[{matches: [{method: {type: RegularExpression, service: Admin, method: '('}}], %s}]".formatted(WEB));
+        assertThat(configs(route)).singleElement().satisfies(config -> {
+            assertThat(config.match().path()).isEqualTo(new MatchConfig.PathMatch.Regex("/(?:Admin)/[^/]+"));
+            assertThat(config.action()).isEqualTo(ActionConfig.Respond.error(503, "invalid-route"));
+        });
     }
 
     @Test
