@@ -16,6 +16,7 @@ import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.kubernetes.settings.ControllerSettings;
 import io.headgate.kubernetes.values.ObjectValues;
 import io.headgate.pki.AddressText;
+import io.headgate.proxy.resolve.AddressGuard;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
@@ -32,7 +33,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 public final class ServiceBackends {
     private static final Set<String> HTTP2_APP_PROTOCOLS = Set.of("kubernetes.io/h2c", "h2c", "grpc");
     private static final Set<String> TLS_APP_PROTOCOLS = Set.of("kubernetes.io/wss", "https");
-    private static final String ALLOWED_HOSTS = "a name or an address that is not loopback, link-local or multicast";
+    private static final String ALLOWED_HOSTS = "a name or an address that is not loopback, link-local, multicast or that of a metadata service";
 
     private final ControllerSettings settings;
 
@@ -154,7 +155,7 @@ public final class ServiceBackends {
     private static @Nullable String allowedHost(String host) {
         InetAddress address = NetworkReader.address(host);
         if (address != null) {
-            return ServiceEndpoints.isAllowed(address) ? AddressText.expanded(address) : null;
+            return AddressGuard.isForbidden(address) ? null : AddressText.expanded(address);
         }
         return HostPattern.parse(host) instanceof HostPattern.Exact(var name) && !("." + name).endsWith(".localhost")
                 ? name

@@ -9,7 +9,7 @@ import io.headgate.kubernetes.cluster.ClusterView;
 import io.headgate.kubernetes.cluster.ObjectKey;
 import io.headgate.kubernetes.cluster.ResourceKind;
 import io.headgate.pki.AddressText;
-import java.net.Inet4Address;
+import io.headgate.proxy.resolve.AddressGuard;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +39,8 @@ public final class ServiceEndpoints {
      * slices. It throws for no content of an object.
      */
     public static List<EndpointConfig> of(ClusterView view, BackendPool pool) {
-        return of(view, pool, ServiceEndpoints::isAllowed);
+        // Some clusters give their pods addresses from ranges in which another cloud has its metadata service.
+        return of(view, pool, address -> !AddressGuard.isLocal(address));
     }
 
     /** For tests, whose pods are on loopback. */
@@ -110,15 +111,5 @@ public final class ServiceEndpoints {
 
     static EndpointConfig endpoint(SourcePosition position, EndpointAddress address, boolean drain) {
         return new EndpointConfig(position, address, /* site= */ null, EndpointConfig.DEFAULT_WEIGHT, drain);
-    }
-
-    /** Returns whether an object may name this address. Others reach the proxy's own pod or its node's services. */
-    static boolean isAllowed(InetAddress address) {
-        boolean isThisNetwork = address instanceof Inet4Address && address.getAddress()[0] == 0;
-        return !(isThisNetwork
-                || address.isAnyLocalAddress()
-                || address.isLoopbackAddress()
-                || address.isLinkLocalAddress()
-                || address.isMulticastAddress());
     }
 }

@@ -7,15 +7,32 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a host name that someone other than the operator has chosen from leading to this machine or to its link, where
- * admin endpoints and cloud metadata services listen. It filters the result of each lookup, and connections use only
- * those addresses, so a name that later resolves differently gains nothing. Thread-safe.
+ * Keeps a host name that someone other than the operator has chosen from leading to this machine, to its link or to a
+ * cloud's metadata service. It filters the result of each lookup, and connections use only those addresses, so a name
+ * that later resolves differently gains nothing. Thread-safe.
  */
-final class AddressGuard {
+public final class AddressGuard {
+    /** The services with an instance's metadata or credentials that are outside the link-local ranges. */
+    private static final Set<InetAddress> METADATA_SERVICES = Stream.of(
+                    "fd00:a9fe:a9fe::1", // Akamai
+                    "100.100.100.200", // Alibaba Cloud
+                    "fd00:ec2::254", // AWS
+                    "fd00:ec2::23", // AWS, EKS Pod Identity
+                    "168.63.129.16", // Azure
+                    "fd20:ce::254", // Google Cloud
+                    "192.0.0.192", // Oracle Cloud Classic
+                    "fd00:c1::a9fe:a9fe", // Oracle Cloud
+                    "fd00:42::42") // Scaleway
+            .map(InetAddress::ofLiteral)
+            .collect(Collectors.toUnmodifiableSet());
+
     static final AddressGuard OF_MACHINE = new AddressGuard(AddressGuard::isOfMachine);
 
     private final Predicate<InetAddress> isOwn;
@@ -33,7 +50,7 @@ final class AddressGuard {
         return LookupResult.nothing(
                 name + " resolves to " + AddressText.of(found.addresses().getFirst())
                         + " (expected: an address that is not loopback, link-local, unspecified, multicast"
-                        + " or this machine's)");
+                        + " or that of this machine or a cloud's metadata service)");
     }
 
     private @Nullable List<InetAddress> allowed(@Nullable List<InetAddress> addresses) {
@@ -42,16 +59,22 @@ final class AddressGuard {
                 : addresses.stream().filter(this::allows).toList();
     }
 
-    private boolean allows(InetAddress found) {
+    boolean allows(InetAddress address) {
+        return !isForbidden(address) && !isOwn.test(unmapped(address));
+    }
+
+    /** Returns whether the address is forbidden on every machine. Does no I/O. */
+    public static boolean isForbidden(InetAddress address) {
+        return isLocal(address) || METADATA_SERVICES.contains(unmapped(address));
+    }
+
+    /** Returns whether the address is unspecified, loopback, link-local or multicast. Does no I/O. */
+    public static boolean isLocal(InetAddress found) {
         InetAddress address = unmapped(found);
         // All of 0.0.0.0/8 means "this host on this network" (RFC 1122, section 3.2.1.3).
         boolean isUnspecified =
                 address.isAnyLocalAddress() || (address instanceof Inet4Address && address.getAddress()[0] == 0);
-        return !isUnspecified
-                && !address.isLoopbackAddress()
-                && !address.isLinkLocalAddress()
-                && !address.isMulticastAddress()
-                && !isOwn.test(address);
+        return isUnspecified || address.isLoopbackAddress() || address.isLinkLocalAddress() || address.isMulticastAddress();
     }
 
     /** Returns the IPv4 address that a connection to {@code ::ffff:a.b.c.d} reaches, and any other as it is. */

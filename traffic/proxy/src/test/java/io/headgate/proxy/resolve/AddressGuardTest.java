@@ -44,7 +44,13 @@ final class AddressGuardTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"10.0.0.8", "192.168.1.1", "fd00::1", "2001:db8::1"})
+    @ValueSource(strings = {"100.100.100.200", "168.63.129.16", "192.0.0.192", "fd00:ec2::254", "fd20:ce::254"})
+    void metadataServicesOutsideTheLinkLocalRangesAreForbidden(String text) {
+        assertThat(guard.allows(InetAddress.ofLiteral(text))).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.8", "100.64.0.1", "192.168.1.1", "fd00::1", "2001:db8::1"})
     void otherAddressesStay(String text) {
         LookupResult found = found(InetAddress.ofLiteral(text));
 
