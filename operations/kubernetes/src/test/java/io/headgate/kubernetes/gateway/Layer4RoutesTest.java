@@ -21,6 +21,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,6 +163,32 @@ class Layer4RoutesTest {
         assertThat(handshake("own.test")).isEqualTo("closed");
         assertThat(handshake("broken.test")).isEqualTo("closed");
         assertThat(handshake("example.com")).isEqualTo("closed");
+    }
+
+    @Test
+    void theBackendsOfATlsRouteShareItsConnectionsByWeight() throws InterruptedException {
+        for (String name : List.of("one", "two", "idle")) {
+            cluster.bed().service("shop/" + name, 80, EchoBackend.Protocol.TLS);
+        }
+        cluster.apply(manifest(TLS_ROUTE, "shop/split", TO_WEB + """
+                hostnames: [a.test]
+                rules:
+                  - backendRefs:
+                      - { name: one, port: 80, weight: 3 }
+                      - { name: two, port: 80, weight: 2 }
+                      - { name: idle, port: 80, weight: 0 }
+                      - { name: absent, port: 80 }
+                """));
+        var listener = (ListenerConfig.Tcp) cluster.translation().listeners().getLast();
+        assertThat(((Target.ByServerName) listener.target()).names())
+                .flatExtracting(ListenerConfig.ServerName::shares)
+                .extracting(Share::weight)
+                .containsExactly(3, 2, 0, 1);
+        Set<String> outcomes = new HashSet<>();
+        for (int i = 0; i < 200 && outcomes.size() < 3; i++) {
+            outcomes.add(handshake("a.test"));
+        }
+        assertThat(outcomes).containsExactlyInAnyOrder("shop/one", "shop/two", "closed");
     }
 
     @Test
