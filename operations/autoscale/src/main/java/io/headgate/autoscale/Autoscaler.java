@@ -34,7 +34,7 @@ import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.fleet.StandaloneControllerHost;
 import io.headgate.fleet.leader.SingletonController;
-import io.headgate.kubernetes.client.PluginPolicy;
+import io.headgate.kubernetes.client.KubeconfigPolicy;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.stats.EndpointStats;
@@ -137,15 +137,22 @@ public final class Autoscaler implements AutoCloseable {
             this(node, store, host, folder, data, waits, events, held, changed, () -> null);
         }
 
-        /** A shared configuration runs programs only from {@code node.files}, also by way of a kubeconfig. */
-        PluginPolicy pluginPolicy() {
+        /**
+         * Applies {@code node.files} to the contents of a shared configuration's kubeconfigs. If it is not set, they
+         * may read any file and run no program.
+         */
+        KubeconfigPolicy kubeconfigPolicy() {
             if (store == null) {
-                return new PluginPolicy.Unrestricted();
+                return new KubeconfigPolicy.Unrestricted();
             }
-            return new PluginPolicy.Restricted(program -> {
-                AllowedDirectories allowed = allowedFiles.get();
-                return allowed != null && allowed.hold(program, new SourcePosition("kubeconfig exec", 0, 0));
-            });
+            return new KubeconfigPolicy.Restricted(
+                    program -> isInNodeFiles(program, /* ifUnset= */ false),
+                    file -> isInNodeFiles(file, /* ifUnset= */ true));
+        }
+
+        private boolean isInNodeFiles(Path path, boolean ifUnset) {
+            AllowedDirectories allowed = allowedFiles.get();
+            return allowed == null ? ifUnset : allowed.hold(path, new SourcePosition("a kubeconfig", 0, 0));
         }
     }
 
@@ -162,7 +169,7 @@ public final class Autoscaler implements AutoCloseable {
         var news = new Semaphore(0);
         doors = new ActivationQueues(news::release);
         demand = new DemandSampler(doors, clock, news, this::lookAround);
-        clusters = new KubernetesClusters(around.folder(), around.pluginPolicy(), this::changed, this::problem);
+        clusters = new KubernetesClusters(around.folder(), around.kubeconfigPolicy(), this::changed, this::problem);
         local = new LocalActuators(
                 new LocalReplicaHost(
                         around.host(), around.folder(), around.data().resolve("scaling")),

@@ -1,9 +1,12 @@
 package io.headgate.autoscale;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.headgate.apiclient.ApiCredentials;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.kubernetes.client.Kubeconfig;
+import io.headgate.kubernetes.client.KubernetesAccess;
 import io.headgate.telemetry.EventLog;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,8 +18,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that the rule for programs also applies to the credential plugins in a kubeconfig. No plugin is run. */
+/** Checks that {@code node.files} applies to the plugins and files in a kubeconfig. No plugin is run. */
 final class CredentialPluginRightsTest {
     private static final Autoscaler.SharedStore STORE = () -> {
         throw new IOException("not used");
@@ -27,12 +32,18 @@ final class CredentialPluginRightsTest {
 
     private void read(String command, Autoscaler.@Nullable SharedStore store, @Nullable AllowedDirectories allowed)
             throws IOException {
+        read("", "exec: { apiVersion: client.authentication.k8s.io/v1, command: " + command + " }", store, allowed);
+    }
+
+    private KubernetesAccess read(
+            String cluster, String user, Autoscaler.@Nullable SharedStore store, @Nullable AllowedDirectories allowed)
+            throws IOException {
         Path kubeconfig = Files.writeString(directory.resolve("cluster.yaml"), """
                 current-context: c
                 contexts: [{ name: c, context: { cluster: c, user: u } }]
-                clusters: [{ name: c, cluster: { server: "https://api.example" } }]
-                users: [{ name: u, user: { exec: { apiVersion: client.authentication.k8s.io/v1, command: %s } } }]
-                """.formatted(command));
+                clusters: [{ name: c, cluster: { server: "https://api.example", %s } }]
+                users: [{ name: u, user: { %s } }]
+                """.formatted(cluster, user));
         var environment = new Autoscaler.Environment(
                 "node",
                 store,
@@ -44,7 +55,7 @@ final class CredentialPluginRightsTest {
                 _ -> Map.of(),
                 () -> {},
                 () -> allowed);
-        Kubeconfig.read(kubeconfig, null, environment.pluginPolicy());
+        return Kubeconfig.read(kubeconfig, null, environment.kubeconfigPolicy());
     }
 
     @Test
@@ -66,5 +77,34 @@ final class CredentialPluginRightsTest {
         assertThatIOException()
                 .isThrownBy(() -> read("bin/login", STORE, /* allowed= */ null))
                 .withMessageContaining("node.files");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'certificate-authority: %s', ''", "'', 'client-certificate: %s'", "'', 'client-key: %s'", "'', 'tokenFile: %s'"})
+    void aSharedConfigurationReadsFilesOnlyFromNodeFiles(String cluster, String user) throws IOException {
+        Path keys = Files.createDirectory(directory.resolve("keys"));
+        Files.createSymbolicLink(keys.resolve("link"), Files.createFile(directory.resolve("outside")));
+        var allowed = new AllowedDirectories(List.of(keys), "node.yaml");
+        read(cluster.formatted("keys/file"), user.formatted("keys/file"), STORE, allowed);
+        for (String file : List.of("outside", "keys/../outside", "keys/link")) {
+            assertThatIOException()
+                    .isThrownBy(() -> read(cluster.formatted(file), user.formatted(file), STORE, allowed))
+                    .withMessageContaining("node.files");
+            read(cluster.formatted(file), user.formatted(file), STORE, /* allowed= */ null);
+            read(cluster.formatted(file), user.formatted(file), /* store= */ null, allowed);
+        }
+    }
+
+    @Test
+    void aTokenFileIsCheckedBeforeEachRead() throws Exception {
+        Path keys = Files.createDirectory(directory.resolve("keys"));
+        Path token = Files.writeString(keys.resolve("token"), "inside");
+        var allowed = new AllowedDirectories(List.of(keys), "node.yaml");
+        ApiCredentials credentials = read("", "tokenFile: keys/token", STORE, allowed).credentials();
+        assertThat(credentials.current().authorization()).isEqualTo("Bearer inside");
+
+        Files.delete(token);
+        Files.createSymbolicLink(token, Files.writeString(directory.resolve("outside"), "outside"));
+        assertThatIOException().isThrownBy(credentials::current).withMessageContaining("node.files");
     }
 }

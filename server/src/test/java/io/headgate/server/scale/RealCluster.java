@@ -3,7 +3,7 @@ package io.headgate.server.scale;
 import io.headgate.autoscale.kubernetes.Workload;
 import io.headgate.kubernetes.client.Kubeconfig;
 import io.headgate.kubernetes.client.KubernetesClient;
-import io.headgate.kubernetes.client.PluginPolicy;
+import io.headgate.kubernetes.client.KubeconfigPolicy;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.drill.Findings;
@@ -108,7 +108,7 @@ final class RealCluster implements AutoCloseable {
 
     /** Reaches it as somebody does whom {@link #kubeconfig} knows. */
     KubernetesClient client(String address, @Nullable String context) throws Exception {
-        return KubernetesClient.of(Kubeconfig.read(kubeconfig(address), context, new PluginPolicy.Unrestricted()));
+        return KubernetesClient.of(Kubeconfig.read(kubeconfig(address), context, new KubeconfigPolicy.Unrestricted()));
     }
 
     @Override

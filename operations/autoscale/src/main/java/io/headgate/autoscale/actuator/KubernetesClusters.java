@@ -8,7 +8,7 @@ import io.headgate.configuration.model.ScalingConfig.Actuator;
 import io.headgate.kubernetes.client.Kubeconfig;
 import io.headgate.kubernetes.client.KubernetesAccess;
 import io.headgate.kubernetes.client.KubernetesClient;
-import io.headgate.kubernetes.client.PluginPolicy;
+import io.headgate.kubernetes.client.KubeconfigPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +27,7 @@ public final class KubernetesClusters implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
     private final Path folder;
-    private final PluginPolicy plugins;
+    private final KubeconfigPolicy policy;
     private final Runnable changed;
     private final Consumer<String> problems;
 
@@ -51,13 +51,13 @@ public final class KubernetesClusters implements AutoCloseable {
      * Connects to nobody yet.
      *
      * @param folder of the configuration
-     * @param plugins the credential plugins that kubeconfigs may run
+     * @param policy the files and programs that kubeconfigs may use
      * @param changed told when pods come or go; must not wait
      * @param problems told, in words
      */
-    public KubernetesClusters(Path folder, PluginPolicy plugins, Runnable changed, Consumer<String> problems) {
+    public KubernetesClusters(Path folder, KubeconfigPolicy policy, Runnable changed, Consumer<String> problems) {
         this.folder = folder;
-        this.plugins = plugins;
+        this.policy = policy;
         this.changed = changed;
         this.problems = problems;
     }
@@ -69,7 +69,7 @@ public final class KubernetesClusters implements AutoCloseable {
         if (cluster == null) {
             KubernetesAccess access = config.kubeconfig() == null
                     ? KubernetesAccess.ofPod()
-                    : Kubeconfig.read(folder.resolve(config.kubeconfig()), config.context(), plugins);
+                    : Kubeconfig.read(folder.resolve(config.kubeconfig()), config.context(), policy);
             cluster = KubernetesClient.of(access);
             known.put(key, cluster);
         }
@@ -168,7 +168,10 @@ public final class KubernetesClusters implements AutoCloseable {
     public void close() {
         follow(List.of());
         synchronized (this) {
-            known.values().forEach(KubernetesClient::close);
+            // A method reference would load the client's class in a node that has no client.
+            for (KubernetesClient client : known.values()) {
+                client.close();
+            }
             known.clear();
         }
     }

@@ -9,7 +9,7 @@ import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.control.ScalingPlans;
 import io.headgate.autoscale.control.ScalingStateMachine;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
-import io.headgate.kubernetes.client.PluginPolicy;
+import io.headgate.kubernetes.client.KubeconfigPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -45,7 +45,7 @@ class KubernetesActuatorTest {
                 "max-replicas: 9, replica: { requests: 5 }, actuator: { kubernetes: { deployment: api, kubeconfig: "
                         + cluster.kubeconfig(folder) + " } }");
         order = ScalingDecision.first(2, plan, 0);
-        clusters = new KubernetesClusters(folder, new PluginPolicy.Unrestricted(), () -> {}, problem -> {
+        clusters = new KubernetesClusters(folder, new KubeconfigPolicy.Unrestricted(), () -> {}, problem -> {
             throw new AssertionError(problem);
         });
         Kubernetes config = (Kubernetes) plan.config().actuator();

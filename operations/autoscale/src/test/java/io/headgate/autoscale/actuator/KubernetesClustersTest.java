@@ -4,8 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.autoscale.control.ScalingPlans;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
-import io.headgate.kubernetes.client.PluginPolicy;
+import io.headgate.kubernetes.client.KubeconfigPolicy;
+import io.headgate.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,11 +26,47 @@ final class KubernetesClustersTest {
     @Test
     void twoTargetsUseDifferentContextsOfOneKubeconfig(@TempDir Path directory) throws Exception {
         try (var api = new FakeWorkloadApi();
-                var clusters = new KubernetesClusters(directory, new PluginPolicy.Unrestricted(), () -> {}, _ -> {})) {
+                var clusters = new KubernetesClusters(directory, new KubeconfigPolicy.Unrestricted(), () -> {}, _ -> {})) {
             String kubeconfig = "kubeconfig: " + api.kubeconfig(directory);
             assertThat(clusters.namespace(actuator(kubeconfig))).isEqualTo("shop");
             assertThat(clusters.namespace(actuator(kubeconfig + ", context: staging")))
                     .isEqualTo("staging");
+        }
+    }
+
+    @Test
+    void closingWithoutAClusterDoesNotLoadTheClient(@TempDir Path directory) throws Exception {
+        var loader = new RecordingLoader();
+        Runnable changed = () -> {};
+        Consumer<String> problems = _ -> {};
+        var clusters = (AutoCloseable) loader.define(KubernetesClusters.class)
+                .getConstructor(Path.class, KubeconfigPolicy.class, Runnable.class, Consumer.class)
+                .newInstance(directory, new KubeconfigPolicy.Unrestricted(), changed, problems);
+
+        clusters.close();
+
+        assertThat(loader.requested).isNotEmpty().doesNotContain(KubernetesClient.class.getName());
+    }
+
+    /** Defines a copy of a class, and records the classes that the copy needs. */
+    private static final class RecordingLoader extends ClassLoader {
+        private final Set<String> requested = new HashSet<>();
+
+        RecordingLoader() {
+            super(KubernetesClusters.class.getClassLoader());
+        }
+
+        Class<?> define(Class<?> original) throws IOException {
+            try (InputStream file = original.getResourceAsStream(original.getSimpleName() + ".class")) {
+                byte[] bytes = Objects.requireNonNull(file).readAllBytes();
+                return defineClass(original.getName(), bytes, 0, bytes.length);
+            }
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            requested.add(name);
+            return super.loadClass(name, resolve);
         }
     }
 }

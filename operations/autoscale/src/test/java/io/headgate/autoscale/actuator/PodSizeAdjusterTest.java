@@ -10,7 +10,7 @@ import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.control.ScalingPlans;
 import io.headgate.autoscale.control.ScalingStateMachine;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
-import io.headgate.kubernetes.client.PluginPolicy;
+import io.headgate.kubernetes.client.KubeconfigPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
@@ -30,7 +30,7 @@ class PodSizeAdjusterTest {
     PodSizeAdjusterTest(@TempDir Path folder) throws IOException {
         plan = ScalingPlans.of("sizes: [1, 2, 4], replica: { cpu: 500m }, actuator: { kubernetes: { deployment: api, "
                 + "container: app, kubeconfig: " + cluster.kubeconfig(folder) + " } }");
-        clusters = new KubernetesClusters(folder, new PluginPolicy.Unrestricted(), () -> {}, _ -> {});
+        clusters = new KubernetesClusters(folder, new KubeconfigPolicy.Unrestricted(), () -> {}, _ -> {});
         sizes = new PodSizeAdjuster(plan, (Kubernetes) plan.config().actuator(), clusters);
     }
 

@@ -32,7 +32,7 @@ final class ExecPlugin {
     private static final Duration STDERR_GRACE = Duration.ofSeconds(1);
 
     private final Path kubeconfig;
-    private final PluginPolicy policy;
+    private final KubeconfigPolicy policy;
     private final Duration timeout;
     private final String apiVersion;
     private final String installHint;
@@ -44,7 +44,7 @@ final class ExecPlugin {
      *
      * @throws IOException if the entry is invalid, or the policy forbids it
      */
-    ExecPlugin(Path kubeconfig, JsonNode exec, PluginPolicy policy, Duration timeout) throws IOException {
+    ExecPlugin(Path kubeconfig, JsonNode exec, KubeconfigPolicy policy, Duration timeout) throws IOException {
         this.kubeconfig = kubeconfig;
         this.policy = policy;
         this.timeout = timeout;
@@ -60,7 +60,7 @@ final class ExecPlugin {
         if (exec.path("interactiveMode").asString("").equals("Always")) {
             throw invalid("interactiveMode: Always (expected: Never or IfAvailable). Plugins run without a terminal.");
         }
-        boolean isInPath = policy instanceof PluginPolicy.Unrestricted && program.indexOf('/') < 0;
+        boolean isInPath = policy instanceof KubeconfigPolicy.Unrestricted && program.indexOf('/') < 0;
         command.add(
                 isInPath
                         ? program
@@ -82,8 +82,8 @@ final class ExecPlugin {
     }
 
     private void checkPolicy() throws IOException {
-        if (policy instanceof PluginPolicy.Restricted(var isAllowed)) {
-            if (!isAllowed.test(Path.of(command.getFirst()))) {
+        if (policy instanceof KubeconfigPolicy.Restricted(var mayRun, var _)) {
+            if (!mayRun.test(Path.of(command.getFirst()))) {
                 throw invalid("command: this node does not allow the shared configuration to run " + command.getFirst()
                         + ". Write the program's path, and add its directory to node.files in the node file.");
             }

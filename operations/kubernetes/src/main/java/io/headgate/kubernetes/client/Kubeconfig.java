@@ -41,22 +41,22 @@ public final class Kubeconfig {
      * @param context null for the current context
      * @throws IOException naming the file, the key and what is accepted
      */
-    public static KubernetesAccess read(Path file, @Nullable String context, PluginPolicy plugins) throws IOException {
-        return read(List.of(file), context, plugins);
+    public static KubernetesAccess read(Path file, @Nullable String context, KubeconfigPolicy policy) throws IOException {
+        return read(List.of(file), context, policy);
     }
 
     /** Merges several files as kubectl does: the first one that defines a name or the current context wins. */
-    static KubernetesAccess read(List<Path> files, @Nullable String contextName, PluginPolicy plugins)
+    static KubernetesAccess read(List<Path> files, @Nullable String contextName, KubeconfigPolicy policy)
             throws IOException {
         List<Section> roots = new ArrayList<>();
         for (Path file : files) {
-            roots.add(parse(file));
+            roots.add(parse(file, policy));
         }
         Section context = named(roots, "context", contextName == null ? currentContext(roots) : contextName);
         Section cluster = named(roots, "cluster", context.required("cluster"));
         String userName = context.text("user");
         Section user = userName == null
-                ? new Section(context.file(), JsonNodeFactory.instance.missingNode())
+                ? new Section(context.file(), JsonNodeFactory.instance.missingNode(), policy)
                 : named(roots, "user", userName);
         cluster.reject("insecure-skip-tls-verify", "certificate-authority");
         cluster.reject("tls-server-name", "a server URL that matches the certificate");
@@ -67,17 +67,17 @@ public final class Kubeconfig {
         String namespace = context.text("namespace");
         return new KubernetesAccess(
                 cluster.required("server"),
-                credentials(cluster, user, plugins),
+                credentials(cluster, user),
                 tls(cluster, user),
                 namespace == null ? "default" : namespace);
     }
 
-    private static Section parse(Path file) throws IOException {
+    private static Section parse(Path file, KubeconfigPolicy policy) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
             throw new IOException(file + ": the kubeconfig is not a file, or is larger than " + MAX_BYTES + " bytes");
         }
         try {
-            return new Section(file, new YAMLMapper().readTree(Files.readAllBytes(file)));
+            return new Section(file, new YAMLMapper().readTree(Files.readAllBytes(file)), policy);
         } catch (JacksonException e) {
             // The parser's message quotes the line, which may contain a token.
             String line = e.getLocation() == null
@@ -105,7 +105,7 @@ public final class Kubeconfig {
             for (JsonNode entry : root.json().path(kind + "s")) {
                 names.add(entry.path("name").asString(""));
                 if (names.getLast().equals(name)) {
-                    return new Section(root.file(), entry.path(kind));
+                    return new Section(root.file(), entry.path(kind), root.policy());
                 }
             }
         }
@@ -114,10 +114,18 @@ public final class Kubeconfig {
     }
 
     /** As in kubectl, a plugin is used only by a user without a token or a certificate. */
-    private static ApiCredentials credentials(Section cluster, Section user, PluginPolicy plugins) throws IOException {
+    private static ApiCredentials credentials(Section cluster, Section user) throws IOException {
         Path tokenFile = user.path("tokenFile");
         if (tokenFile != null) {
-            return new ApiCredentials.TokenFile(tokenFile);
+            var credentials = new ApiCredentials.TokenFile(tokenFile);
+            if (user.policy() instanceof KubeconfigPolicy.Unrestricted) {
+                return credentials;
+            }
+            // The file may have become a link, or node.files may have changed.
+            return () -> {
+                user.checkReadable("tokenFile", tokenFile);
+                return credentials.current();
+            };
         }
         String token = user.text("token");
         if (token != null) {
@@ -128,7 +136,7 @@ public final class Kubeconfig {
         }
         JsonNode exec = user.json().path("exec");
         return new ExecCredentials(
-                new ExecPlugin(user.file(), exec, plugins, ExecPlugin.TIMEOUT),
+                new ExecPlugin(user.file(), exec, user.policy(), ExecPlugin.TIMEOUT),
                 exec.path("provideClusterInfo").asBoolean(false) ? clusterInfo(cluster) : null,
                 () -> authorities(cluster),
                 InstantSource.system());
@@ -149,7 +157,7 @@ public final class Kubeconfig {
         return info;
     }
 
-    private static RemoteApiTls tls(Section cluster, Section user) {
+    private static RemoteApiTls tls(Section cluster, Section user) throws IOException {
         List<Path> files = new ArrayList<>();
         cluster.addPemFile("certificate-authority", files);
         user.addPemFile("client-certificate", files);
@@ -180,7 +188,7 @@ public final class Kubeconfig {
     }
 
     /** A mapping in a kubeconfig. Relative paths in it start at the directory of {@code file}. */
-    private record Section(Path file, JsonNode json) {
+    private record Section(Path file, JsonNode json, KubeconfigPolicy policy) {
         @Nullable
         String text(String key) {
             String text = json.path(key).asString("");
@@ -196,9 +204,21 @@ public final class Kubeconfig {
         }
 
         @Nullable
-        Path path(String key) {
+        Path path(String key) throws IOException {
             String name = text(key);
-            return name == null ? null : file.resolveSibling(name);
+            if (name == null) {
+                return null;
+            }
+            Path path = file.resolveSibling(name);
+            checkReadable(key, path);
+            return path;
+        }
+
+        void checkReadable(String key, Path path) throws IOException {
+            if (policy instanceof KubeconfigPolicy.Restricted(var _, var mayRead) && !mayRead.test(path.toAbsolutePath())) {
+                throw new IOException(file + ": " + key + ": this node does not allow the shared configuration to read "
+                        + path + ". Add its directory to node.files in the node file.");
+            }
         }
 
         void reject(String key, String alternative) throws IOException {
@@ -219,9 +239,9 @@ public final class Kubeconfig {
         }
 
         /** Adds the file that {@link #pem} reads, if there is one. */
-        void addPemFile(String key, List<Path> files) {
-            Path path = path(key);
-            if (path != null && text(key + "-data") == null) {
+        void addPemFile(String key, List<Path> files) throws IOException {
+            Path path = text(key + "-data") == null ? path(key) : null;
+            if (path != null) {
                 files.add(path);
             }
         }

@@ -35,7 +35,7 @@ public record KubernetesAccess(String address, ApiCredentials credentials, Remot
     public static KubernetesAccess discover(@Nullable Path kubeconfig, @Nullable String context) throws IOException {
         return kubeconfig == null
                 ? discover(context, System.getenv(), SERVICE_ACCOUNT)
-                : Kubeconfig.read(kubeconfig, context, new PluginPolicy.Unrestricted());
+                : Kubeconfig.read(kubeconfig, context, new KubeconfigPolicy.Unrestricted());
     }
 
     static KubernetesAccess discover(@Nullable String context, Map<String, String> environment, Path serviceAccount)
@@ -57,7 +57,7 @@ public record KubernetesAccess(String address, ApiCredentials credentials, Remot
             throw new IOException("no Kubernetes cluster is configured: " + names
                     + " does not exist. Run in a pod with a service account, or use --kubeconfig.");
         }
-        return Kubeconfig.read(files, context, new PluginPolicy.Unrestricted());
+        return Kubeconfig.read(files, context, new KubeconfigPolicy.Unrestricted());
     }
 
     /**

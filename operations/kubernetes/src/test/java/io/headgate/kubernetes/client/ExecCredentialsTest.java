@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 final class ExecCredentialsTest {
     private static final String V1 = "client.authentication.k8s.io/v1";
-    private static final PluginPolicy ANY = new PluginPolicy.Unrestricted();
+    private static final KubeconfigPolicy ANY = new KubeconfigPolicy.Unrestricted();
 
     /** Returns the tokens t1, t2 and so on, which expire at 01:00. */
     private static final String COUNTING = """
@@ -51,7 +51,7 @@ final class ExecCredentialsTest {
         return new ExecCredentials(plugin, null, () -> new PemFile(directory, ""), () -> now);
     }
 
-    private ApiCredentials fromKubeconfig(String exec, PluginPolicy policy) throws IOException {
+    private ApiCredentials fromKubeconfig(String exec, KubeconfigPolicy policy) throws IOException {
         Path file = Files.writeString(directory.resolve("config"), """
                 current-context: c
                 contexts: [{ name: c, context: { cluster: c, user: u } }]
@@ -168,7 +168,7 @@ final class ExecCredentialsTest {
             apiVersion: V1, command: a, env: [{ name: A, value: b }] | exec.env is not allowed
             """)
     void anInvalidOrForbiddenEntryIsRejected(String exec, String problem) {
-        var policy = new PluginPolicy.Restricted(program -> program.startsWith(directory));
+        var policy = new KubeconfigPolicy.Restricted(program -> program.startsWith(directory), _ -> true);
         assertThatIOException()
                 .isThrownBy(() -> fromKubeconfig(exec.replace("V1", V1), policy))
                 .withMessageContaining(problem);
@@ -179,7 +179,7 @@ final class ExecCredentialsTest {
         script(directory.resolve("true"), COUNTING);
         var isAllowed = new AtomicBoolean(true);
         ApiCredentials credentials = fromKubeconfig(
-                "apiVersion: " + V1 + ", command: \"true\"", new PluginPolicy.Restricted(_ -> isAllowed.get()));
+                "apiVersion: " + V1 + ", command: \"true\"", new KubeconfigPolicy.Restricted(_ -> isAllowed.get(), _ -> true));
         Credential first = credentials.current();
         assertThat(first.authorization()).isEqualTo("Bearer t1");
         isAllowed.set(false);

@@ -31,7 +31,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 final class KubeconfigTest {
     static final Path LOCALHOST =
             Path.of("../../platform/api-client/src/test/resources/io/headgate/apiclient/localhost.pem");
-    private static final PluginPolicy ANY = new PluginPolicy.Unrestricted();
+    private static final KubeconfigPolicy ANY = new KubeconfigPolicy.Unrestricted();
 
     @TempDir
     Path folder;
