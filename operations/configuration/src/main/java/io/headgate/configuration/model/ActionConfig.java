@@ -16,13 +16,21 @@ public sealed interface ActionConfig {
     /** Forwards to one pool. */
     record ToPool(String pool, Forwarding forwarding) implements ActionConfig {}
 
-    /** Forwards to one of several pools, in proportion to their weights; at least one weight is not 0. */
-    record Split(List<WeightedPool> pools, Forwarding forwarding) implements ActionConfig {
+    /**
+     * Forwards to one of several pools, in proportion to their weights; at least one weight is not 0.
+     *
+     * @param isSticky whether a pool's persistence cookie selects that pool, unless its weight is 0. Has no YAML key.
+     */
+    record Split(List<WeightedPool> pools, Forwarding forwarding, boolean isSticky) implements ActionConfig {
         public Split {
             pools = List.copyOf(pools);
             if (pools.stream().allMatch(pool -> pool.weight() == 0)) {
                 throw new IllegalArgumentException("pools: " + pools + " (expected: a weight above 0)");
             }
+        }
+
+        public Split(List<WeightedPool> pools, Forwarding forwarding) {
+            this(pools, forwarding, /* isSticky= */ false);
         }
     }
 

@@ -169,7 +169,7 @@ public record HostConfig(
         for (RouteConfig route : routes) {
             switch (route.action()) {
                 case ActionConfig.ToPool(var pool, var _) -> reachable.add(pool);
-                case ActionConfig.Split(var shares, var _) ->
+                case ActionConfig.Split(var shares, var _, var _) ->
                     shares.stream()
                             .filter(share -> share.weight() > 0)
                             .map(ActionConfig.WeightedPool::pool)

@@ -94,7 +94,7 @@ public record RouteConfig(
     public List<String> pools() {
         return switch (action) {
             case ActionConfig.ToPool(var pool, var _) -> List.of(pool);
-            case ActionConfig.Split(var shares, var _) ->
+            case ActionConfig.Split(var shares, var _, var _) ->
                 shares.stream().map(ActionConfig.WeightedPool::pool).toList();
             case ActionConfig.RedirectTo _, ActionConfig.Respond _, ActionConfig.ByFilter _ -> List.of();
         };

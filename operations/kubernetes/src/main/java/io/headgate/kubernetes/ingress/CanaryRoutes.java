@@ -31,12 +31,16 @@ final class CanaryRoutes {
         toCanary = new ActionConfig.ToPool(canaryPool, toMain.forwarding());
     }
 
-    /** Returns the routes that replace {@code main}, whose action is {@code toMain}, in their order of precedence. */
-    static List<RouteConfig> of(RouteConfig main, ActionConfig.ToPool toMain, CanaryRule rule, String canaryPool) {
+    /**
+     * Returns the routes that replace {@code main}, whose action is {@code toMain}, in their order of precedence.
+     *
+     * @param isSticky whether an affinity cookie decides before the weight
+     */
+    static List<RouteConfig> of(RouteConfig main, ActionConfig.ToPool toMain, CanaryRule rule, String canaryPool, boolean isSticky) {
         var canary = new CanaryRoutes(main, toMain, canaryPool);
         canary.addHeader(rule);
         canary.addCookie(rule);
-        canary.addWeight(rule);
+        canary.addWeight(rule, isSticky);
         return canary.routes;
     }
 
@@ -65,14 +69,14 @@ final class CanaryRoutes {
         }
     }
 
-    private void addWeight(CanaryRule rule) {
+    private void addWeight(CanaryRule rule, boolean isSticky) {
         ActionConfig action = toMain;
         if (rule.weight() > 0 && !toCanary.equals(toMain)) {
             action = new ActionConfig.Split(
                     List.of(
                             new WeightedPool(toMain.pool(), rule.weightTotal() - rule.weight()),
                             new WeightedPool(toCanary.pool(), rule.weight())),
-                    toMain.forwarding());
+                    toMain.forwarding(), isSticky);
         }
         routes.add(IngressRoutes.variant(main, main.name(), main.match(), action));
     }

@@ -159,8 +159,9 @@ final class HostRouteBuilder {
         }
         try {
             CanaryRule rule = Objects.requireNonNull(annotations.canary());
+            boolean isSticky = annotations.sharesAffinityOf(served.ingress().annotations());
             List<RouteConfig> routes =
-                    CanaryRoutes.of(main, toMain, rule, pool.config().name());
+                    CanaryRoutes.of(main, toMain, rule, pool.config().name(), isSticky);
             PathRouteBuilder.check(
                     routes,
                     List.of(Objects.requireNonNull(served.route().pool()), pool),

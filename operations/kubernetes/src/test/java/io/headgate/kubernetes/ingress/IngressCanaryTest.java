@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.kubernetes.testing.TestbedRequest;
+import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IngressCanaryTest {
     private static final String SHOP = "shop.test";
@@ -82,6 +85,31 @@ class IngressCanaryTest {
                                 .extracting(
                                         share -> share.pool().substring(0, "a.main".length()) + " " + share.weight())
                                 .containsExactly("a.main 995", "a.next 5"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAffinityCookieKeepsAClientOnItsSideOfTheWeight(boolean isHttp2) throws Exception {
+        IngressManifest canary = canary("next", "next");
+        cluster.apply(ingress("a/main").nginx("affinity", "cookie").nginx("use-regex", "true").prefix(SHOP, "/app/(.*)", "main"));
+        String ofMain = newCookie();
+        cluster.apply(canary.nginx("canary-weight", "100"));
+        String ofCanary = newCookie();
+        assertThat(outcome(request().header("cookie", ofMain))).as("no weight is left").isEqualTo("a/next");
+
+        canary = canary.nginx("canary-weight-total", "1000000");
+        cluster.apply(canary.nginx("canary-weight", "999999"));
+        assertThat(outcome(request().http2(isHttp2).header("cookie", ofMain))).isEqualTo("a/main");
+        cluster.apply(canary.nginx("canary-weight", "1"));
+        assertThat(outcome(request().http2(isHttp2).header("cookie", ofCanary))).isEqualTo("a/next");
+
+        cluster.apply(canary.nginx("canary-weight", "1").nginx("affinity-canary-behavior", "legacy"));
+        assertThat(cluster.bed().translation().hosts().getFirst().routes().getFirst().action())
+                .isInstanceOfSatisfying(ActionConfig.Split.class, split -> assertThat(split.isSticky()).isFalse());
+    }
+
+    private String newCookie() throws Exception {
+        return Objects.requireNonNull(request().send().header("set-cookie")).split(";", -1)[0];
     }
 
     @Test

@@ -103,7 +103,7 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
     private String action() {
         return switch (config.action()) {
             case ActionConfig.ToPool(var pool, var _) -> "pool " + pool;
-            case ActionConfig.Split(var pools, var _) ->
+            case ActionConfig.Split(var pools, var _, var _) ->
                 "split "
                         + pools.stream()
                                 .map(share -> share.pool() + ":" + share.weight())

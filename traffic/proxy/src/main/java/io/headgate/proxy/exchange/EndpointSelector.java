@@ -13,6 +13,7 @@ import io.headgate.http.ResponseHead;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestHeaderLookup;
+import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ClientBindings;
 import io.headgate.proxy.upstream.ConnectionPool;
@@ -86,7 +87,7 @@ public final class EndpointSelector {
         if (isHeld || described.plan().config().policy() instanceof BalancingPolicy.Maglev) {
             keyHash = keyHash(described.hashKey(), request, client);
         }
-        persistedTag = persistedTag(pool, request);
+        persistedTag = persistedTag(worker, pool, request);
         binding = client.binding(described, edits, request);
     }
 
@@ -113,7 +114,18 @@ public final class EndpointSelector {
         };
     }
 
-    private long persistedTag(WorkerPool pool, RequestHead request) {
+    /** Returns the pool of {@code split} whose cookie the request has and that still has a weight, or null. */
+    static @Nullable String persistedPool(ProxyWorker worker, RouteAction.Split split, RequestHead request) {
+        for (int i = 0; i < split.pools().size(); i++) {
+            WorkerPool pool = split.weights().get(i) > 0 ? worker.findPool(split.pools().get(i)) : null;
+            if (pool != null && persistedTag(worker, pool, request) != StickyCookieCodec.INVALID) {
+                return split.pools().get(i);
+            }
+        }
+        return null;
+    }
+
+    private static long persistedTag(ProxyWorker worker, WorkerPool pool, RequestHead request) {
         if (!(pool.pool().persistence() instanceof Pool.Persistence.SignedCookie signed)) {
             return StickyCookieCodec.INVALID;
         }

@@ -205,6 +205,9 @@ public final class Exchange {
             case RouteAction.ToPool toPool -> toPool.pool();
             case RouteAction.Split split -> {
                 String bound = client.boundPool(worker.pools(), split, found, request);
+                if (bound == null && split.isSticky()) {
+                    bound = EndpointSelector.persistedPool(worker, split, request);
+                }
                 yield bound == null ? split.choose(worker.random()) : bound;
             }
             case RouteAction.Respond _, RouteAction.Reject _, RouteAction.Redirect _ -> null;

@@ -18,8 +18,9 @@ public sealed interface RouteAction {
      *
      * @param pools at least one
      * @param weights one per pool, {@code 0..}, not all 0
+     * @param isSticky whether a pool's persistence cookie selects that pool, unless its weight is 0
      */
-    record Split(List<String> pools, List<Integer> weights) implements RouteAction {
+    record Split(List<String> pools, List<Integer> weights, boolean isSticky) implements RouteAction {
         public Split {
             pools = List.copyOf(pools);
             weights = List.copyOf(weights);
@@ -31,6 +32,10 @@ public sealed interface RouteAction {
                     || weights.stream().allMatch(weight -> weight == 0)) {
                 throw new IllegalArgumentException("split: weights " + weights + " (expected: 0.., not all 0)");
             }
+        }
+
+        public Split(List<String> pools, List<Integer> weights) {
+            this(pools, weights, /* isSticky= */ false);
         }
 
         /** The pool for a drawn number: pool <i>i</i> for {@code weight_i / sum} of all numbers. */

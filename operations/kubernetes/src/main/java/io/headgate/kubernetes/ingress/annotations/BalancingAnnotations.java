@@ -1,6 +1,7 @@
 package io.headgate.kubernetes.ingress.annotations;
 
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.AFFINITY;
+import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.AFFINITY_CANARY_BEHAVIOR;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.LOAD_BALANCE;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.SERVICE_UPSTREAM;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.SESSION_COOKIE_DOMAIN;
@@ -28,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * The annotations that choose among a Service's endpoints. They are the only ones that a canary has for itself.
  *
  * @param affinity null for none
+ * @param isStickyCanary whether, as a canary, it takes the affinity of its main Ingress
  */
 record BalancingAnnotations(
-        BalancingPolicyConfig policy, @Nullable Affinity affinity, boolean usesClusterIp) {
+        BalancingPolicyConfig policy, @Nullable Affinity affinity, boolean usesClusterIp, boolean isStickyCanary) {
     private static final String DEFAULT_COOKIE = "INGRESSCOOKIE";
     private static final Duration MAX_COOKIE_AGE = Duration.ofDays(365);
 
@@ -57,7 +59,17 @@ record BalancingAnnotations(
             policy = new BalancingPolicyConfig.PeakEwma();
         }
         boolean hasAffinity = reader.read(AFFINITY, value -> value.oneOf("cookie")) != null;
-        return new BalancingAnnotations(policy, hasAffinity ? affinity(reader) : null, reader.flag(SERVICE_UPSTREAM));
+        String behavior = reader.read(AFFINITY_CANARY_BEHAVIOR, "sticky", value -> value.oneOf("sticky", "legacy"));
+        return new BalancingAnnotations(policy, hasAffinity ? affinity(reader) : null, reader.flag(SERVICE_UPSTREAM), behavior.equals("sticky"));
+    }
+
+    boolean sharesAffinityOf(BalancingAnnotations main) {
+        return isStickyCanary && main.affinity != null;
+    }
+
+    /** Returns the settings of this canary when it is combined with {@code main}. */
+    BalancingAnnotations asCanaryOf(BalancingAnnotations main) {
+        return sharesAffinityOf(main) ? new BalancingAnnotations(policy, main.affinity, usesClusterIp, isStickyCanary) : this;
     }
 
     private static HashKey hashKey(AnnotationReader reader, AnnotationValue value) {

@@ -113,7 +113,12 @@ public final class IngressAnnotations {
 
     /** Returns the options for the Service of this canary, which is connected to like that of {@code main}. */
     public PoolOptions canaryPoolOptions(IngressAnnotations main, String path) {
-        return balancing.apply(main.connections, path);
+        return balancing.asCanaryOf(main.balancing).apply(main.connections, path);
+    }
+
+    /** Returns whether the affinity cookie of {@code main} also keeps a client with or away from this canary. */
+    public boolean sharesAffinityOf(IngressAnnotations main) {
+        return balancing.sharesAffinityOf(main.balancing);
     }
 
     /**
