@@ -80,7 +80,12 @@ final class CredentialPluginRightsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'certificate-authority: %s', ''", "'', 'client-certificate: %s'", "'', 'client-key: %s'", "'', 'tokenFile: %s'"})
+    @CsvSource({
+        "'certificate-authority: %s', ''",
+        "'', 'client-certificate: %s'",
+        "'', 'client-key: %s'",
+        "'', 'tokenFile: %s'"
+    })
     void aSharedConfigurationReadsFilesOnlyFromNodeFiles(String cluster, String user) throws IOException {
         Path keys = Files.createDirectory(directory.resolve("keys"));
         Files.createSymbolicLink(keys.resolve("link"), Files.createFile(directory.resolve("outside")));
@@ -100,7 +105,8 @@ final class CredentialPluginRightsTest {
         Path keys = Files.createDirectory(directory.resolve("keys"));
         Path token = Files.writeString(keys.resolve("token"), "inside");
         var allowed = new AllowedDirectories(List.of(keys), "node.yaml");
-        ApiCredentials credentials = read("", "tokenFile: keys/token", STORE, allowed).credentials();
+        ApiCredentials credentials =
+                read("", "tokenFile: keys/token", STORE, allowed).credentials();
         assertThat(credentials.current().authorization()).isEqualTo("Bearer inside");
 
         Files.delete(token);

@@ -2,8 +2,8 @@ package io.headgate.server.scale;
 
 import io.headgate.autoscale.kubernetes.Workload;
 import io.headgate.kubernetes.client.Kubeconfig;
-import io.headgate.kubernetes.client.KubernetesClient;
 import io.headgate.kubernetes.client.KubeconfigPolicy;
+import io.headgate.kubernetes.client.KubernetesClient;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.drill.Findings;

@@ -26,7 +26,8 @@ final class KubernetesClustersTest {
     @Test
     void twoTargetsUseDifferentContextsOfOneKubeconfig(@TempDir Path directory) throws Exception {
         try (var api = new FakeWorkloadApi();
-                var clusters = new KubernetesClusters(directory, new KubeconfigPolicy.Unrestricted(), () -> {}, _ -> {})) {
+                var clusters =
+                        new KubernetesClusters(directory, new KubeconfigPolicy.Unrestricted(), () -> {}, _ -> {})) {
             String kubeconfig = "kubeconfig: " + api.kubeconfig(directory);
             assertThat(clusters.namespace(actuator(kubeconfig))).isEqualTo("shop");
             assertThat(clusters.namespace(actuator(kubeconfig + ", context: staging")))

@@ -167,7 +167,8 @@ final class RouteCompiler {
             case ActionConfig.Split(var split, var _, var isSticky) ->
                 new RouteAction.Split(
                         split.stream().map(ActionConfig.WeightedPool::pool).toList(),
-                        split.stream().map(ActionConfig.WeightedPool::weight).toList(), isSticky);
+                        split.stream().map(ActionConfig.WeightedPool::weight).toList(),
+                        isSticky);
             case ActionConfig.RedirectTo(var redirect) -> redirect(redirect);
             case ActionConfig.Respond(var status, var body, var contentType, var reason) ->
                 reason == null

@@ -33,7 +33,8 @@ import tools.jackson.databind.node.JsonNodeFactory;
 public final class ServiceBackends {
     private static final Set<String> HTTP2_APP_PROTOCOLS = Set.of("kubernetes.io/h2c", "h2c", "grpc");
     private static final Set<String> TLS_APP_PROTOCOLS = Set.of("kubernetes.io/wss", "https");
-    private static final String ALLOWED_HOSTS = "a name or an address that is not loopback, link-local, multicast or that of a metadata service";
+    private static final String ALLOWED_HOSTS =
+            "a name or an address that is not loopback, link-local, multicast or that of a metadata service";
 
     private final ControllerSettings settings;
 

@@ -41,7 +41,8 @@ public final class Kubeconfig {
      * @param context null for the current context
      * @throws IOException naming the file, the key and what is accepted
      */
-    public static KubernetesAccess read(Path file, @Nullable String context, KubeconfigPolicy policy) throws IOException {
+    public static KubernetesAccess read(Path file, @Nullable String context, KubeconfigPolicy policy)
+            throws IOException {
         return read(List.of(file), context, policy);
     }
 
@@ -215,7 +216,8 @@ public final class Kubeconfig {
         }
 
         void checkReadable(String key, Path path) throws IOException {
-            if (policy instanceof KubeconfigPolicy.Restricted(var _, var mayRead) && !mayRead.test(path.toAbsolutePath())) {
+            if (policy instanceof KubeconfigPolicy.Restricted(var _, var mayRead)
+                    && !mayRead.test(path.toAbsolutePath())) {
                 throw new IOException(file + ": " + key + ": this node does not allow the shared configuration to read "
                         + path + ". Add its directory to node.files in the node file.");
             }

@@ -36,7 +36,8 @@ final class CanaryRoutes {
      *
      * @param isSticky whether an affinity cookie decides before the weight
      */
-    static List<RouteConfig> of(RouteConfig main, ActionConfig.ToPool toMain, CanaryRule rule, String canaryPool, boolean isSticky) {
+    static List<RouteConfig> of(
+            RouteConfig main, ActionConfig.ToPool toMain, CanaryRule rule, String canaryPool, boolean isSticky) {
         var canary = new CanaryRoutes(main, toMain, canaryPool);
         canary.addHeader(rule);
         canary.addCookie(rule);
@@ -76,7 +77,8 @@ final class CanaryRoutes {
                     List.of(
                             new WeightedPool(toMain.pool(), rule.weightTotal() - rule.weight()),
                             new WeightedPool(toCanary.pool(), rule.weight())),
-                    toMain.forwarding(), isSticky);
+                    toMain.forwarding(),
+                    isSticky);
         }
         routes.add(IngressRoutes.variant(main, main.name(), main.match(), action));
     }

@@ -179,7 +179,8 @@ final class ExecCredentialsTest {
         script(directory.resolve("true"), COUNTING);
         var isAllowed = new AtomicBoolean(true);
         ApiCredentials credentials = fromKubeconfig(
-                "apiVersion: " + V1 + ", command: \"true\"", new KubeconfigPolicy.Restricted(_ -> isAllowed.get(), _ -> true));
+                "apiVersion: " + V1 + ", command: \"true\"",
+                new KubeconfigPolicy.Restricted(_ -> isAllowed.get(), _ -> true));
         Credential first = credentials.current();
         assertThat(first.authorization()).isEqualTo("Bearer t1");
         isAllowed.set(false);

@@ -91,11 +91,16 @@ class IngressCanaryTest {
     @ValueSource(booleans = {false, true})
     void anAffinityCookieKeepsAClientOnItsSideOfTheWeight(boolean isHttp2) throws Exception {
         IngressManifest canary = canary("next", "next");
-        cluster.apply(ingress("a/main").nginx("affinity", "cookie").nginx("use-regex", "true").prefix(SHOP, "/app/(.*)", "main"));
+        cluster.apply(ingress("a/main")
+                .nginx("affinity", "cookie")
+                .nginx("use-regex", "true")
+                .prefix(SHOP, "/app/(.*)", "main"));
         String ofMain = newCookie();
         cluster.apply(canary.nginx("canary-weight", "100"));
         String ofCanary = newCookie();
-        assertThat(outcome(request().header("cookie", ofMain))).as("no weight is left").isEqualTo("a/next");
+        assertThat(outcome(request().header("cookie", ofMain)))
+                .as("no weight is left")
+                .isEqualTo("a/next");
 
         canary = canary.nginx("canary-weight-total", "1000000");
         cluster.apply(canary.nginx("canary-weight", "999999"));
@@ -104,8 +109,16 @@ class IngressCanaryTest {
         assertThat(outcome(request().http2(isHttp2).header("cookie", ofCanary))).isEqualTo("a/next");
 
         cluster.apply(canary.nginx("canary-weight", "1").nginx("affinity-canary-behavior", "legacy"));
-        assertThat(cluster.bed().translation().hosts().getFirst().routes().getFirst().action())
-                .isInstanceOfSatisfying(ActionConfig.Split.class, split -> assertThat(split.isSticky()).isFalse());
+        assertThat(cluster.bed()
+                        .translation()
+                        .hosts()
+                        .getFirst()
+                        .routes()
+                        .getFirst()
+                        .action())
+                .isInstanceOfSatisfying(
+                        ActionConfig.Split.class,
+                        split -> assertThat(split.isSticky()).isFalse());
     }
 
     private String newCookie() throws Exception {

@@ -117,7 +117,8 @@ public final class EndpointSelector {
     /** Returns the pool of {@code split} whose cookie the request has and that still has a weight, or null. */
     static @Nullable String persistedPool(ProxyWorker worker, RouteAction.Split split, RequestHead request) {
         for (int i = 0; i < split.pools().size(); i++) {
-            WorkerPool pool = split.weights().get(i) > 0 ? worker.findPool(split.pools().get(i)) : null;
+            WorkerPool pool =
+                    split.weights().get(i) > 0 ? worker.findPool(split.pools().get(i)) : null;
             if (pool != null && persistedTag(worker, pool, request) != StickyCookieCodec.INVALID) {
                 return split.pools().get(i);
             }

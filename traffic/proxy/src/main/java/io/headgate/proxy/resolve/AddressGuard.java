@@ -74,7 +74,10 @@ public final class AddressGuard {
         // All of 0.0.0.0/8 means "this host on this network" (RFC 1122, section 3.2.1.3).
         boolean isUnspecified =
                 address.isAnyLocalAddress() || (address instanceof Inet4Address && address.getAddress()[0] == 0);
-        return isUnspecified || address.isLoopbackAddress() || address.isLinkLocalAddress() || address.isMulticastAddress();
+        return isUnspecified
+                || address.isLoopbackAddress()
+                || address.isLinkLocalAddress()
+                || address.isMulticastAddress();
     }
 
     /** Returns the IPv4 address that a connection to {@code ::ffff:a.b.c.d} reaches, and any other as it is. */

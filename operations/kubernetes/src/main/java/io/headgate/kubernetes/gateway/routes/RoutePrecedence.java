@@ -29,7 +29,8 @@ public record RoutePrecedence(Specificity specificity, Instant created, String o
      * @param methodLength 1 for an HTTP method, or the characters of the gRPC method; 0 for none
      * @param isPartial whether these are the valid conditions of an invalid match, which yield to an equal valid one
      */
-    public record Specificity(PathKind kind, int pathLength, int methodLength, int headers, int queryParameters, boolean isPartial)
+    public record Specificity(
+            PathKind kind, int pathLength, int methodLength, int headers, int queryParameters, boolean isPartial)
             implements Comparable<Specificity> {
         @Override
         public int compareTo(Specificity other) {

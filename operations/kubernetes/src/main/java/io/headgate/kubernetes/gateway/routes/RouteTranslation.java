@@ -210,7 +210,8 @@ final class RouteTranslation {
 
     private TranslatedRoute result(int ruleCount) {
         String summary =
-                RouteCondition.summary(problems.values().stream().distinct().toList()) + ". An invalid rule rejects the requests that meet its valid conditions, if it has any.";
+                RouteCondition.summary(problems.values().stream().distinct().toList())
+                        + ". An invalid rule rejects the requests that meet its valid conditions, if it has any.";
         boolean isAccepted = problems.isEmpty() || problems.size() < ruleCount;
         RouteCondition accepted = isAccepted
                 ? new RouteCondition(RouteCondition.ACCEPTED, /* isTrue= */ true, "Accepted", "The route is accepted.")

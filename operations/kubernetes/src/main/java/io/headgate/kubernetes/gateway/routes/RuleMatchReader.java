@@ -60,7 +60,11 @@ final class RuleMatchReader {
                 method.isPresent() ? readOr(() -> Set.of(method.as(ObjectValues::method)), Set.of()) : Set.of();
         List<FieldMatch> headers = headers(match);
         List<FieldMatch> query = fields(match.field("queryParams"), ObjectValues::queryName, (_, value) -> value);
-        if (isPartial && path.equals(PathMatch.Prefix.ROOT) && methods.isEmpty() && headers.isEmpty() && query.isEmpty()) {
+        if (isPartial
+                && path.equals(PathMatch.Prefix.ROOT)
+                && methods.isEmpty()
+                && headers.isEmpty()
+                && query.isEmpty()) {
             return null;
         }
         PathKind kind = switch (path) {

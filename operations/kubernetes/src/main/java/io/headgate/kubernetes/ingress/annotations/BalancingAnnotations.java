@@ -60,7 +60,11 @@ record BalancingAnnotations(
         }
         boolean hasAffinity = reader.read(AFFINITY, value -> value.oneOf("cookie")) != null;
         String behavior = reader.read(AFFINITY_CANARY_BEHAVIOR, "sticky", value -> value.oneOf("sticky", "legacy"));
-        return new BalancingAnnotations(policy, hasAffinity ? affinity(reader) : null, reader.flag(SERVICE_UPSTREAM), behavior.equals("sticky"));
+        return new BalancingAnnotations(
+                policy,
+                hasAffinity ? affinity(reader) : null,
+                reader.flag(SERVICE_UPSTREAM),
+                behavior.equals("sticky"));
     }
 
     boolean sharesAffinityOf(BalancingAnnotations main) {
@@ -69,7 +73,9 @@ record BalancingAnnotations(
 
     /** Returns the settings of this canary when it is combined with {@code main}. */
     BalancingAnnotations asCanaryOf(BalancingAnnotations main) {
-        return sharesAffinityOf(main) ? new BalancingAnnotations(policy, main.affinity, usesClusterIp, isStickyCanary) : this;
+        return sharesAffinityOf(main)
+                ? new BalancingAnnotations(policy, main.affinity, usesClusterIp, isStickyCanary)
+                : this;
     }
 
     private static HashKey hashKey(AnnotationReader reader, AnnotationValue value) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 enum NginxAnnotation {
     AFFINITY(SUPPORTED, "`cookie`: session persistence with a cookie that Headgate signs."),
     AFFINITY_CANARY_BEHAVIOR(
-            SUPPORTED, "On a canary. `sticky` (default): it shares the main Ingress's affinity. `legacy`: it does not."),
+            SUPPORTED,
+            "On a canary. `sticky` (default): it shares the main Ingress's affinity. `legacy`: it does not."),
     AFFINITY_MODE(IGNORABLE, "Sessions are not rebalanced when pods are added.", "persistent"),
     ALLOWLIST_SOURCE_RANGE(ENFORCED, "The client networks that are allowed. Others get 403."),
     APP_ROOT(SUPPORTED, "Redirects `/` to this path with 302."),
