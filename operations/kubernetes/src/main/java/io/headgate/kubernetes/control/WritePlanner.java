@@ -8,6 +8,7 @@ import io.headgate.kubernetes.translation.OwnedObject;
 import io.headgate.kubernetes.translation.StatusUpdate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -41,6 +43,12 @@ final class WritePlanner {
     /** Jackson's equality tells an int from a long, and a parser chooses between them by size. */
     private static final Comparator<JsonNode> SAME_VALUE =
             (a, b) -> a.equals(b) || (a.isIntegralNumber() && b.isIntegralNumber() && a.asLong() == b.asLong()) ? 0 : 1;
+
+    /** The API server quotes the names of objects and namespaces in its errors. */
+    private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"?");
+
+    /** The client shortens long errors, so their ends depend on the lengths of those names. */
+    private static final int MAX_CAUSE_LENGTH = 100;
 
     /** Something that may need a write. */
     sealed interface Task {
@@ -71,6 +79,9 @@ final class WritePlanner {
     /** The manifest that was last applied, and the resource version that resulted. */
     private record Applied(JsonNode manifest, String resourceVersion) {}
 
+    /** @param cause equal for errors that differ only in the object */
+    private record Failure(String error, String cause) {}
+
     private record Retry(Task task, int attempts, long dueNanos) {}
 
     private final String namespace;
@@ -93,7 +104,7 @@ final class WritePlanner {
     /** May also hold entries that are no longer in {@link #retries}. */
     private final PriorityQueue<Retry> schedule = new PriorityQueue<>((a, b) -> Long.signum(a.dueNanos - b.dueNanos));
 
-    private final Map<Task, String> failures = new LinkedHashMap<>();
+    private final Map<Task, Failure> failures = new LinkedHashMap<>();
 
     /** @param namespace the controller's, which is the value of {@link OwnedObject#LABEL} */
     WritePlanner(String namespace) {
@@ -288,8 +299,13 @@ final class WritePlanner {
 
     /** Reports that a write has failed. */
     void failed(Task task, String error, long nowNanos) {
-        failures.put(task, "cannot write " + task + ": " + error);
+        failures.put(task, new Failure(error, causeOf(error)));
         retryLater(task, nowNanos);
+    }
+
+    private static String causeOf(String error) {
+        String cause = QUOTED.matcher(error).replaceAll("");
+        return cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH));
     }
 
     private void retryLater(Task task, long nowNanos) {
@@ -309,8 +325,18 @@ final class WritePlanner {
         return queues.stream().mapToInt(Set::size).sum() + (int) waiting;
     }
 
-    /** Returns the errors of the first writes that are still failing. */
+    /** Returns one line for each of the first causes of failing writes, with one of the writes and their number. */
     List<String> failures(int limit) {
-        return failures.values().stream().limit(limit).toList();
+        Map<String, List<Map.Entry<Task, Failure>>> byCause = new LinkedHashMap<>();
+        for (Map.Entry<Task, Failure> failure : failures.entrySet()) {
+            byCause.computeIfAbsent(failure.getValue().cause, _ -> new ArrayList<>()).add(failure);
+        }
+        return byCause.values().stream().limit(limit).map(WritePlanner::describe).toList();
+    }
+
+    private static String describe(List<Map.Entry<Task, Failure>> alike) {
+        Map.Entry<Task, Failure> first = alike.getFirst();
+        String others = alike.size() == 1 ? "" : " and " + (alike.size() - 1) + " more";
+        return "cannot write " + first.getKey() + others + ": " + first.getValue().error;
     }
 }

@@ -108,6 +108,22 @@ final class WritePlannerTest {
     }
 
     @Test
+    void failuresWithOneCauseAreReportedOnce() {
+        String forbidden = "403: httproutes \"%s\" is forbidden in the namespace \"%s\"";
+        for (String name : List.of("web", "api", "blog")) {
+            var route = new ObjectId(ROUTE.kind(), new ObjectKey("team-" + name, name));
+            planner.failed(new WritePlanner.Task.Status(route), forbidden.formatted(name, "team-" + name), nowNanos);
+        }
+        planner.failed(new WritePlanner.Task.Status(ROUTE), "500: timeout", nowNanos);
+
+        assertThat(planner.failures(10))
+                .containsExactly(
+                        "cannot write the status of HTTPRoute team-web/web and 2 more: "
+                                + forbidden.formatted("web", "team-web"),
+                        "cannot write the status of HTTPRoute shop/web: 500: timeout");
+    }
+
+    @Test
     void anOwnedObjectIsAppliedAgainOnlyIfAnotherClientChangesIt() {
         want(Map.of(), List.of(OWNED), List.of());
         planner.applied((ClusterWrite.Apply) writes().getFirst(), "3");
