@@ -10,6 +10,7 @@ import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.node.config.NodeFile;
+import io.headgate.process.HostName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,14 @@ class NodeFileTest {
     private List<String> warnings(String text) throws IOException {
         return ((NodeFile.Result.Valid) read(text).orElseThrow())
                 .warnings().stream().map(ConfigProblem::toString).toList();
+    }
+
+    @Test
+    void aNodeWithoutANameHasThatOfItsHost() throws IOException {
+        var valid = (NodeFile.Result.Valid)
+                read("{ node: {}, store: { endpoints: ['127.0.0.1:1'] } }").orElseThrow();
+
+        assertThat(valid.node().name()).isEqualTo(System.getenv().getOrDefault("HOSTNAME", HostName.local()));
     }
 
     @Test

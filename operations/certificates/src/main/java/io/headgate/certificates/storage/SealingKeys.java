@@ -114,12 +114,18 @@ public final class SealingKeys {
         return new SealingKeys(file, keys);
     }
 
+    /** Kubernetes mounts a Secret as root's, so a pod that runs as another user can read it only through its group. */
+    private static boolean isMountedSecret(Path file) throws IOException {
+        return PrivateFiles.permissions(file).equals(PosixFilePermissions.fromString("r--r-----"))
+                && Files.getOwner(file).getName().equals("root");
+    }
+
     private static String readText(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new IOException(file + " does not exist or is not a file. Copy it from another node, or create it"
                     + " for the first node with headgate certs sealing-key FILE.");
         }
-        if (!PrivateFiles.isPrivate(file)) {
+        if (!PrivateFiles.isPrivate(file) && !isMountedSecret(file)) {
             throw new IOException(
                     file + " has permissions " + PosixFilePermissions.toString(PrivateFiles.permissions(file))
                             + " (expected: rw-------). If the keys have not leaked, run chmod 600 on it.");

@@ -68,6 +68,20 @@ class SealingKeysTest {
     }
 
     @Test
+    void onlyRootMayShareAReadOnlyFileWithAGroup() throws IOException {
+        Path file = read(ONE).file();
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
+        assertThatIOException().isThrownBy(() -> SealingKeys.read(file));
+
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));
+        if (Files.getOwner(file).getName().equals("root")) {
+            assertThat(SealingKeys.read(file).ids()).hasSize(1);
+            Files.setAttribute(file, "unix:uid", 65532);
+        }
+        assertThatIOException().isThrownBy(() -> SealingKeys.read(file)).withMessageContaining("r--r-----");
+    }
+
+    @Test
     void appendingCreatesTheFileOrKeepsItsKeys() throws IOException {
         Path created = directory.resolve("new");
         String first = SealingKeys.append(created);

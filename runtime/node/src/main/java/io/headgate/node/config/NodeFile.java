@@ -32,6 +32,7 @@ import io.headgate.member.StoreEndpoint;
 import io.headgate.member.TlsFiles;
 import io.headgate.pki.TrustedCas;
 import io.headgate.replica.HistoryRetention;
+import io.headgate.process.HostName;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -215,7 +216,7 @@ public record NodeFile(
         }
 
         private @Nullable Identity identity(YamlSection section) {
-            String name = section.require("name", text -> text.text(TextRule.NAME));
+            String name = name(section);
             String site = section.read("site", text -> text.text(TextRule.NAME));
             InetSocketAddress gossip = section.read("gossip", Reader::reachable);
             List<Path> folders = section.read("files", value -> folders(value, this::shared));
@@ -233,6 +234,17 @@ public record NodeFile(
                                     : new AllowedDirectories(folders, root.at().file()),
                             new AllowedDirectories(exposed, root.at().file()),
                             sealingKeys);
+        }
+
+        /** The default lets the pods of a Deployment share one file. */
+        private static @Nullable String name(YamlSection section) {
+            if (!section.has("name")) {
+                String host = Objects.requireNonNullElseGet(System.getenv("HOSTNAME"), HostName::local);
+                if (TextRule.NAME.accepts(host)) {
+                    return host;
+                }
+            }
+            return section.require("name", text -> text.text(TextRule.NAME));
         }
 
         private @Nullable SealingKeys sealingKeys(YamlValue value, @Nullable List<Path> sharedFiles) {
