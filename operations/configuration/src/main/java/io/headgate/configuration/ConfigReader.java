@@ -121,10 +121,14 @@ public final class ConfigReader {
 
     /** Reads a document whose parts may come from several places. */
     public static ConfigResult read(YamlNode root, ReferencedFiles files) {
+        return read(root, files, Scope.COMPLETE);
+    }
+
+    /** As above, for a document that may be only the base of a {@link ConfigOverlay}. */
+    public static ConfigResult read(YamlNode root, ReferencedFiles files, Scope scope) {
         // Callers use the same files for several documents, and each needs a guard of its own.
         ReferencedFiles guarded = files.exposing(files.exposure().policy());
-        return attempt(
-                root.at().file(), files.accepted(), () -> read(root, guarded, Scope.COMPLETE, new ProblemCollector()));
+        return attempt(root.at().file(), files.accepted(), () -> read(root, guarded, scope, new ProblemCollector()));
     }
 
     /** @param root null: it could not be read, as the problems say */

@@ -12,6 +12,7 @@ import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
@@ -63,6 +64,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** What the node's own file says at the time. */
     private final Supplier<? extends NodeOverrides> own;
 
+    private final Scope scope;
     private final Path file;
     private final Path data;
     private final EventLog events;
@@ -100,6 +102,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
      * Begins to follow the store.
      *
      * @param own what the node says itself of the configuration, at the time
+     * @param scope how much of the node's configuration the store has to provide
      * @param file the node's own
      * @param loops that this node takes part in
      * @param data where the last configuration is kept
@@ -109,6 +112,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     public SharedConfigSource(
             NodeIdentity node,
             Supplier<? extends NodeOverrides> own,
+            Scope scope,
             List<? extends SingletonController<?>> loops,
             Path file,
             Path data,
@@ -117,6 +121,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
             Runnable changed) {
         this.node = node;
         this.own = own;
+        this.scope = scope;
         this.file = file;
         this.data = data;
         this.events = events;
@@ -370,7 +375,8 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
                                 opening,
                                 accepted)
                         .within(own.get().files())
-                        .exposing(own.get().exposure().withDataDirectory(data)));
+                        .exposing(own.get().exposure().withDataDirectory(data)),
+                scope);
         zones = result instanceof ConfigResult.Valid(var frontDoor, var _)
                 ? NodeReport.ZoneSerial.of(frontDoor)
                 : List.of();

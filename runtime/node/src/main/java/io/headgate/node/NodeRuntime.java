@@ -6,6 +6,7 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.drill.PracticeController;
@@ -147,6 +148,7 @@ public final class NodeRuntime {
                         : new SharedConfigSource(
                                 own.atStart().identity(),
                                 own::now,
+                                settings.kubernetes() == null ? Scope.COMPLETE : Scope.BASE,
                                 List.of(
                                         new SiteFailoverController(
                                                 done -> events.publish(NodeEvent.Kind.SITE, done.words())),

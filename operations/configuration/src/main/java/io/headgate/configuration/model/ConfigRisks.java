@@ -13,10 +13,13 @@ public final class ConfigRisks {
 
     /**
      * One sentence for each host without an endpoint for new clients or a site to send them to, and one if no site is
-     * left at all.
+     * left at all or nothing accepts clients.
      */
     public static List<String> of(Configuration frontDoor) {
         List<String> found = new ArrayList<>();
+        if (frontDoor.listeners().isEmpty() && frontDoor.dns() == null) {
+            found.add("no listener and no dns is left: only Kubernetes controllers can serve this configuration");
+        }
         List<SiteConfig> sites = frontDoor.sites();
         Set<String> open = sites.stream()
                 .filter(site -> !site.isDrained())

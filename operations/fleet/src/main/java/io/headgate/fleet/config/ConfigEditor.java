@@ -8,6 +8,7 @@ import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.SourcePosition;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * the differences. Confined to one thread.
  */
 public final class ConfigEditor {
+    private static final Set<String> SERVING_KINDS = Set.of("listeners", "hosts", "pools", "dns");
+
     private final ConfigRepository shared;
     private final ReferencedFiles files;
 
@@ -340,7 +343,19 @@ public final class ConfigEditor {
         SortedMap<ConfigObjectId, Member> members = new TreeMap<>();
         pieces.forEach((id, piece) -> members.put(id, piece.member));
         return ConfigReader.read(
-                ConfigObjects.join(SourcePosition.wholeFile("the shared configuration"), members), files);
+                ConfigObjects.join(SourcePosition.wholeFile("the shared configuration"), members),
+                files,
+                scopeOf(pieces.keySet()));
+    }
+
+    /**
+     * Objects that serve nothing themselves, such as limits and issuers, are meant for Kubernetes controllers. The
+     * editor cannot know which nodes will follow the store, so it is left to other nodes to reject them.
+     */
+    private static Scope scopeOf(Set<ConfigObjectId> objects) {
+        return objects.isEmpty() || objects.stream().anyMatch(id -> SERVING_KINDS.contains(id.kind()))
+                ? Scope.COMPLETE
+                : Scope.BASE;
     }
 
     /** The newest revision. */

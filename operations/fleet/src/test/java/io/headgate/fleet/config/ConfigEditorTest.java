@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfigEditorTest {
     private static final Attribution SIGNATURE = new Attribution("2026-12-18T00:00:00Z", "me@here", "why");
+    private static final String LIMIT = "limits: { api: { rate: 5/s } }";
     private static final String FRONT = """
         sites: { east: {}, west: {} }
         listeners: { web: { bind: "127.0.0.1:8080" } }
@@ -96,6 +97,26 @@ class ConfigEditorTest {
         assertThat(outcome.after().number()).isEqualTo(2);
         assertThat(outcome.after().objects().get("pools/api"))
                 .isEqualTo(outcome.before().objects().get("pools/api"));
+    }
+
+    @Test
+    void limitsAloneNeedNoListenerButPoolsDo() {
+        assertThat(apply(LIMIT).warnings()).isEmpty();
+        assertThat(apply(LIMIT.replace("5/s", "6/s")).after().number()).isEqualTo(2);
+
+        assertThatThrownBy(() -> apply(pool("api", 1))).hasMessageContaining("listeners: required key is missing");
+    }
+
+    @Test
+    void removingTheLastListenerNeedsForce() {
+        apply(FRONT);
+        var limit = wish(LIMIT, null).objects();
+        var prune = new EditRequest(limit, Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ false);
+        var forced = new EditRequest(limit, Set.of(), /* isWhole= */ true, /* base= */ null, /* force= */ true);
+
+        assertThatThrownBy(() -> editor.apply(prune, SIGNATURE))
+                .hasMessageContainingAll("only Kubernetes controllers can serve", "--force");
+        assertThat(editor.apply(forced, SIGNATURE).after().objects()).containsOnlyKeys("limits/api");
     }
 
     @Test
