@@ -82,6 +82,11 @@ public record Configuration(
                 source, objects, admin, sql, accessLog, announce, drain, tunnelDrain, dns, listeners, hosts, filled);
     }
 
+    public Configuration withDns(DnsConfig other) {
+        return new Configuration(
+                source, objects, admin, sql, accessLog, announce, drain, tunnelDrain, other, listeners, hosts, pools);
+    }
+
     /** The pool of that name. Linear time. */
     public Optional<PoolConfig> pool(String name) {
         return pools.stream().filter(pool -> pool.name().equals(name)).findFirst();

@@ -12,7 +12,8 @@ import java.util.List;
 /**
  * The configuration of the authoritative DNS server: addresses, limits, maps and zones.
  *
- * @param bind where it answers, over UDP and TCP; at least one, each once, no wildcard
+ * @param bind where it answers, over UDP and TCP; at least one, each once; a wildcard only until an overlay has
+ *     replaced it
  * @param rise how long a host has to be up at a site before clients are sent there again, {@code 0s..1h}
  * @param fall how long a host has to be down at a site before clients are no longer sent there, {@code 0s..1h}
  * @param responsesPerSecond the most equal responses over UDP to one network, {@code 1..1000000}; {@link #UNLIMITED}:
@@ -54,5 +55,9 @@ public record DnsConfig(
         if (zones.isEmpty()) {
             throw new IllegalArgumentException("zones: none (expected: at least one)");
         }
+    }
+
+    public DnsConfig withBind(List<InetSocketAddress> addresses) {
+        return new DnsConfig(source, addresses, rise, fall, responsesPerSecond, tcp, maps, zones);
     }
 }

@@ -12,6 +12,7 @@ import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.dns.DnsTcpLimits;
 import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,16 +27,19 @@ final class DnsConfigReader {
     private final SequencedMap<String, DnsMapConfig> maps;
     private final List<HostConfig> hosts;
     private final ReferencedFiles files;
+    private final Scope scope;
 
-    DnsConfigReader(SequencedMap<String, DnsMapConfig> maps, List<HostConfig> hosts, ReferencedFiles files) {
+    DnsConfigReader(
+            SequencedMap<String, DnsMapConfig> maps, List<HostConfig> hosts, ReferencedFiles files, Scope scope) {
         this.maps = maps;
         this.hosts = hosts;
         this.files = files;
+        this.scope = scope;
     }
 
     @Nullable
     DnsConfig read(YamlSection section) {
-        List<InetSocketAddress> bind = section.require("bind", DnsConfigReader::addresses);
+        List<InetSocketAddress> bind = section.require("bind", this::addresses);
         var rise = section.duration("rise", DnsConfig.DEFAULT_RISE, DnsConfig.HOLD);
         var fall = section.duration("fall", DnsConfig.DEFAULT_FALL, DnsConfig.HOLD);
         int rateLimit = section.read("rate-limit", (Integer) DnsConfig.DEFAULT_RATE_LIMIT, DnsConfigReader::rateLimit);
@@ -48,11 +52,11 @@ final class DnsConfigReader {
         return new DnsConfig(section.at(), bind, rise, fall, rateLimit, limits, List.copyOf(maps.values()), zones);
     }
 
-    private static @Nullable List<InetSocketAddress> addresses(YamlValue value) {
+    private @Nullable List<InetSocketAddress> addresses(YamlValue value) {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (YamlValue item : value.items()) {
             InetSocketAddress address = AddressReader.bind(item);
-            if (address != null && address.getAddress().isAnyLocalAddress()) {
+            if (address != null && address.getAddress().isAnyLocalAddress() && scope == Scope.COMPLETE) {
                 item.error(
                         Kind.VALUE,
                         item.shown() + " is a wildcard address. List specific addresses:"

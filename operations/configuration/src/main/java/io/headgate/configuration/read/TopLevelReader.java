@@ -46,7 +46,10 @@ public final class TopLevelReader {
     /** The part of a node's configuration that a document contains. */
     public enum Scope {
         COMPLETE,
-        /** An overlay adds listeners and hosts, which may use the document's limits and issuers. */
+        /**
+         * An overlay adds listeners and hosts, which may use the document's limits and issuers, and replaces the
+         * wildcards in {@code dns.bind}.
+         */
         BASE
     }
 
@@ -95,7 +98,7 @@ public final class TopLevelReader {
                         new HostTlsReader(objects.names(ObjectKind.ISSUERS), clientAuth),
                         files)
                 .read(hostNames);
-        var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files)::read));
+        var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files, scope)::read));
         var authenticators = named.all(ObjectKind.AUTHENTICATORS);
         var users = new PoolReferences(listenerConfigs, hostConfigs, authenticators);
         var scaled = new ScalingValidator(

@@ -39,6 +39,7 @@ public final class KubernetesComponent implements NodeComponent {
     private final EventLog events;
     private final PersistenceSecretSource secrets;
     private final ClusterController controller;
+    private final ConfigOverlay overlay;
 
     // Null until synchronize().
     private @Nullable ProbeServer probes;
@@ -54,6 +55,7 @@ public final class KubernetesComponent implements NodeComponent {
                 List.of(new IngressTranslator(own), new GatewayTranslator(own)),
                 ServiceEndpoints::of,
                 events);
+        overlay = new PodDnsOverlay(own.bindAddress(), controller);
     }
 
     /** Creates the component and adds it. A caller that did both would load this class when it is verified. */
@@ -80,7 +82,7 @@ public final class KubernetesComponent implements NodeComponent {
     }
 
     public ConfigOverlay overlay() {
-        return controller;
+        return overlay;
     }
 
     /** Returns the endpoints of Services, and for all other pools those of {@code others}. */
