@@ -31,6 +31,9 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
  * one at a time. They are skipped without root.
  */
 final class ClusterSandbox implements ParameterResolver, InvocationInterceptor {
+    /** Marks a class whose test installs the chart. All others start each test with two steady replicas. */
+    interface InstallsChart {}
+
     /** All pod addresses are local, but belong to no interface: Headgate would take those for its own. */
     private static final String SET_UP = """
             ip link set lo up
@@ -158,12 +161,18 @@ final class ClusterSandbox implements ParameterResolver, InvocationInterceptor {
         try {
             Class<?> testClass = Class.forName(arguments[0]);
             var cluster = new TestCluster(Path.of(arguments[1]));
+            boolean providesReplicas = !InstallsChart.class.isAssignableFrom(testClass);
+            if (providesReplicas) {
+                cluster.installChart("--set=allowExternalNames=true,workers=2");
+            }
             for (String name = input.readLine(); name != null; name = input.readLine()) {
                 var failure = new StringWriter();
                 try {
                     Object test =
                             testClass.getDeclaredConstructor(TestCluster.class).newInstance(cluster);
-                    cluster.awaitSteadyReplicas();
+                    if (providesReplicas) {
+                        cluster.awaitSteadyReplicas();
+                    }
                     testClass.getDeclaredMethod(name).invoke(test);
                 } catch (InvocationTargetException | AssertionError e) {
                     e.printStackTrace(new PrintWriter(failure));

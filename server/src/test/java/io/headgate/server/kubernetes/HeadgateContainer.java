@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -78,7 +79,11 @@ final class HeadgateContainer implements PodContainer {
         Path directory =
                 Files.createDirectories(Path.of(root + mount.path("mountPath").asString()));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx")); // as in a real pod
-        JsonNode configMap = named(pod.at("/spec/volumes"), mount.path("name")).at("/configMap/name");
+        JsonNode volume = named(pod.at("/spec/volumes"), mount.path("name"));
+        if (volume.has("secret")) {
+            mountSecret(api, volume.at("/secret/secretName").asString(), directory);
+        }
+        JsonNode configMap = volume.at("/configMap/name");
         if (!configMap.isMissingNode()) {
             JsonNode files =
                     api.find("ConfigMap", namespace(), configMap.asString()).path("data");
@@ -87,6 +92,15 @@ final class HeadgateContainer implements PodContainer {
                         directory.resolve(file.getKey()),
                         file.getValue().asString().replace("127.0.0.1", loopback()));
             }
+        }
+    }
+
+    /** Writes the files as the kubelet does with {@code defaultMode: 0440}. */
+    private void mountSecret(ClusterApi api, String name, Path directory) throws IOException, InterruptedException {
+        for (var entry : api.find("Secret", namespace(), name).path("data").properties()) {
+            byte[] content = Base64.getDecoder().decode(entry.getValue().asString());
+            Path file = Files.write(directory.resolve(entry.getKey()), content);
+            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r-----"));
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
-/** A cluster in which the chart is installed. It exists only in a {@link ClusterSandbox}, and ends with it. */
+/** A cluster for the chart. It exists only in a {@link ClusterSandbox}, and ends with it. */
 final class TestCluster {
     /** The namespace of the controller, and the name of its objects. */
     static final String HEADGATE = "headgate";
@@ -44,13 +44,14 @@ final class TestCluster {
                 kind: Namespace
                 metadata: {name: headgate, labels: {pod-security.kubernetes.io/enforce: restricted}}
                 """).getFirst());
-        HelmChart.helm(
-                "install",
-                "--kubeconfig=" + server.kubeconfig(),
-                "--repository-cache=" + directory,
-                "--set=allowExternalNames=true,workers=2");
         kubelet = new KubeletStandIn(api, directory);
         services = new ServiceProxy(api);
+    }
+
+    /** @param values an option of Helm that sets values */
+    void installChart(String values) throws IOException {
+        HelmChart.helm(
+                "install", "--kubeconfig=" + api.server().kubeconfig(), "--repository-cache=" + directory, values);
     }
 
     private void installCrds() throws Exception {

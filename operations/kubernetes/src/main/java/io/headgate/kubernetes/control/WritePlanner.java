@@ -329,9 +329,13 @@ final class WritePlanner {
     List<String> failures(int limit) {
         Map<String, List<Map.Entry<Task, Failure>>> byCause = new LinkedHashMap<>();
         for (Map.Entry<Task, Failure> failure : failures.entrySet()) {
-            byCause.computeIfAbsent(failure.getValue().cause, _ -> new ArrayList<>()).add(failure);
+            byCause.computeIfAbsent(failure.getValue().cause, _ -> new ArrayList<>())
+                    .add(failure);
         }
-        return byCause.values().stream().limit(limit).map(WritePlanner::describe).toList();
+        return byCause.values().stream()
+                .limit(limit)
+                .map(WritePlanner::describe)
+                .toList();
     }
 
     private static String describe(List<Map.Entry<Task, Failure>> alike) {

@@ -30,7 +30,7 @@ final class PodDnsOverlayTest {
     @Test
     void withoutABindAddressItBecomesTheAddressesOfTheInterfaces() throws IOException {
         assertThat(served("0.0.0.0", "':5353'"))
-                .contains(new InetSocketAddress("127.0.0.1", 5353))
+                .contains(new InetSocketAddress(InetAddress.getLoopbackAddress(), 5353))
                 .noneMatch(bind -> bind.getAddress().isAnyLocalAddress());
     }
 
