@@ -39,8 +39,7 @@ public final class ServiceEndpoints {
      * slices. It throws for no content of an object.
      */
     public static List<EndpointConfig> of(ClusterView view, BackendPool pool) {
-        // Some clusters give their pods addresses from ranges in which another cloud has its metadata service.
-        return of(view, pool, address -> !AddressGuard.isLocal(address));
+        return of(view, pool, address -> !AddressGuard.isForbidden(address));
     }
 
     /** For tests, whose pods are on loopback. */

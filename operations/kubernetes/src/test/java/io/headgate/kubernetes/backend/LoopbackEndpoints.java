@@ -10,6 +10,6 @@ public final class LoopbackEndpoints {
     private LoopbackEndpoints() {}
 
     public static List<EndpointConfig> of(ClusterView view, BackendPool pool) {
-        return ServiceEndpoints.of(view, pool, ip -> ip.isLoopbackAddress() || !AddressGuard.isLocal(ip));
+        return ServiceEndpoints.of(view, pool, ip -> ip.isLoopbackAddress() || !AddressGuard.isForbidden(ip));
     }
 }

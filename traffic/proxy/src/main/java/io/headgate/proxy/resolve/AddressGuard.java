@@ -64,12 +64,7 @@ public final class AddressGuard {
     }
 
     /** Returns whether the address is forbidden on every machine. Does no I/O. */
-    public static boolean isForbidden(InetAddress address) {
-        return isLocal(address) || METADATA_SERVICES.contains(unmapped(address));
-    }
-
-    /** Returns whether the address is unspecified, loopback, link-local or multicast. Does no I/O. */
-    public static boolean isLocal(InetAddress found) {
+    public static boolean isForbidden(InetAddress found) {
         InetAddress address = unmapped(found);
         // All of 0.0.0.0/8 means "this host on this network" (RFC 1122, section 3.2.1.3).
         boolean isUnspecified =
@@ -77,7 +72,8 @@ public final class AddressGuard {
         return isUnspecified
                 || address.isLoopbackAddress()
                 || address.isLinkLocalAddress()
-                || address.isMulticastAddress();
+                || address.isMulticastAddress()
+                || METADATA_SERVICES.contains(address);
     }
 
     /** Returns the IPv4 address that a connection to {@code ::ffff:a.b.c.d} reaches, and any other as it is. */
