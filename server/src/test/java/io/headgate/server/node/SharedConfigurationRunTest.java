@@ -202,7 +202,11 @@ class SharedConfigurationRunTest {
                                 + " [(]if permanent, run headgate nodes remove west-1[)]"));
         assertThat(run("nodes", "-o", "json").out()).contains("\"state\" : \"stopped\"");
         Run applied = run("apply", front("second").toString());
-        assertThat(applied.err()).as("nobody waits for it").isEqualTo("east-1 serves this revision\n");
+        // A warning precedes this if the site has meanwhile been drained for the loss of its only node.
+        assertThat(applied.err())
+                .as("apply does not wait for the stopped node")
+                .endsWith("east-1 serves this revision\n")
+                .doesNotContain("west-1");
 
         Edge again = start("west-1", folder.resolve("west-1.yaml"), west.port());
         again.command().await("ready:");
