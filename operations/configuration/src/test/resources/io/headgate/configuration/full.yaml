@@ -401,6 +401,8 @@ scaling:
     pool: api-next
     max-replicas: 10
     replica: { requests: 100 }
+    policy: forecast
+    behavior: { loss-budget: 0.1%, start-up: 3m, watermarks: { low: 50%, high: 80% }, resume-after: 1h }
     actuator:
       kubernetes:
         { namespace: shop, deployment: stock, service: stock, port: http, kubeconfig: cluster.yaml, context: eu }
@@ -433,3 +435,5 @@ scaling:
       prometheus: "http://127.0.0.1:9090"
       cpu: "sum(rate(dns_cpu_seconds[2m]))"
       token-file: prometheus.token
+      headers: { X-Scope-OrgID: team-a }
+    actuator: { kubernetes: { resource: { api-version: argoproj.io/v1alpha1, kind: Rollout, name: resolvers } } }

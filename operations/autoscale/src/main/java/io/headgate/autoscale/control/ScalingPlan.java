@@ -4,6 +4,7 @@ import io.headgate.autoscale.recommend.AllowedSizes;
 import io.headgate.autoscale.recommend.RecommenderSettings;
 import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.autoscale.recommend.ScalingTarget;
+import io.headgate.autoscale.recommend.Watermarks;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
@@ -146,21 +147,20 @@ public record ScalingPlan(
                         behavior.largeWindow(),
                         behavior.median(),
                         small.compareTo(LATENESS) < 0 ? small : LATENESS),
-                RecommenderSettings.DEFAULT.load(),
+                new Watermarks(
+                        behavior.watermarks().low(), behavior.watermarks().high()),
                 RecommenderSettings.DEFAULT.memory(),
                 new RecommenderSettings.Pace(behavior.evaluate(), behavior.coolDown(), Double.POSITIVE_INFINITY));
     }
 
-    /** The same as long as what is known of the load can be gone on with. */
+    /** A hash that is unchanged for as long as the stored history of the load stays valid. */
     String measure() {
-        return Integer.toHexString(
-                (settings().windows() + " " + config.replica() + config.metrics() + config.sizes()).hashCode());
+        return ScalingFingerprints.ofMeasurement(config, settings().windows());
     }
 
-    /** The same for the same settings, wherever they are written; another one for others. */
+    /** A hash of all settings, independent of where they are written. */
     String fingerprint() {
-        String text = config.toString().replace(config.source().toString(), "");
-        return Integer.toHexString(text.hashCode());
+        return ScalingFingerprints.ofSettings(config);
     }
 
     public static String shown(Duration duration) {

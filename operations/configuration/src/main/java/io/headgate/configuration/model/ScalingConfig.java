@@ -1,26 +1,31 @@
 package io.headgate.configuration.model;
 
+import io.headgate.configuration.yaml.ConfigKeyword;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.SourcePosition;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The autoscaling configuration of a pool at one site: the number or size of its replicas, and the actuator that
  * changes them.
  *
- * @param pool whose requests they serve
- * @param site where they are; null: the unnamed one, or wherever endpoints without a site are
- * @param least the fewest that there are, {@code 0..10000}; with 0 the pool sleeps while nobody wants anything
- * @param most of them, {@code 1..10000}
- * @param sizes that a replica may have, ascending, as multiples of {@code replica}; {@code least} and {@code most} are
- *     the first and the last of them. Empty: there get more replicas and not larger ones
- * @param reserve whether there are always enough for what comes from another site of the pool if that is lost
- * @param replica what each of them can do
- * @param metrics who knows what replicas use; null: whoever starts them
- * @param sleep how a pool sleeps and wakes; has a meaning for the wait of requests whenever there is no replica
+ * @param pool the pool whose requests the replicas serve
+ * @param site the site of the replicas; null for the unnamed site
+ * @param least the minimum number of replicas, {@code 0..10000}; with 0, an idle pool scales to zero
+ * @param most the maximum number of replicas, {@code 1..10000}
+ * @param sizes the allowed sizes of a replica, ascending, as multiples of {@code replica}; {@code least} and
+ *     {@code most} are the first and the last of them. Empty for horizontal scaling
+ * @param reserve whether to keep capacity for the load of another site of the pool, should that site fail
+ * @param replica the capacity of one replica
+ * @param metrics the source of the replicas' usage; null if the actuator reports it
+ * @param policy the algorithm that chooses the size
+ * @param sleep the scale-to-zero settings; its limits on waiting requests apply whenever there is no replica
  */
 public record ScalingConfig(
         SourcePosition source,
@@ -33,6 +38,7 @@ public record ScalingConfig(
         boolean reserve,
         Replica replica,
         @Nullable Metrics metrics,
+        Policy policy,
         Behavior behavior,
         ScaleToZero sleep,
         Actuator actuator) {
@@ -50,22 +56,41 @@ public record ScalingConfig(
         }
     }
 
-    /** Whether there may be no replica at all. */
+    /** Whether the pool may scale to zero. */
     public boolean maySleep() {
         return least == 0;
     }
 
-    /** Whether replicas get larger, and not more. */
+    /** Whether scaling is vertical: it changes the size of the replicas, not their number. */
     public boolean isResized() {
         return !sizes.isEmpty();
     }
 
+    /** The algorithm that chooses the size. */
+    public enum Policy implements ConfigKeyword {
+        /** Follows the peaks of a small and a large window. */
+        TWO_WINDOWS("two-windows"),
+        /** Scales ahead of a forecast of the load, with as much headroom as the loss budget requires. */
+        FORECAST("forecast");
+
+        private final String word;
+
+        Policy(String word) {
+            this.word = word;
+        }
+
+        @Override
+        public String word() {
+            return word;
+        }
+    }
+
     /**
-     * What one replica can do when all of it is in use. What is null is not looked at; one of them is there.
+     * The capacity of one replica at full utilisation. A null resource is ignored; at least one is set.
      *
-     * @param requests in progress at once, {@code 1..1000000}
-     * @param cores of processors
-     * @param bytes of memory
+     * @param requests concurrent requests, {@code 1..1000000}
+     * @param cores CPU cores
+     * @param bytes memory
      */
     public record Replica(
             @Nullable Integer requests,
@@ -81,16 +106,17 @@ public record ScalingConfig(
     }
 
     /**
-     * A Prometheus that knows what replicas use.
+     * A Prometheus server that reports the replicas' usage.
      *
      * @param address such as {@code http://prometheus:9090}
-     * @param cores an expression that gives the cores in use; null: nobody asks
-     * @param bytes likewise of memory
-     * @param label whose values tell replicas apart; null: an expression gives the sum of all
-     * @param interval how far its samples are apart: a value holds that long, then it is missing
-     * @param authority a file, or {@code system}; null: one that the machine trusts
-     * @param user whom to log in as, with {@code passwordFile}
-     * @param tokenFile instead of these
+     * @param cores the query for the cores in use; null if CPU is ignored
+     * @param bytes the query for the memory in use; null if memory is ignored
+     * @param label the label that identifies a replica; null if each query returns the sum of all replicas
+     * @param interval the scrape interval; an older value counts as missing
+     * @param authority the CA: a file, or {@code system}; null for the system's trust store
+     * @param user the user name for basic authentication, with {@code passwordFile}
+     * @param tokenFile a file with a bearer token, instead of basic authentication
+     * @param headers additional request headers, sorted by name; never credentials
      */
     public record Metrics(
             String address,
@@ -101,21 +127,40 @@ public record ScalingConfig(
             @Nullable String authority,
             @Nullable String user,
             @Nullable String passwordFile,
-            @Nullable String tokenFile) {
+            @Nullable String tokenFile,
+            Map<String, String> headers) {
         public static final DurationBounds INTERVAL = new DurationBounds(Duration.ofSeconds(1), Duration.ofMinutes(10));
         public static final Duration DEFAULT_INTERVAL = Duration.ofMinutes(1);
+
+        public Metrics {
+            headers = Collections.unmodifiableMap(new TreeMap<>(headers));
+        }
     }
 
     /**
-     * How fast sizes follow the load.
+     * The range of utilisation within which the two windows leave the size unchanged.
      *
-     * @param smallWindow says when fewer are enough
-     * @param largeWindow says how many were needed the last time that load rose; at least {@code smallWindow}
-     * @param median over which the load is smoothed; at most {@code smallWindow}
-     * @param evaluate how often both windows are looked at
-     * @param coolDown after a change, how long nothing gets smaller and refusals ask for no further replica
-     * @param drain how long replicas that are to stop keep the clients that they have
-     * @param ready how long new replicas may take until they serve
+     * @param low a fraction of the capacity, more than 0
+     * @param high a fraction of the capacity, more than {@code low} and at most 1
+     */
+    public record UtilisationBand(double low, double high) {
+        public static final UtilisationBand DEFAULT = new UtilisationBand(0.375, 0.75);
+    }
+
+    /**
+     * The tuning of the policy, and the timing of changes.
+     *
+     * @param smallWindow the window that decides when to scale down
+     * @param largeWindow the window that decides how far to scale up; at least {@code smallWindow}
+     * @param median the window of the moving median that smooths the load; at most {@code smallWindow}
+     * @param evaluate the interval between evaluations
+     * @param coolDown the time after a change without a scale-down, and without a further step for rejected requests
+     * @param drain how long a replica keeps serving its clients before it is stopped
+     * @param ready how long new replicas may take to become ready
+     * @param watermarks the watermarks of the two windows, for CPU and requests
+     * @param lossBudget the fraction of the load that may find no capacity under {@link Policy#FORECAST}
+     * @param startUp the time from a decision until new capacity serves, which {@link Policy#FORECAST} scales ahead by
+     * @param resumeAfter how long scaling stays paused after an external change of the size; null for no limit
      */
     public record Behavior(
             Duration smallWindow,
@@ -124,12 +169,22 @@ public record ScalingConfig(
             Duration evaluate,
             Duration coolDown,
             Duration drain,
-            Duration ready) {
+            Duration ready,
+            UtilisationBand watermarks,
+            double lossBudget,
+            Duration startUp,
+            @Nullable Duration resumeAfter) {
         public static final DurationBounds WINDOW = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(8));
         public static final DurationBounds EVALUATE = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
         public static final DurationBounds COOL_DOWN = new DurationBounds(Duration.ZERO, Duration.ofDays(1));
         public static final DurationBounds DRAIN = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
         public static final DurationBounds READY = new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(1));
+        public static final DurationBounds START_UP = new DurationBounds(Duration.ZERO, Duration.ofHours(6));
+        public static final DurationBounds RESUME_AFTER = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(8));
+
+        /** The default of {@code evaluate} under {@link Policy#FORECAST}, whose forecast changes every minute. */
+        public static final Duration FORECAST_EVALUATE = Duration.ofMinutes(1);
+
         public static final Behavior DEFAULT = new Behavior(
                 Duration.ofHours(3),
                 Duration.ofHours(30),
@@ -137,16 +192,20 @@ public record ScalingConfig(
                 Duration.ofMinutes(5),
                 Duration.ofMinutes(5),
                 Duration.ofSeconds(30),
-                Duration.ofMinutes(5));
+                Duration.ofMinutes(5),
+                UtilisationBand.DEFAULT,
+                /* lossBudget= */ 0.001,
+                Duration.ofMinutes(3),
+                /* resumeAfter= */ null);
     }
 
     /**
-     * How a pool without replicas treats requests.
+     * The scale-to-zero settings.
      *
-     * @param after how long nobody has to want anything before the last replica stops
+     * @param after how long the pool must be idle before its last replica stops
      * @param maxWait how long a request waits for a replica
      * @param maxWaiting how many requests may wait on a node
-     * @param probes paths by which others ask whether the pool is up: they neither wake it nor keep it awake
+     * @param probes paths of external health probes, which neither wake the pool nor keep it awake
      */
     public record ScaleToZero(Duration after, Duration maxWait, int maxWaiting, List<String> probes) {
         public static final DurationBounds AFTER = new DurationBounds(Duration.ofSeconds(5), Duration.ofDays(8));
@@ -161,13 +220,13 @@ public record ScalingConfig(
         }
     }
 
-    /** Who makes a pool as large as it should be. */
+    /** The component that starts, stops and resizes replicas. */
     public sealed interface Actuator {
-        /** Nobody: what would be done is only said. */
+        /** Changes nothing: decisions are only reported. */
         record Advise() implements Actuator {}
 
         /**
-         * A command of the user's, which is run for each change.
+         * A command that is run for each change.
          *
          * @param command the program and its arguments
          * @param timeout how long it may take
@@ -200,16 +259,17 @@ public record ScalingConfig(
         }
 
         /**
-         * A cluster of Kubernetes, which is told how many pods there are to be.
+         * A workload in a Kubernetes cluster.
          *
          * @param namespace null: that of the node's own pod, or of the kubeconfig
-         * @param isStatefulSet whether the workload is one, and no Deployment
-         * @param workload its name
-         * @param service whose endpoints are those of the pool; null: these are written down
-         * @param port of the service, by name; null if it has but one
-         * @param container whose size is changed; null where the number of pods is
-         * @param kubeconfig a file; null: the node runs in a pod, and has its rights
+         * @param isStatefulSet whether the workload is named by {@code stateful-set}
+         * @param workload the name of the workload
+         * @param service the Service whose endpoints are those of the pool; null if the pool lists its endpoints
+         * @param port the name of the Service's port; null if it has only one
+         * @param container the container to resize; null for horizontal scaling
+         * @param kubeconfig a file; null to use the service account of the node's pod
          * @param context the context of the kubeconfig; null for its current context
+         * @param resource the type of the workload; null if it is named by {@code deployment} or {@code stateful-set}
          */
         record Kubernetes(
                 @Nullable String namespace,
@@ -219,15 +279,24 @@ public record ScalingConfig(
                 @Nullable String port,
                 @Nullable String container,
                 @Nullable String kubeconfig,
-                @Nullable String context)
+                @Nullable String context,
+                @Nullable ScalableKind resource)
                 implements Actuator {}
 
-        /** Whether it says itself where replicas are, so that the pool may have no other endpoints. */
+        /**
+         * A type of Kubernetes resource that has a scale subresource.
+         *
+         * @param apiVersion such as {@code argoproj.io/v1alpha1}, or {@code v1} for the core group
+         * @param kind such as {@code Rollout}
+         */
+        record ScalableKind(String apiVersion, String kind) {}
+
+        /** Whether the actuator supplies the endpoints, so that the pool need not list any. */
         default boolean bringsEndpoints() {
             return this instanceof Local || (this instanceof Kubernetes cluster && cluster.service() != null);
         }
 
-        /** Whether it knows what replicas use of processors and memory. */
+        /** Whether the actuator reports the replicas' CPU and memory usage. */
         default boolean measuresReplicas() {
             return this instanceof Local || this instanceof Kubernetes;
         }

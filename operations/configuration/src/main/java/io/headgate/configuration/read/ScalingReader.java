@@ -4,8 +4,10 @@ import io.headgate.configuration.model.ScalingConfig;
 import io.headgate.configuration.model.ScalingConfig.Actuator;
 import io.headgate.configuration.model.ScalingConfig.Behavior;
 import io.headgate.configuration.model.ScalingConfig.Metrics;
+import io.headgate.configuration.model.ScalingConfig.Policy;
 import io.headgate.configuration.model.ScalingConfig.Replica;
 import io.headgate.configuration.model.ScalingConfig.ScaleToZero;
+import io.headgate.configuration.model.ScalingConfig.UtilisationBand;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextRule;
@@ -14,8 +16,13 @@ import io.headgate.configuration.yaml.YamlNode.ScalarKind;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +69,32 @@ final class ScalingReader {
     private static final TextRule USER =
             new TextRule(Pattern.compile("[^:\\p{Cntrl}]+"), 256, "a user name without a colon");
 
+    private static final TextRule API_VERSION = new TextRule(
+            Pattern.compile("([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[a-z]([-a-z0-9]*[a-z0-9])?"),
+            317,
+            "an API group and version, such as argoproj.io/v1alpha1");
+
+    private static final TextRule KIND =
+            new TextRule(Pattern.compile("[A-Z][A-Za-z0-9]*"), 63, "a kind, such as Rollout");
+
+    private static final Pattern PERCENTAGE = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,4})?%");
+
+    /** Credentials would show in the history and the diffs of the configuration. */
+    private static final Set<String> CREDENTIAL_HEADERS = Set.of("authorization", "proxy-authorization", "cookie");
+
+    /** Headers that the HTTP client sets, or that change how messages are framed or encoded. */
+    private static final Set<String> CLIENT_HEADERS = Set.of(
+            "accept",
+            "accept-encoding",
+            "connection",
+            "content-length",
+            "content-type",
+            "expect",
+            "host",
+            "te",
+            "transfer-encoding",
+            "upgrade");
+
     private ScalingReader() {}
 
     static @Nullable ScalingConfig read(Named entry) {
@@ -77,7 +110,8 @@ final class ScalingReader {
         boolean reserve = section.flag("reserve", /* otherwise= */ true);
         Replica replica = section.require("replica", value -> value.object(ScalingReader::replica));
         Metrics metrics = section.read("metrics", value -> value.object(ScalingReader::metrics));
-        Behavior behavior = section.object("behavior", ScalingReader::behavior);
+        Policy policy = section.word("policy", Policy.TWO_WINDOWS, Policy.values());
+        Behavior behavior = section.object("behavior", its -> behavior(its, policy));
         ScaleToZero sleep = section.object("sleep", ScalingReader::sleep);
         Actuator actuator = section.read("actuator", new Actuator.Advise(), ScalingReader::actuator);
         // Last: min-replicas would pass for a misspelt max-replicas before it was read.
@@ -111,12 +145,13 @@ final class ScalingReader {
                         reserve,
                         replica,
                         metrics,
+                        policy,
                         behavior,
                         sleep,
                         actuator);
     }
 
-    /** The watermarks are a factor of two apart: over a wider gap a change could be undone by the next. */
+    /** The default watermarks are a factor of two apart: over a wider gap a change could be undone by the next. */
     private static @Nullable List<Integer> sizes(YamlValue value) {
         String expected = "sizes in ascending order, each at most twice the one before, such as [1, 2, 4]";
         List<Integer> sizes = value.list(each -> each.integer(ScalingConfig.MOST));
@@ -132,7 +167,7 @@ final class ScalingReader {
         return sizes;
     }
 
-    /** Larger replicas do not answer to requests alone, and somebody has to make them larger. */
+    /** Vertical scaling needs CPU or memory usage, and an actuator that can resize replicas. */
     private static void checkResized(YamlSection section, boolean isResized, Actuator actuator) {
         if (!isResized) {
             if (actuator instanceof Actuator.Kubernetes cluster && cluster.container() != null) {
@@ -165,6 +200,7 @@ final class ScalingReader {
         String user = section.read("user", value -> value.text(USER));
         String passwordFile = section.read("password-file", value -> value.text(TextRule.FILE));
         String tokenFile = section.read("token-file", value -> value.text(TextRule.FILE));
+        Map<String, String> headers = section.read("headers", Map.of(), ScalingReader::headers);
         if (!section.has("cpu") && !section.has("memory")) {
             section.missingOneOf("cpu", "memory");
         }
@@ -177,7 +213,33 @@ final class ScalingReader {
         }
         return address == null
                 ? null
-                : new Metrics(address, cores, bytes, label, interval, authority, user, passwordFile, tokenFile);
+                : new Metrics(
+                        address, cores, bytes, label, interval, authority, user, passwordFile, tokenFile, headers);
+    }
+
+    private static Map<String, String> headers(YamlValue value) {
+        var headers = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+        for (Named header : value.named()) {
+            String name = header.name().toLowerCase(Locale.ROOT);
+            if (!TextRule.TOKEN.accepts(header.name())) {
+                header.refuseName(Kind.VALUE, "not a header name (expected: " + TextRule.TOKEN.expected() + ")");
+            } else if (CREDENTIAL_HEADERS.contains(name)) {
+                header.refuseName(
+                        Kind.VALUE,
+                        "credentials cannot be written in the configuration. Use token-file, or user and"
+                                + " password-file.");
+            } else if (CLIENT_HEADERS.contains(name)) {
+                header.refuseName(Kind.VALUE, "this header is managed by Headgate. Remove it.");
+            } else if (headers.containsKey(name)) {
+                header.refuseName(Kind.CONFLICT, "this header is already set; header names are case-insensitive");
+            } else {
+                String text = header.value().text(TextRule.FIELD_VALUE);
+                if (text != null) {
+                    headers.put(header.name(), text);
+                }
+            }
+        }
+        return headers;
     }
 
     private static @Nullable Replica replica(YamlSection section) {
@@ -212,7 +274,7 @@ final class ScalingReader {
                 : (Long) (Long.parseLong(text.substring(0, text.length() - 3)) << (text.endsWith("GiB") ? 30 : 20));
     }
 
-    private static Behavior behavior(YamlSection section) {
+    private static Behavior behavior(YamlSection section, Policy policy) {
         Behavior otherwise = Behavior.DEFAULT;
         Duration small = section.duration("small-window", otherwise.smallWindow(), Behavior.WINDOW);
         Duration large = section.duration("large-window", longer(small, otherwise.largeWindow()), Behavior.WINDOW);
@@ -224,14 +286,52 @@ final class ScalingReader {
         if (median.compareTo(small) > 0) {
             section.read("median", value -> value.wrong("at most small-window, " + DurationBounds.format(small)));
         }
+        if (policy != Policy.FORECAST) {
+            section.warn("loss-budget", "has no effect without policy: forecast");
+            section.warn("start-up", "has no effect without policy: forecast");
+        }
+        Duration evaluate = policy == Policy.FORECAST ? Behavior.FORECAST_EVALUATE : otherwise.evaluate();
         return new Behavior(
                 small,
                 longer(small, large),
                 shorter(small, median),
-                section.duration("evaluate", otherwise.evaluate(), Behavior.EVALUATE),
+                section.duration("evaluate", evaluate, Behavior.EVALUATE),
                 section.duration("cool-down", otherwise.coolDown(), Behavior.COOL_DOWN),
                 section.duration("drain", otherwise.drain(), Behavior.DRAIN),
-                section.duration("ready", otherwise.ready(), Behavior.READY));
+                section.duration("ready", otherwise.ready(), Behavior.READY),
+                section.read("watermarks", otherwise.watermarks(), value -> value.object(ScalingReader::watermarks)),
+                section.read("loss-budget", otherwise.lossBudget(), value -> fraction(value, "0.001", "10")),
+                section.duration("start-up", otherwise.startUp(), Behavior.START_UP),
+                section.read("resume-after", value -> value.duration(Behavior.RESUME_AFTER)));
+    }
+
+    private static @Nullable UtilisationBand watermarks(YamlSection section) {
+        Double low = section.require("low", value -> fraction(value, "1", "100"));
+        Double high = section.require("high", value -> fraction(value, "1", "100"));
+        if (low == null || high == null) {
+            return null;
+        }
+        if (low >= high) {
+            section.conflict("low", "must be less than high");
+            return null;
+        }
+        return new UtilisationBand(low, high);
+    }
+
+    /** Reads a percentage within inclusive bounds, and returns it as a fraction: {@code 37.5%} is 0.375. */
+    private static @Nullable Double fraction(YamlValue value, String minPercent, String maxPercent) {
+        String expected = "a percentage, " + minPercent + "%.." + maxPercent + "%";
+        if (!(value.node() instanceof Scalar scalar) || scalar.kind() != ScalarKind.TEXT) {
+            return value.wrongType(expected);
+        }
+        if (!PERCENTAGE.matcher(scalar.text()).matches()) {
+            return value.wrong(expected);
+        }
+        var percent = new BigDecimal(scalar.text().replace("%", ""));
+        if (percent.compareTo(new BigDecimal(minPercent)) < 0 || percent.compareTo(new BigDecimal(maxPercent)) > 0) {
+            return value.wrong(expected);
+        }
+        return percent.movePointLeft(2).doubleValue();
     }
 
     private static Duration longer(Duration one, Duration other) {
@@ -273,7 +373,7 @@ final class ScalingReader {
         });
     }
 
-    /** What decides has to be measured by somebody, and nobody is asked for what does not. */
+    /** A resource in {@code replica} needs a source of its usage, and a query needs its resource. */
     private static void checkMeasured(YamlSection section, String key, boolean isByActuator) {
         YamlValue replica = section.find("replica");
         YamlValue metrics = section.find("metrics");
@@ -294,6 +394,7 @@ final class ScalingReader {
         String namespace = section.read("namespace", value -> value.text(KUBERNETES_NAME));
         String deployment = section.read("deployment", value -> value.text(KUBERNETES_NAME));
         String statefulSet = section.read("stateful-set", value -> value.text(KUBERNETES_NAME));
+        NamedResource resource = section.read("resource", value -> value.object(ScalingReader::resource));
         String service = section.read("service", value -> value.text(KUBERNETES_NAME));
         String port = section.read("port", value -> value.text(KUBERNETES_NAME));
         String container = section.read("container", value -> value.text(KUBERNETES_NAME));
@@ -305,12 +406,31 @@ final class ScalingReader {
         if (service == null) {
             section.conflict("port", "requires service");
         }
-        boolean isNamed = section.exactlyOne("deployment", "stateful-set") != null;
-        String workload = deployment == null ? statefulSet : deployment;
+        boolean isNamed = section.exactlyOne("deployment", "stateful-set", "resource") != null;
+        String workload = resource != null ? resource.name() : deployment == null ? statefulSet : deployment;
         return !isNamed || workload == null
                 ? null
                 : new Actuator.Kubernetes(
-                        namespace, deployment == null, workload, service, port, container, kubeconfig, context);
+                        namespace,
+                        statefulSet != null,
+                        workload,
+                        service,
+                        port,
+                        container,
+                        kubeconfig,
+                        context,
+                        resource == null ? null : resource.type());
+    }
+
+    private record NamedResource(Actuator.ScalableKind type, String name) {}
+
+    private static @Nullable NamedResource resource(YamlSection section) {
+        String apiVersion = section.require("api-version", value -> value.text(API_VERSION));
+        String kind = section.require("kind", value -> value.text(KIND));
+        String name = section.require("name", value -> value.text(KUBERNETES_NAME));
+        return apiVersion == null || kind == null || name == null
+                ? null
+                : new NamedResource(new Actuator.ScalableKind(apiVersion, kind), name);
     }
 
     private static @Nullable Actuator exec(YamlSection section) {
