@@ -99,7 +99,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
             for (Path trace : traces) {
                 work.isAt(() -> String.format(
                         Locale.ROOT, "%s: replayed %.1f million service-minutes", trace, backtest.minutes() / 1e6));
-                backtest.read(trace);
+                backtest.read(trace, options.reader());
             }
             BacktestReport found = backtest.report();
             if (report != null) {
@@ -117,7 +117,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
     private BacktestOptions backtestOptions() {
         try {
             return new BacktestOptions(
-                    options.settings(), startUp, warmUp, step, lostPercent / 100, options.decimalMark());
+                    options.settings(), startUp, warmUp, step, lostPercent / 100);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -1,6 +1,7 @@
 package io.headgate.cli.scale;
 
 import io.headgate.autoscale.recommend.RecommenderSettings;
+import io.headgate.autoscale.trace.TraceReader;
 import io.headgate.cli.DurationConverter;
 import io.headgate.configuration.yaml.DurationBounds;
 import java.time.Duration;
@@ -69,9 +70,8 @@ public final class ScaleCommand implements Runnable {
                 description = "Large window, which decides how far to scale up (default: 30h).")
         private Duration large = RecommenderSettings.DEFAULT.windows().large();
 
-        @Nullable
-        Character decimalMark() {
-            return decimal == null ? null : decimal.mark;
+        TraceReader reader() {
+            return new TraceReader(decimal == null ? null : decimal.mark);
         }
 
         RecommenderSettings settings() {

@@ -80,7 +80,7 @@ final class ScaleRecommendCommand implements Callable<Integer> {
         ScalingTarget target = target();
         try {
             List<TraceRecommendation> advice =
-                    TraceRecommendation.of(trace, target, resource, options.settings(), size, options.decimalMark());
+                    TraceRecommendation.of(trace, target, resource, options.settings(), size, options.reader());
             print(advice);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {

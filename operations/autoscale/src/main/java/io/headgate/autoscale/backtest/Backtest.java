@@ -3,6 +3,10 @@ package io.headgate.autoscale.backtest;
 import io.headgate.autoscale.backtest.BacktestReport.Outcome;
 import io.headgate.autoscale.backtest.BacktestReport.Service;
 import io.headgate.autoscale.recommend.Minutes;
+import io.headgate.autoscale.trace.MinuteSink;
+import io.headgate.autoscale.trace.TraceException;
+import io.headgate.autoscale.trace.TraceReader;
+import io.headgate.autoscale.trace.TraceService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * thread, but for {@link #minutes}.
  */
 public final class Backtest {
-    /** Each has a state of some 50 KB, and a row in the report. */
-    static final int MOST_SERVICES = 20_000;
-
     /** Services whose load is kept for the report's pictures. */
     private static final int MOST_PLOTS = 12;
 
@@ -45,30 +46,30 @@ public final class Backtest {
         return minutes.get();
     }
 
+    /** Replays the services of a trace whose format needs no options. */
+    public void read(Path trace) throws IOException {
+        read(trace, TraceReader.DEFAULT);
+    }
+
     /**
      * Replays the services of a trace.
      *
      * @throws TraceException if it cannot be read, with the place
      */
-    public void read(Path trace) throws IOException {
-        TraceFormat format = TraceFormat.of(trace, options.decimal());
-        var players = new ArrayList<ServiceReplay>();
-        TraceReader.read(trace, format, name -> {
-            if (services.size() + players.size() == MOST_SERVICES) {
-                throw new IllegalArgumentException(
-                        trace + ": more than " + MOST_SERVICES + " services. Replay fewer services at a time.");
-            }
-            ServiceReplay player = player(name, format.everyMinutes(), players.size());
-            players.add(player);
-            return player.timeline;
-        });
-        players.forEach(this::judge);
+    public void read(Path trace, TraceReader reader) throws IOException {
+        reader.read(trace, service -> {
+                    if (services.size() + service.index() == TraceReader.MOST_SERVICES) {
+                        throw new IllegalArgumentException(trace + ": more than " + TraceReader.MOST_SERVICES
+                                + " services. Replay fewer services at a time.");
+                    }
+                    return new ServiceReplay(service);
+                })
+                .forEach(this::judge);
     }
 
     private void judge(ServiceReplay player) {
-        player.timeline.end();
         PolicyComparison contest = player.contest;
-        services.add(contest.service(player.name, player.everyMinutes));
+        services.add(contest.service(player.service.name(), player.service.everyMinutes()));
         if (contest.problem() != null) {
             return;
         }
@@ -126,24 +127,24 @@ public final class Backtest {
                         .toList());
     }
 
-    private ServiceReplay player(String name, int everyMinutes, int others) {
-        var contest = new PolicyComparison(options);
-        PlotRecorder recording = recordings.size() + others < MOST_PLOTS ? new PlotRecorder(name) : null;
-        var timeline = new TraceResampler(everyMinutes, (first, demand, count) -> {
+    /** A service while its trace is read. */
+    private final class ServiceReplay implements MinuteSink {
+        private final TraceService service;
+        private final PolicyComparison contest = new PolicyComparison(options);
+        private final @Nullable PlotRecorder recording;
+
+        ServiceReplay(TraceService service) {
+            this.service = service;
+            recording = recordings.size() + service.index() < MOST_PLOTS ? new PlotRecorder(service.name()) : null;
+        }
+
+        @Override
+        public void read(long first, double[] demand, int count) {
             contest.read(first, demand, count);
             if (recording != null) {
                 recording.read(first, demand, count);
             }
             minutes.addAndGet(count);
-        });
-        return new ServiceReplay(name, everyMinutes, contest, timeline, recording);
+        }
     }
-
-    /** A service while its trace is read. */
-    private record ServiceReplay(
-            String name,
-            int everyMinutes,
-            PolicyComparison contest,
-            TraceResampler timeline,
-            @Nullable PlotRecorder recording) {}
 }

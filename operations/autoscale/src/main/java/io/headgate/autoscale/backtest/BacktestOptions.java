@@ -13,20 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param step what the smallest step of size can bear, in the trace's unit; null for a twentieth of the greatest demand
  *     of the warm-up
  * @param mostLost the part of the load that may find no capacity: what the ways are compared at
- * @param decimal the mark before a fraction; null to find out
  */
 public record BacktestOptions(
-        RecommenderSettings settings,
-        Duration startUp,
-        Duration warmUp,
-        @Nullable Double step,
-        double mostLost,
-        @Nullable Character decimal) {
+        RecommenderSettings settings, Duration startUp, Duration warmUp, @Nullable Double step, double mostLost) {
     private static final Duration LONGEST_START = Duration.ofHours(6);
     private static final Duration LONGEST_WARM_UP = Duration.ofDays(8);
 
     public static final BacktestOptions DEFAULT = new BacktestOptions(
-            RecommenderSettings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001, null);
+            RecommenderSettings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001);
 
     public BacktestOptions {
         RecommenderSettings.check("start-up time", startUp, Duration.ZERO, LONGEST_START);

@@ -2,6 +2,7 @@ package io.headgate.autoscale.backtest;
 
 import io.headgate.autoscale.backtest.BacktestReport.Line;
 import io.headgate.autoscale.backtest.BacktestReport.Plot;
+import io.headgate.autoscale.trace.MinuteSink;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Map;
  * Retains the load of one service during a backtest, so that the best settings can be plotted afterwards. Confined to
  * its owner.
  */
-final class PlotRecorder implements TraceResampler.Reader {
+final class PlotRecorder implements MinuteSink {
     /** Values along a picture, more than anybody can tell apart. */
     private static final int MOST_VALUES = 700;
 

@@ -5,6 +5,7 @@ import io.headgate.autoscale.recommend.AllowedSizes;
 import io.headgate.autoscale.recommend.Minutes;
 import io.headgate.autoscale.recommend.MonotonicQueue;
 import io.headgate.autoscale.recommend.RecommenderSettings;
+import io.headgate.autoscale.trace.MinuteSink;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Simulates all autoscaling policies, with all their settings, on one service in a single pass. Memory use does not
  * grow with the length of the trace. Confined to its owner.
  */
-final class PolicyComparison implements TraceResampler.Reader {
+final class PolicyComparison implements MinuteSink {
     /** As many steps has the greatest demand of the warm-up, if nobody says how large a step is. */
     private static final double STEPS = 20;
 
@@ -102,8 +103,8 @@ final class PolicyComparison implements TraceResampler.Reader {
 
     /** Those from {@code from} to before {@code to}, of which {@code amounts[0]} is of the minute {@code at}. */
     private void play(long at, double[] amounts, int from, int to) {
-        for (int next = from; next < to; next += TraceResampler.CHUNK) {
-            int end = Math.min(to, next + TraceResampler.CHUNK);
+        for (int next = from; next < to; next += CHUNK) {
+            int end = Math.min(to, next + CHUNK);
             play(DemandChunk.of(at + next, amounts, next, end, step, peaks));
         }
     }

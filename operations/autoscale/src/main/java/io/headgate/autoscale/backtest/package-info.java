@@ -4,8 +4,7 @@
  * <ul>
  *   <li>{@code Backtest} is the entry point. It produces a {@code BacktestReport}, which {@code BacktestPage} renders
  *       as HTML. {@code TraceRecommendation} instead gives a single recommendation for the end of a trace.
- *   <li>Traces are CSV files. {@code TraceFormat} detects their columns, {@code TraceReader} parses them, and
- *       {@code TraceResampler} converts the samples to one value per minute.
+ *   <li>The package {@code trace} reads the files.
  *   <li>{@code PolicyKind} lists the policies: Headgate's recommender, Kubernetes' HPA and VPA, Google's Autopilot and
  *       a static size. Each is a {@code SimulatedPolicy}, which {@code PolicyComparison} runs with many settings at
  *       once.

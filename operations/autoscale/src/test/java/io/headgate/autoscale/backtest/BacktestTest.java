@@ -78,7 +78,7 @@ final class BacktestTest {
         IntToDoubleFunction step = minute -> minute < 2.5 * DAY ? 10 : 40;
         for (int minutes : new int[] {0, 7, 60}) {
             var options = new BacktestOptions(
-                    RecommenderSettings.DEFAULT, Duration.ofMinutes(minutes), Duration.ofHours(30), 1.0, 0.5, null);
+                    RecommenderSettings.DEFAULT, Duration.ofMinutes(minutes), Duration.ofHours(30), 1.0, 0.5);
             Outcome hpa = replay(options, 4, step).all().stream()
                     .filter(outcome -> outcome.setting().equals("target 50%"))
                     .findFirst()

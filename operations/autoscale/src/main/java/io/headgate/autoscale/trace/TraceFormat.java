@@ -1,4 +1,4 @@
-package io.headgate.autoscale.backtest;
+package io.headgate.autoscale.trace;
 
 import io.headgate.autoscale.recommend.Minutes;
 import java.io.IOException;
@@ -38,7 +38,7 @@ record TraceFormat(
     private static final int ROWS = 1_000;
 
     /** Where rows are in the order of time, a service comes again only after all others. */
-    private static final int MOST_ROWS = 2 * Backtest.MOST_SERVICES;
+    private static final int MOST_ROWS = 2 * TraceReader.MOST_SERVICES;
 
     /** As {@code headgate scale record} writes them. A service may be called 7, or none. */
     private static final List<String> RECORDED = List.of("time", "service", "value");

@@ -1,4 +1,4 @@
-package io.headgate.autoscale.backtest;
+package io.headgate.autoscale.trace;
 
 import java.util.Locale;
 import java.util.Set;

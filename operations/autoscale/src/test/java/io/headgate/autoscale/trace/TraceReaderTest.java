@@ -1,4 +1,4 @@
-package io.headgate.autoscale.backtest;
+package io.headgate.autoscale.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +32,7 @@ final class TraceReaderTest {
         Map<String, List<Double>> services = new LinkedHashMap<>();
         var timelines = new ArrayList<TraceResampler>();
         TraceFormat format = TraceFormat.of(file, null);
-        TraceReader.read(file, format, name -> {
+        CsvSamples.read(file, format, name -> {
             var minutes = new ArrayList<Double>();
             services.put(name, minutes);
             var timeline = new TraceResampler(format.everyMinutes(), (_, demand, count) -> {

@@ -1,4 +1,4 @@
-package io.headgate.autoscale.backtest;
+package io.headgate.autoscale.trace;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a CSV load trace row by row and passes each value to the {@link TraceResampler} of its service. It retains no
  * rows. Confined to its owner.
  */
-final class TraceReader {
+final class CsvSamples {
     private final String file;
     private final TraceFormat format;
     private final Function<String, TraceResampler> timelines;
@@ -24,7 +24,7 @@ final class TraceReader {
 
     private final TraceTimeParser time = new TraceTimeParser();
 
-    private TraceReader(String file, TraceFormat format, Function<String, TraceResampler> timelines) {
+    private CsvSamples(String file, TraceFormat format, Function<String, TraceResampler> timelines) {
         this.file = file;
         this.format = format;
         this.timelines = timelines;
@@ -49,7 +49,7 @@ final class TraceReader {
     /** @param timelines makes the one of a service that was not seen yet */
     static void read(Path path, TraceFormat format, Function<String, TraceResampler> timelines) throws IOException {
         String name = String.valueOf(path.getFileName()).replaceFirst("\\.[A-Za-z]{1,4}$", "");
-        var reader = new TraceReader(name, format, timelines);
+        var reader = new CsvSamples(name, format, timelines);
         try (CsvReader rows = CsvReader.open(path)) {
             while (rows.next()) {
                 if (rows.line() >= format.firstLine()) {

@@ -1,4 +1,4 @@
-package io.headgate.autoscale.backtest;
+package io.headgate.autoscale.trace;
 
 import java.io.IOException;
 import java.io.Serial;

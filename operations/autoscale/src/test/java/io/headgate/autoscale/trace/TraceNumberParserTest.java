@@ -1,4 +1,4 @@
-package io.headgate.autoscale.backtest;
+package io.headgate.autoscale.trace;
 
 import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.longs;

@@ -1,4 +1,4 @@
-package io.headgate.autoscale.backtest;
+package io.headgate.autoscale.trace;
 
 import io.headgate.autoscale.recommend.Minutes;
 
@@ -7,25 +7,12 @@ import io.headgate.autoscale.recommend.Minutes;
  * unless the gap is much longer than the sampling interval; the minutes of such a gap are NaN. Confined to its owner.
  */
 final class TraceResampler {
-    /** Minutes that are given on at once: the state of a service then stays in the processor's cache. */
-    static final int CHUNK = 24 * 60;
-
     /** A year that was mistyped must not become a million minutes. */
     private static final int LONGEST_GAP = 366 * 24 * 60;
 
-    /** Takes the minutes. */
-    interface Reader {
-        /**
-         * Takes some.
-         *
-         * @param demand of {@code count} minutes from {@code first} on; NaN where it is not known
-         */
-        void read(long first, double[] demand, int count);
-    }
-
     private final int everyMinutes;
-    private final Reader reader;
-    private final double[] demand = new double[CHUNK];
+    private final MinuteSink sink;
+    private final double[] demand = new double[MinuteSink.CHUNK];
 
     /** The minute of {@code demand[0]}. */
     private long first;
@@ -40,9 +27,9 @@ final class TraceResampler {
     private long lastMillis = Long.MIN_VALUE;
 
     /** @param everyMinutes samples are apart, most of the time */
-    TraceResampler(int everyMinutes, Reader reader) {
+    TraceResampler(int everyMinutes, MinuteSink sink) {
         this.everyMinutes = everyMinutes;
-        this.reader = reader;
+        this.sink = sink;
     }
 
     /**
@@ -83,13 +70,13 @@ final class TraceResampler {
 
     private void put(double amount) {
         demand[count++] = amount;
-        if (count == CHUNK) {
+        if (count == MinuteSink.CHUNK) {
             flush();
         }
     }
 
     private void flush() {
-        reader.read(first, demand, count);
+        sink.read(first, demand, count);
         first += count;
         count = 0;
     }
