@@ -116,8 +116,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
 
     private BacktestOptions backtestOptions() {
         try {
-            return new BacktestOptions(
-                    options.settings(), startUp, warmUp, step, lostPercent / 100);
+            return new BacktestOptions(options.settings(), startUp, warmUp, step, lostPercent / 100);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -15,12 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param mostLost the part of the load that may find no capacity: what the ways are compared at
  */
 public record BacktestOptions(
-        RecommenderSettings settings, Duration startUp, Duration warmUp, @Nullable Double step, double mostLost) {
+        RecommenderSettings settings,
+        Duration startUp,
+        Duration warmUp,
+        @Nullable Double step,
+        double mostLost) {
     private static final Duration LONGEST_START = Duration.ofHours(6);
     private static final Duration LONGEST_WARM_UP = Duration.ofDays(8);
 
-    public static final BacktestOptions DEFAULT = new BacktestOptions(
-            RecommenderSettings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001);
+    public static final BacktestOptions DEFAULT =
+            new BacktestOptions(RecommenderSettings.DEFAULT, Duration.ofMinutes(3), Duration.ofHours(30), null, 0.001);
 
     public BacktestOptions {
         RecommenderSettings.check("start-up time", startUp, Duration.ZERO, LONGEST_START);

@@ -2,7 +2,9 @@ package io.headgate.autoscale.backtest;
 
 import io.headgate.autoscale.backtest.BacktestReport.Line;
 import io.headgate.autoscale.backtest.BacktestReport.Plot;
+import io.headgate.autoscale.recommend.Minutes;
 import io.headgate.autoscale.trace.MinuteSink;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,11 +15,14 @@ import java.util.Map;
  * its owner.
  */
 final class PlotRecorder implements MinuteSink {
-    /** Values along a picture, more than anybody can tell apart. */
-    private static final int MOST_VALUES = 700;
+    /** The number of intervals in a plot: about one per pixel. */
+    private static final int MAX_INTERVALS = 700;
 
-    /** Longer traces are drawn without their end. */
-    private static final int MOST_MINUTES = 92 * 24 * 60;
+    /** Longer traces are plotted without their end. */
+    private static final int MAX_MINUTES = 92 * 24 * 60;
+
+    /** How often the sizes are sampled within an interval. No policy scales down sooner after it has scaled up. */
+    private static final int SAMPLE_MINUTES = 5;
 
     private final String name;
     private long first = Long.MIN_VALUE;
@@ -31,7 +36,7 @@ final class PlotRecorder implements MinuteSink {
     @Override
     public void read(long at, double[] demand, int more) {
         first = first == Long.MIN_VALUE ? at : first;
-        int taken = Math.min(more, MOST_MINUTES - count);
+        int taken = Math.min(more, MAX_MINUTES - count);
         if (count + taken > load.length) {
             load = Arrays.copyOf(load, Math.max(2 * load.length, count + taken));
         }
@@ -39,24 +44,36 @@ final class PlotRecorder implements MinuteSink {
         count += taken;
     }
 
-    /** Replays it, and looks at the sizes of these settings. */
+    /** Replays the load, and records the sizes that one setting of each policy chooses. */
     Plot plot(BacktestOptions options, Map<PolicyKind, Integer> settings) {
-        int every = Math.ceilDiv(count, MOST_VALUES);
-        var contest = new PolicyComparison(options);
-        var greatest = new ArrayList<Double>();
-        var lines = new ArrayList<Line>();
-        settings.keySet().forEach(way -> lines.add(new Line(way.toString(), new ArrayList<>())));
+        int every = Math.ceilDiv(count, MAX_INTERVALS);
+        var comparison = new PolicyComparison(options);
+        List<PolicyKind> policies = List.copyOf(settings.keySet());
+        List<Line> lines = policies.stream()
+                .map(policy -> new Line(policy.toString(), new ArrayList<>(), new ArrayList<>()))
+                .toList();
+        int[] chosen = settings.values().stream().mapToInt(Integer::intValue).toArray();
+        var peakLoads = new ArrayList<Double>();
         for (int from = 0; from < count; from += every) {
-            double[] part = Arrays.copyOfRange(load, from, Math.min(from + every, count));
-            contest.read(first + from, part, part.length);
-            greatest.add(Arrays.stream(part).filter(each -> each >= 0).max().orElse(Double.NaN));
-            int line = 0;
-            for (Map.Entry<PolicyKind, Integer> each : settings.entrySet()) {
-                lines.get(line++).sizes().add(contest.size(each.getKey(), each.getValue()));
+            int to = Math.min(from + every, count);
+            double[] peakSizes = new double[policies.size()];
+            for (int at = from; at < to; at += SAMPLE_MINUTES) {
+                double[] part = Arrays.copyOfRange(load, at, Math.min(at + SAMPLE_MINUTES, to));
+                comparison.read(first + at, part, part.length);
+                Arrays.setAll(peakSizes, i -> Math.max(peakSizes[i], comparison.size(policies.get(i), chosen[i])));
             }
+            for (int i = 0; i < policies.size(); i++) {
+                lines.get(i).sizes().add(comparison.size(policies.get(i), chosen[i]));
+                lines.get(i).peakSizes().add(peakSizes[i]);
+            }
+            peakLoads.add(Arrays.stream(load, from, to)
+                    .filter(each -> each >= 0)
+                    .max()
+                    .orElse(Double.NaN));
         }
         List<Double> steps =
-                greatest.stream().map(each -> each / contest.step()).toList();
-        return new Plot(name, every, steps, lines);
+                peakLoads.stream().map(each -> each / comparison.step()).toList();
+        String start = Instant.ofEpochMilli(first * Minutes.MILLIS).toString();
+        return new Plot(name, every, steps, lines, start);
     }
 }
