@@ -30,6 +30,11 @@ public interface Actuator extends AutoCloseable {
     @Nullable
     Integer found();
 
+    /** Returns why {@link #found} is still null, such as a rejected kubeconfig; null if unknown. Must not block. */
+    default @Nullable String problem() {
+        return null;
+    }
+
     /** What replicas use of processors and memory; null if nobody knows. */
     default @Nullable UsageSource usage() {
         return null;

@@ -41,6 +41,9 @@ public final class ScalingStateMachine {
         if (standing instanceof ActuationStatus.Contested(var by, var _) && last.stage() != Stage.STOPPED) {
             return last.at(Stage.STOPPED, nowMillis).by(plan).failing(by);
         }
+        if (standing instanceof ActuationStatus.ScaledExternally(var how, var _) && last.stage() != Stage.STOPPED) {
+            return last.at(Stage.STOPPED, nowMillis).by(plan).failing(how);
+        }
         return switch (last.stage()) {
             case SETTLED -> settled(last, need, plan, node, nowMillis);
             case GROWING -> growing(last, standing, plan, nowMillis);
@@ -57,9 +60,10 @@ public final class ScalingStateMachine {
             return need.notice();
         }
         return switch (standing) {
-            case ActuationStatus.Working(var obstacle) -> obstacle.isEmpty() ? null : obstacle;
-            case ActuationStatus.Failed(var why) -> why;
-            case ActuationStatus.Done _, ActuationStatus.Contested _ -> null;
+            case ActuationStatus.Working(var obstacle, var _) -> obstacle.isEmpty() ? null : obstacle;
+            case ActuationStatus.Failed(var why, var _) -> why;
+            case ActuationStatus.Done(var problem) -> problem.isEmpty() ? null : problem;
+            case ActuationStatus.Contested _, ActuationStatus.ScaledExternally _ -> null;
         };
     }
 
@@ -69,7 +73,11 @@ public final class ScalingStateMachine {
         if (standing instanceof ActuationStatus.Working) {
             return last;
         }
-        int size = standing instanceof ActuationStatus.Contested(var _, var found) ? found : last.size();
+        int size = switch (standing) {
+            case ActuationStatus.Contested(var _, var found) -> found;
+            case ActuationStatus.ScaledExternally(var _, var found) -> found;
+            case ActuationStatus.Working _, ActuationStatus.Done _, ActuationStatus.Failed _ -> last.size();
+        };
         return last.next(size, Stage.SETTLED, new RequiredSize(size, "initial size"), nowMillis)
                 .by(plan)
                 .failing(null);
@@ -132,11 +140,11 @@ public final class ScalingStateMachine {
             ScalingDecision last, ActuationStatus standing, String late, ScalingPlan plan, long nowMillis) {
         Duration ready = plan.config().behavior().ready();
         return switch (standing) {
-            case ActuationStatus.Failed(var why) -> why;
-            case ActuationStatus.Working(var obstacle)
+            case ActuationStatus.Failed(var why, var _) -> why;
+            case ActuationStatus.Working(var obstacle, var _)
             when nowMillis - last.sinceMillis() >= ready.toMillis() ->
                 late + " within " + ScalingPlan.shown(ready) + (obstacle.isEmpty() ? "" : ": " + obstacle);
-            case ActuationStatus.Working _, ActuationStatus.Done _, ActuationStatus.Contested _ -> null;
+            case ActuationStatus.Working _, ActuationStatus.Done _, ActuationStatus.Contested _, ActuationStatus.ScaledExternally _ -> null;
         };
     }
 

@@ -102,7 +102,7 @@ class KubernetesActuatorTest {
                 && order.stage() == ScalingDecision.Stage.SETTLED
                 && order.size() == 5);
         cluster.isAway = true;
-        await(() -> follow(3) instanceof ActuationStatus.Working(var why) && why.contains("503"));
+        await(() -> follow(3) instanceof ActuationStatus.Working(var why, var _) && why.contains("503"));
         for (int looks = 0; looks < 6; looks++) {
             nowMillis += Duration.ofMinutes(6).toMillis();
             follow(3);
