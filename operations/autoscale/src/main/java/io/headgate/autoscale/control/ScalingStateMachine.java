@@ -144,7 +144,10 @@ public final class ScalingStateMachine {
             case ActuationStatus.Working(var obstacle, var _)
             when nowMillis - last.sinceMillis() >= ready.toMillis() ->
                 late + " within " + ScalingPlan.shown(ready) + (obstacle.isEmpty() ? "" : ": " + obstacle);
-            case ActuationStatus.Working _, ActuationStatus.Done _, ActuationStatus.Contested _, ActuationStatus.ScaledExternally _ -> null;
+            case ActuationStatus.Working _,
+                    ActuationStatus.Done _,
+                    ActuationStatus.Contested _,
+                    ActuationStatus.ScaledExternally _ -> null;
         };
     }
 
