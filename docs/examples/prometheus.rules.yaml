@@ -103,6 +103,15 @@ groups:
           summary: "{{ $labels.instance }} cannot read or write managed certificates"
           do: "Run headgate status for the reason."
 
+      - alert: HeadgateScalingBlocked
+        expr: >-
+          max by (job, scaling) (headgate_scaling_blocked{cause=~"paused|competing-autoscaler|backoff|actuator"}) == 1
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Autoscaling of {{ $labels.scaling }} is paused or failing"
+          do: "Run headgate status for the cause. After an external change, run headgate scale resume."
+
       # Nodes keep serving without the store, but receive no configuration changes.
       - alert: HeadgateStoreOutOfReach
         expr: headgate_config_store_up == 0

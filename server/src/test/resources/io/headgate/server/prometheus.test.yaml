@@ -86,3 +86,14 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="HeadgateMemberBehind",instance="c"}', value: 1 }]
+
+  - name: paused autoscaling fires, and a manual override does not
+    interval: 1m
+    input_series:
+      - { series: 'headgate_scaling_blocked{job="headgate",scaling="api",cause="paused"}', values: 1x30 }
+      - { series: 'headgate_scaling_blocked{job="headgate",scaling="web",cause="paused"}', values: 0x30 }
+      - { series: 'headgate_scaling_blocked{job="headgate",scaling="web",cause="override"}', values: 1x30 }
+    promql_expr_test:
+      - expr: count by (alertname, scaling) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{ labels: '{alertname="HeadgateScalingBlocked",scaling="api"}', value: 1 }]

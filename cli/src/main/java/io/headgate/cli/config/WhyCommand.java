@@ -1,7 +1,10 @@
 package io.headgate.cli.config;
 
+import io.headgate.autoscale.control.ScalingBlocker;
 import io.headgate.autoscale.control.ScalingController;
 import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingDiagnosis;
+import io.headgate.autoscale.control.ScalingSnapshot;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.objects.ConfigDiff;
@@ -10,6 +13,7 @@ import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigEditor.Change;
 import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.store.Store;
 import io.headgate.telemetry.DisplayText;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -58,18 +62,25 @@ public final class WhyCommand implements Callable<Integer> {
                         .append('\n');
                 text.append(ConfigDiff.text(List.of(change.difference())));
             }
-            ScalingDecision size = id.kind().equals(ObjectKind.SCALING.key())
-                    ? ScalingController.orders(store).get(id.name())
-                    : null;
-            client.print(size == null ? text.toString() : sizes(size) + text, changes);
+            String scaling = id.kind().equals(ObjectKind.SCALING.key()) ? scaling(store, id.name()) : "";
+            client.print(scaling + text, changes);
             return CommandLine.ExitCode.OK;
         });
     }
 
-    /** How the load has changed what there is, newest first. */
-    private static String sizes(ScalingDecision order) {
-        var text = new StringBuilder(
-                        DisplayText.text(order.size() + " replicas, " + order.state() + ": " + order.words()))
+    /** Describes a target's size, what keeps it from following the load, and its changes, newest first. */
+    private static String scaling(Store store, String target) {
+        ScalingSnapshot stored = ScalingController.read(store);
+        ScalingBlocker outage = ScalingController.hasLeader(store)
+                ? null
+                : ScalingBlocker.of(ScalingBlocker.Cause.NO_LEADER, "no node is running the autoscaler");
+        List<ScalingBlocker> blockers = ScalingDiagnosis.of(target, stored, outage);
+        ScalingDecision order = stored.order(target);
+        if (order == null) {
+            return DisplayText.text("size unknown: " + ScalingBlocker.describe(blockers)) + "\n\n";
+        }
+        String why = blockers.isEmpty() ? order.why() : ScalingBlocker.describe(blockers);
+        var text = new StringBuilder(DisplayText.text(order.size() + " replicas, " + order.state() + ": " + why))
                 .append('\n');
         for (ScalingDecision.Past past : order.past()) {
             text.append(DisplayText.text(Instant.ofEpochMilli(past.atMillis()).truncatedTo(ChronoUnit.SECONDS) + ", "

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
             ScaleRecommendCommand.class,
             ScaleRecordCommand.class,
             ScaleSetCommand.class,
-            ScaleReleaseCommand.class
+            ScaleReleaseCommand.class,
+            ScaleResumeCommand.class
         },
         mixinStandardHelpOptions = true)
 public final class ScaleCommand implements Runnable {

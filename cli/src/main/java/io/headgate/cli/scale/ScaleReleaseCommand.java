@@ -58,7 +58,7 @@ final class ScaleReleaseCommand implements Callable<Integer> {
         }
     }
 
-    private static String refusal(AdminClient.Reply reply) throws IOException {
+    static String refusal(AdminClient.Reply reply) throws IOException {
         return reply.told(
                 AdminServer.Refusal.class,
                 refused -> refused.error()

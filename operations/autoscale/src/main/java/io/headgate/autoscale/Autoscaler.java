@@ -16,8 +16,12 @@ import io.headgate.autoscale.control.ConfiguredPrometheusSource;
 import io.headgate.autoscale.control.ManualOverride;
 import io.headgate.autoscale.control.PoolLoad;
 import io.headgate.autoscale.control.ReplicaEndpoint;
+import io.headgate.autoscale.control.ResumeRequest;
+import io.headgate.autoscale.control.ScalingBlocker;
+import io.headgate.autoscale.control.ScalingBlocker.Cause;
 import io.headgate.autoscale.control.ScalingController;
 import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingDiagnosis;
 import io.headgate.autoscale.control.ScalingKeys;
 import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.autoscale.control.ScalingSnapshot;
@@ -46,11 +50,13 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -68,6 +74,14 @@ public final class Autoscaler implements AutoCloseable {
     private static final Duration FLEET_GRACE = Duration.ofSeconds(5);
 
     private static final Duration LONE_GRACE = Duration.ofMillis(50);
+
+    /** A node reads the store every two seconds. After this long without success, the status reports it. */
+    private static final Duration STORE_SILENCE = Duration.ofSeconds(10);
+
+    /** How long {@link #resume} waits for the leader, which usually needs a fraction of a second. */
+    private static final Duration RESUME_WAIT = Duration.ofSeconds(4);
+
+    private static final Duration RESUME_POLL = Duration.ofMillis(100);
 
     private final Environment around;
     private final InstantSource clock = InstantSource.system();
@@ -93,6 +107,9 @@ public final class Autoscaler implements AutoCloseable {
     private boolean waits;
 
     private volatile boolean isEnding;
+
+    /** When the control loop last read the store, or when it got its first target. */
+    private volatile long readNanos;
 
     /** Whose pools are served, and whose were before the last change. Confined to the configuration's thread. */
     private @Nullable Configuration served;
@@ -243,6 +260,9 @@ public final class Autoscaler implements AutoCloseable {
     /** It is in force, all of it. */
     public void adopt(Configuration now) {
         List<ScalingPlan> next = pools.plans(now);
+        if (plans.isEmpty()) {
+            readNanos = System.nanoTime();
+        }
         if (!plans.equals(next)) {
             plans = next;
             clusters.follow(plans.stream()
@@ -388,9 +408,24 @@ public final class Autoscaler implements AutoCloseable {
         @Override
         public void hear(
                 Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {
-            if (pools.hear(new ScalingSnapshot(orders, Map.of(), replicas))) {
+            readNanos = System.nanoTime();
+            doors.pause(poolsPausedAtZero(orders));
+            if (pools.hear(new ScalingSnapshot(orders, replicas))) {
                 around.changed().run();
             }
+        }
+
+        /** A request can still wake a pool as long as one of its targets is not paused. */
+        private Set<String> poolsPausedAtZero(Map<String, ScalingDecision> orders) {
+            Set<String> paused = new HashSet<>();
+            Set<String> others = new HashSet<>();
+            for (ScalingPlan plan : plans) {
+                ScalingDecision order = orders.get(plan.name());
+                (order != null && order.isPausedAt(0) ? paused : others)
+                        .add(plan.config().pool());
+            }
+            paused.removeAll(others);
+            return paused;
         }
 
         @Override
@@ -423,12 +458,22 @@ public final class Autoscaler implements AutoCloseable {
 
     /** What there is to see, in the order of the configuration. */
     public List<ScalingStatus> rows() {
-        return plans.stream()
+        List<ScalingPlan> all = plans;
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        ScalingSnapshot stored = loop.snapshot();
+        boolean isCutOff = around.store() != null && System.nanoTime() - readNanos >= STORE_SILENCE.toNanos();
+        ScalingBlocker outage = isCutOff
+                ? ScalingBlocker.of(Cause.NO_QUORUM, "the store is unreachable from this node, or has no quorum")
+                : null;
+        return all.stream()
                 .map(plan -> new ScalingStatus(
                         plan,
-                        pools.order(plan.name()),
+                        stored.order(plan.name()),
                         doors.serving(plan.config().pool(), plan.config().site()),
-                        demand.use(plan.config().pool())))
+                        demand.use(plan.config().pool()),
+                        ScalingDiagnosis.of(plan.name(), stored, outage)))
                 .toList();
     }
 
@@ -454,6 +499,54 @@ public final class Autoscaler implements AutoCloseable {
         write(store -> ScalingController.want(store, plan.name(), null));
         return new Wanted(plan.name(), null, null);
     }
+
+    /**
+     * Resumes a paused target from its current size, and waits briefly for the leader's result. It has no effect on a
+     * target that is not paused.
+     *
+     * @param name of the target, or of a pool that no other target scales
+     * @param by the author
+     * @throws IllegalArgumentException if there is no such target, or another autoscaler manages it
+     * @throws IOException if the store cannot be reached
+     */
+    public Resumed resume(String name, String by) throws IOException, InterruptedException {
+        String target = OverrideValidator.of(plans, name).name();
+        var request = new ResumeRequest(by, clock.millis());
+        SharedStore shared = around.store();
+        if (shared == null) {
+            return resume(ownStore(), target, request);
+        }
+        try (Store store = shared.connect()) {
+            return resume(store, target, request);
+        }
+    }
+
+    private Resumed resume(Store store, String target, ResumeRequest request) throws InterruptedException {
+        ScalingController.resume(store, target, request);
+        lookAround();
+        long deadlineNanos = System.nanoTime() + RESUME_WAIT.toNanos();
+        while (deadlineNanos - System.nanoTime() > 0) {
+            Thread.sleep(RESUME_POLL);
+            ScalingSnapshot stored = ScalingController.read(store);
+            ScalingDecision decision = stored.order(target);
+            if (decision != null
+                    && decision.resume() == null
+                    && !stored.resumes().containsKey(target)) {
+                if (decision.stage() == ScalingDecision.Stage.STOPPED) {
+                    throw new IllegalArgumentException("cannot resume " + target + ": " + decision.problem());
+                }
+                return new Resumed(target, /* confirmed= */ true);
+            }
+        }
+        return new Resumed(target, /* confirmed= */ false);
+    }
+
+    /**
+     * The result of a request to resume.
+     *
+     * @param confirmed whether autoscaling is active; if false, the request is stored and still pending
+     */
+    public record Resumed(String scaling, boolean confirmed) {}
 
     /**
      * What a person has said about a target.

@@ -52,12 +52,6 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
         return isNews;
     }
 
-    /** Null before anything was decided. */
-    @Nullable
-    ScalingDecision order(String target) {
-        return sizes.order(target);
-    }
-
     /** What a configuration scales, which was compiled last or is another one. */
     List<ScalingPlan> plans(Configuration now) {
         Candidate last = candidate;

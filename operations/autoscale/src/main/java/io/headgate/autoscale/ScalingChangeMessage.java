@@ -1,9 +1,12 @@
 package io.headgate.autoscale;
 
+import io.headgate.autoscale.control.ScalingBlocker;
+import io.headgate.autoscale.control.ScalingBlocker.Cause;
 import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.autoscale.control.ScalingDecision.Stage;
 import io.headgate.autoscale.control.ScalingPlan;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ScalingChangeMessage {
     private ScalingChangeMessage() {}
 
-    /** One sentence about what is new; null if nothing is worth one. */
+    /** Returns the message of an event; null if the change is not worth one. */
     static @Nullable String of(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
         String change = change(plan, before, now);
         if (change != null) {
@@ -19,6 +22,10 @@ final class ScalingChangeMessage {
         }
         if (now.notice() != null && !now.notice().equals(before.notice())) {
             return amount(plan, now.size()) + "; " + now.notice();
+        }
+        String obstacle = detail(now, Cause.ACTUATOR);
+        if (obstacle != null && now.isUnderWay() && !obstacle.equals(detail(before, Cause.ACTUATOR))) {
+            return "waiting for " + amount(plan, now.size()) + ": " + obstacle;
         }
         return Objects.equals(now.held(), before.held())
                 ? null
@@ -32,8 +39,11 @@ final class ScalingChangeMessage {
             boolean isAdvice = now.number() != before.number() && !now.past().isEmpty();
             return isAdvice ? "recommends " + amount(plan, now.past().getFirst().to()) + ": " + now.why() : null;
         }
-        if (now.stage() == Stage.STOPPED && before.stage() != Stage.STOPPED) {
-            return "autoscaling stopped: " + now.problem();
+        if (now.stage() == Stage.STOPPED) {
+            return paused(before, now);
+        }
+        if (before.stage() == Stage.STOPPED) {
+            return "autoscaling " + now.why() + ", at " + amount(plan, now.size());
         }
         if (now.problem() != null && now.failures() > before.failures() && now.size() == before.size()) {
             return "cannot scale to " + amount(plan, now.size()) + " yet: " + now.problem();
@@ -42,6 +52,23 @@ final class ScalingChangeMessage {
             return decided(plan, before, now);
         }
         return now.stage() == Stage.SETTLED && before.stage() != Stage.SETTLED ? settled(plan, before, now) : null;
+    }
+
+    /** The changes that another autoscaler makes are not reported one by one. */
+    private static @Nullable String paused(ScalingDecision before, ScalingDecision now) {
+        if (before.stage() == Stage.STOPPED && Objects.equals(before.problem(), now.problem())) {
+            return null;
+        }
+        return "autoscaling stopped: "
+                + detail(now, now.autoscaler() == null ? Cause.PAUSED : Cause.COMPETING_AUTOSCALER);
+    }
+
+    private static @Nullable String detail(ScalingDecision decision, Cause cause) {
+        return Objects.requireNonNullElse(decision.blockers(), List.<ScalingBlocker>of()).stream()
+                .filter(blocker -> blocker.hasCause(cause))
+                .map(ScalingBlocker::detail)
+                .findFirst()
+                .orElse(null);
     }
 
     private static @Nullable String settled(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {

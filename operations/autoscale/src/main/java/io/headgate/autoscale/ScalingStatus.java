@@ -1,8 +1,11 @@
 package io.headgate.autoscale;
 
 import static io.headgate.telemetry.ColumnOutput.gauge;
+import static io.headgate.telemetry.ColumnOutput.notInJson;
 import static io.headgate.telemetry.ColumnOutput.shown;
 import static io.headgate.telemetry.StatusColumn.count;
+import static io.headgate.telemetry.StatusColumn.counts;
+import static io.headgate.telemetry.StatusColumn.items;
 import static io.headgate.telemetry.StatusColumn.optionalText;
 import static io.headgate.telemetry.StatusColumn.text;
 import static io.headgate.telemetry.StatusColumn.time;
@@ -10,36 +13,41 @@ import static io.headgate.telemetry.StatusColumn.word;
 import static io.headgate.telemetry.StatusColumn.words;
 
 import io.headgate.autoscale.control.PoolLoad;
+import io.headgate.autoscale.control.ScalingBlocker;
 import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.autoscale.control.ScalingDecision.Stage;
 import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.telemetry.Relation;
+import io.headgate.telemetry.RowCells;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The status of one scaling target on one node, as a row of the {@code scaling} relation.
  *
- * @param order null: nothing has been decided yet
- * @param serving replicas whose clients come by this node's pool
- * @param use what this node's clients want of the pool
+ * @param order the active decision; null before the first
+ * @param serving the replicas to which this node sends new clients
+ * @param use this node's load on the pool
+ * @param blockers why the size does not follow the load
  */
 public record ScalingStatus(
         ScalingPlan plan,
         @Nullable ScalingDecision order,
         long serving,
-        @Nullable PoolLoad use) {
+        @Nullable PoolLoad use,
+        List<ScalingBlocker> blockers) {
     private static final String UNKNOWN = "unknown";
 
-    /** Words of a stage, and two more: nobody knows, and nobody is wanted. */
+    /** The stages, plus the states of a target at zero replicas and of one without a decision. */
     private static final List<String> STATES = Stream.concat(
                     Arrays.stream(Stage.values()).map(Stage::word), Stream.of(ScalingDecision.ASLEEP, UNKNOWN))
             .toList();
 
-    /** All that there is to see of one. */
     public static final Relation<ScalingStatus> RELATION = Relation.<ScalingStatus>of("scaling")
             .labelled("scaling", row -> row.plan.name())
             .with(
@@ -52,7 +60,7 @@ public record ScalingStatus(
                     text("site", "The replicas' site; empty for the unnamed site.", ScalingStatus::site),
                     word(
                             "state",
-                            "Whether the size is stable (settled), changing, or managed by something else (stopped).",
+                            "Whether the size is stable (settled), changing, or set by something else (stopped).",
                             STATES,
                             ScalingStatus::state,
                             shown("STATE")),
@@ -109,13 +117,62 @@ public record ScalingStatus(
                             "held",
                             "Why the size is held regardless of load; null if it is not held.",
                             row -> row.order == null ? null : row.order.held()),
-                    words(
-                            "WHY",
-                            row -> row.has("problem")
-                                    ? "PROBLEM: " + row.text("problem")
-                                    : row.has("notice")
-                                            ? "PROBLEM: " + row.text("notice")
-                                            : row.has("held") ? "held because " + row.text("held") : row.text("why")));
+                    items(
+                            "causes",
+                            "Why the size does not follow the load, such as paused or at-maximum; empty if it does.",
+                            String.class,
+                            row -> row.blockers.stream()
+                                    .map(ScalingBlocker::cause)
+                                    .toList()),
+                    counts(
+                            "byCause",
+                            "1 while this cause keeps the size from following the load.",
+                            ScalingStatus::byCause,
+                            gauge("headgate_scaling_blocked").by("cause"),
+                            notInJson()),
+                    optionalText(
+                            "blocked",
+                            "The explanation of all causes; null if there are none.",
+                            row -> row.blockers.isEmpty() ? null : ScalingBlocker.describe(row.blockers)),
+                    time(
+                            "nextAttempt",
+                            "When a failed change is retried, or a pause ends; null if neither is scheduled.",
+                            ScalingStatus::nextAttempt),
+                    words("WHY", ScalingStatus::explanation));
+
+    public ScalingStatus {
+        blockers = List.copyOf(blockers);
+    }
+
+    /** The status of a node of an earlier release has no {@code blocked}. */
+    private static String explanation(RowCells row) {
+        if (row.has("blocked")) {
+            return row.text("blocked");
+        }
+        if (row.has("problem") || row.has("notice")) {
+            return "PROBLEM: " + row.text(row.has("problem") ? "problem" : "notice");
+        }
+        return row.has("held") ? "held because " + row.text("held") : row.text("why");
+    }
+
+    private Map<String, Long> byCause() {
+        Map<String, Long> all = new LinkedHashMap<>();
+        for (ScalingBlocker.Cause cause : ScalingBlocker.Cause.values()) {
+            all.put(cause.word(), 0L);
+        }
+        blockers.forEach(blocker -> all.put(blocker.cause(), 1L));
+        return all;
+    }
+
+    private @Nullable Instant nextAttempt() {
+        for (ScalingBlocker blocker : blockers) {
+            Long untilMillis = blocker.untilMillis();
+            if (untilMillis != null) {
+                return Instant.ofEpochMilli(untilMillis);
+            }
+        }
+        return null;
+    }
 
     private String site() {
         String site = plan.config().site();

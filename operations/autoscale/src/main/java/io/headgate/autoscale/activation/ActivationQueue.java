@@ -27,6 +27,8 @@ final class ActivationQueue {
 
     private static final String ASLEEP = "asleep";
     private static final FilterResult PROBE_RESPONSE = new FilterResult.Respond(LocalResponse.empty(200, ASLEEP));
+    private static final FilterResult PAUSED_RESPONSE =
+            new FilterResult.Respond(LocalResponse.error(503, "scaling-paused"));
 
     private final String pool;
     private final Runnable called;
@@ -40,6 +42,9 @@ final class ActivationQueue {
 
     /** Written by whoever serves the configuration, read by event loops. */
     private volatile boolean isOpen;
+
+    /** Whether the pool was set to zero externally, so that no request can wake it. Written like {@link #isOpen}. */
+    private volatile boolean isPaused;
 
     /** As {@link #isOpen}. */
     private volatile Rules rules;
@@ -92,17 +97,27 @@ final class ActivationQueue {
         isOpen = isFromNowOn;
     }
 
+    /** Returns whether the pool was not paused before, so that requests may still be waiting. */
+    boolean pause(boolean isFromNowOn) {
+        boolean isNew = isFromNowOn && !isPaused;
+        isPaused = isFromNowOn;
+        return isNew;
+    }
+
     /**
      * Decides about a request that the limits have admitted.
      *
      * @param earlier the hold that the limits have placed on it, or null
      */
     FilterResult decide(FilterResult.@Nullable Hold earlier, RequestPath path, long nowNanos) {
+        boolean isClosed = !isOpen;
+        if (isClosed && isPaused) {
+            return PAUSED_RESPONSE;
+        }
         if (isProbe(path)) {
             // A health probe is no demand, and wakes no pool.
-            return isOpen ? FilterResult.CONTINUE : PROBE_RESPONSE;
+            return isClosed ? PROBE_RESPONSE : FilterResult.CONTINUE;
         }
-        boolean isClosed = !isOpen;
         admitted.increment();
         if (isClosed) {
             called.run();
@@ -160,7 +175,7 @@ final class ActivationQueue {
 
         @Override
         public Answer poll(long nowNanos) {
-            return isOpen ? limits.poll(nowNanos) : Answer.ONE_WAITS;
+            return isOpen || isPaused ? limits.poll(nowNanos) : Answer.ONE_WAITS;
         }
     }
 

@@ -148,6 +148,19 @@ public final class ActivationQueues implements FilterProvider {
         }
     }
 
+    /**
+     * Sets the pools that no request can wake, because they were set to zero externally. While such a pool is empty,
+     * its requests get 503 at once, and those that are waiting stop waiting. Not for an event loop.
+     */
+    public void pause(Set<String> pools) {
+        Proxy to = connected();
+        for (ActivationQueue door : all()) {
+            if (door.pause(pools.contains(door.pool())) && to != null) {
+                to.admit(ActivationQueue.queue(door.pool()), Integer.MAX_VALUE);
+            }
+        }
+    }
+
     private synchronized @Nullable Proxy connected() {
         return proxy;
     }

@@ -2,6 +2,7 @@ package io.headgate.autoscale.control;
 
 import io.headgate.autoscale.control.ScalingDecision.Stage;
 import io.headgate.autoscale.control.ScalingKeys.SavedRecommender;
+import io.headgate.autoscale.control.ScalingKeys.StartupProblem;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.autoscale.recommend.RecommenderState;
 import io.headgate.fleet.leader.ControllerContext;
@@ -47,12 +48,16 @@ public final class ScalingController implements SingletonController<ControllerCo
     /** Nodes are this wrong at most about when they were last used. */
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
 
+    private static final String NAME = "scaling";
+
     private final String name;
     private final Node node;
     private final NodeReportPublisher news;
     private final Map<String, ControlledTarget> handled = new TreeMap<>();
     private final Map<String, Actuator> actuators = new TreeMap<>();
-    private ScalingSnapshot sizes = ScalingSnapshot.UNKNOWN;
+
+    /** Written by the controller thread; any thread may read it through {@link #snapshot()}. */
+    private volatile ScalingSnapshot sizes = ScalingSnapshot.UNKNOWN;
 
     /** Of the last turn. */
     private long token;
@@ -106,7 +111,7 @@ public final class ScalingController implements SingletonController<ControllerCo
 
     /** The orders in force, by target, as a store has them. */
     public static SortedMap<String, ScalingDecision> orders(Store store) {
-        return new TreeMap<>(ScalingKeys.sizes(store, _ -> {}).orders());
+        return new TreeMap<>(read(store).orders());
     }
 
     /** A size that a person wants of a target from now on; null: the load decides again. */
@@ -118,9 +123,29 @@ public final class ScalingController implements SingletonController<ControllerCo
         }
     }
 
+    /** Asks the leader to resume autoscaling of a target from its current size. */
+    public static void resume(Store store, String target, ResumeRequest request) {
+        store.put(ScalingKeys.resume(target), ScalingKeys.value(request));
+    }
+
+    /** Reads the scaling state of a store. */
+    public static ScalingSnapshot read(Store store) {
+        return ScalingKeys.sizes(store, _ -> {});
+    }
+
+    /** Whether a node holds the leader lease of autoscaling. */
+    public static boolean hasLeader(Store store) {
+        return LeaderLease.holder(store, NAME) != null;
+    }
+
+    /** Returns the scaling state as this node last read it. Thread-safe. */
+    public ScalingSnapshot snapshot() {
+        return sizes;
+    }
+
     @Override
     public String name() {
-        return "scaling";
+        return NAME;
     }
 
     /** A pool that wakes, and one that has just woken, are waited for. */
@@ -209,6 +234,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         Map<String, ScalingDecision> orders = new HashMap<>();
         for (ScalingPlan plan : plans) {
             ScalingDecision order = order(plan, sight.now().toEpochMilli());
+            publishProblem(plan.name(), order == null ? actuator(plan).problem() : null, turn);
             if (order != null) {
                 orders.put(plan.name(), order);
                 hear(plan, plans, order, uses, sight, turn);
@@ -221,13 +247,43 @@ public final class ScalingController implements SingletonController<ControllerCo
         for (ScalingPlan plan : plans) {
             ScalingDecision order = orders.get(plan.name());
             if (order != null) {
-                steer(plan, order, restMillis(plans), sight, turn);
+                steer(plan, takeResumeRequest(plan, order, turn), restMillis(plans), sight, turn);
             }
         }
         Set<String> left = new HashSet<>(sizes.orders().keySet());
         left.addAll(sizes.wishes().keySet());
+        left.addAll(sizes.resumes().keySet());
+        left.addAll(sizes.problems().keySet());
         plans.forEach(plan -> left.remove(plan.name()));
         left.forEach(target -> forget(target, sight.store(), turn));
+    }
+
+    /** Lets every node show why a target has no decision yet. */
+    private void publishProblem(String target, @Nullable String problem, LeaderLease turn) {
+        if (Objects.equals(problem, sizes.problems().get(target))) {
+            return;
+        }
+        Bytes key = ScalingKeys.problem(target);
+        if (problem == null) {
+            turn.write(transaction -> transaction.delete(key));
+        } else {
+            turn.write(transaction -> transaction.put(key, ScalingKeys.value(new StartupProblem(problem))));
+        }
+    }
+
+    /** Moves a request to resume into the decision, in one transaction so that it takes effect only once. */
+    private ScalingDecision takeResumeRequest(ScalingPlan plan, ScalingDecision order, LeaderLease turn) {
+        ResumeRequest request = sizes.resumes().get(plan.name());
+        if (request == null) {
+            return order;
+        }
+        ScalingDecision next = ScalingStateMachine.requestResume(order, request);
+        turn.write(transaction -> {
+            transaction.put(ScalingKeys.order(plan.name()), ScalingKeys.value(next));
+            transaction.delete(ScalingKeys.resume(plan.name()));
+        });
+        sizes = sizes.with(plan.name(), next);
+        return next;
     }
 
     /** What is scaled, with what keeps sizes besides the configuration. */
@@ -244,6 +300,8 @@ public final class ScalingController implements SingletonController<ControllerCo
             turn.check(transaction);
             transaction.delete(ScalingKeys.order(target));
             transaction.delete(ScalingKeys.wish(target));
+            transaction.delete(ScalingKeys.resume(target));
+            transaction.delete(ScalingKeys.problem(target));
             transaction.delete(ScalingKeys.target(target));
             return true;
         });

@@ -12,19 +12,26 @@ import org.jspecify.annotations.Nullable;
  * A decision about the size of a target, and the progress of applying it. It is kept in the store, so that the next
  * leader can continue with it. Immutable.
  *
- * @param number one more for each decision: whoever carries orders out refuses one with a smaller number
- * @param size replicas that there are to be, or how large they are to be
- * @param before what there was
- * @param wanted what the load asks for at the moment
- * @param sinceMillis when this stage began, as milliseconds since 1970
- * @param why for people
- * @param failures changes in a row that came to nothing
- * @param problem of the last one that did; null: nothing is wrong
- * @param notice what people should look at although no change has failed; null: nothing
- * @param held why the size stays, whatever the load is; null: it does not
- * @param node where the replicas are, if the node that has the turn runs them itself; null: elsewhere
- * @param plan the {@link ScalingPlan#fingerprint} that it was decided by
+ * <p>Nodes of other releases read and write the same JSON. They skip unknown fields but reject unknown enum values, so
+ * a new component must be nullable, and {@link Stage} cannot get new constants.
+ *
+ * @param number increases with each decision; an actuator rejects a decision with a lower number than it has seen
+ * @param size the replica count or replica size to reach; while paused, the size that was set externally
+ * @param before the size before this change
+ * @param wanted the size that the load currently requires
+ * @param sinceMillis when this stage began, in milliseconds since 1970; while paused, the last external change
+ * @param why the reason, as shown in status and events
+ * @param failures the number of consecutive failed changes
+ * @param problem why the last change failed, or why autoscaling is paused; null if neither applies
+ * @param notice a warning other than a failed change; null if none
+ * @param held why the size is held regardless of load; null if it is not held
+ * @param node the node that runs the replicas of a {@code local} actuator; otherwise null
+ * @param plan the {@link ScalingPlan#fingerprint} when autoscaling last started, paused or resumed
  * @param past the last changes, newest first
+ * @param expected see {@link #possible}; null if an earlier release wrote the decision
+ * @param autoscaler a sentence that names the autoscaler that manages a paused target; null if there is none
+ * @param resume a request to resume that waits for the actuator's next observation; null if there is none
+ * @param blockers why the size does not follow the load; null if an earlier release wrote the decision
  */
 public record ScalingDecision(
         long number,
@@ -40,28 +47,32 @@ public record ScalingDecision(
         @Nullable String held,
         @Nullable String node,
         String plan,
-        List<Past> past) {
+        List<Past> past,
+        @Nullable List<Integer> expected,
+        @Nullable String autoscaler,
+        @Nullable ResumeRequest resume,
+        @Nullable List<ScalingBlocker> blockers) {
     public static final String ASLEEP = "asleep";
 
-    /** More than any configuration asks for: whatever stands in a store, nobody starts so many. */
+    /** The largest size that a configuration allows. A damaged record must not start more replicas. */
     private static final int MOST = 10_000;
 
-    /** More than anybody looks back for. */
+    /** The number of changes kept in {@link #past}. */
     private static final int MOST_PAST = 10;
 
-    /** How far an order has come. */
+    /** The progress of a decision. Every stage can change to STOPPED. */
     public enum Stage {
-        /** It is carried out. Goes on to each other stage. */
+        /** The decision has been applied. Changes to GROWING, DRAINING or SHRINKING. */
         SETTLED,
-        /** Replicas start. Goes on to SETTLED, or, if they do not serve in time, to UNDOING. */
+        /** Replicas are starting. Changes to SETTLED, or to UNDOING if they are not ready in time. */
         GROWING,
-        /** What has not become ready is taken back. Goes on to SETTLED, or back to GROWING if that fails, too. */
+        /** Replicas that did not become ready are stopping. Changes to SETTLED, or to GROWING if that fails too. */
         UNDOING,
-        /** Replicas that are to stop keep the clients that they have. Goes on to SHRINKING, or back to SETTLED. */
+        /** Surplus replicas keep only their existing clients. Changes to SHRINKING, or back to SETTLED. */
         DRAINING,
-        /** Replicas stop. Goes on to SETTLED, or to GROWING if they are needed after all. */
+        /** Replicas are stopping. Changes to SETTLED, or to GROWING if they are needed after all. */
         SHRINKING,
-        /** Somebody else changes the size, too, so that nobody does here. SETTLED when the configuration is another. */
+        /** Autoscaling is paused, because something else sets the size. Changes to SETTLED when it resumes. */
         STOPPED;
 
         /** Lower case. */
@@ -78,11 +89,13 @@ public record ScalingDecision(
             throw new IllegalArgumentException("size: " + before + " to " + size + " (expected: 0.." + MOST + ")");
         }
         past = List.copyOf(past);
+        expected = expected == null ? null : List.copyOf(expected);
+        blockers = blockers == null ? null : List.copyOf(blockers);
     }
 
     /**
-     * The first of a target that has so many replicas. Its number is the time: a target that was forgotten and comes
-     * back goes on with greater ones, and nobody refuses them as old.
+     * Returns the first decision for a target that has this size. Its number is the time, so that a target that is
+     * removed and added again continues with higher numbers.
      */
     public static ScalingDecision first(int size, ScalingPlan plan, long nowMillis) {
         return new ScalingDecision(
@@ -99,10 +112,14 @@ public record ScalingDecision(
                 null,
                 null,
                 plan.fingerprint(),
+                List.of(),
+                List.of(size),
+                /* autoscaler= */ null,
+                /* resume= */ null,
                 List.of());
     }
 
-    /** An order in the making: what it says of a target, to be changed here and there. */
+    /** A mutable copy of a decision. */
     private static final class Draft {
         private long number;
         private int size;
@@ -118,6 +135,10 @@ public record ScalingDecision(
         private @Nullable String node;
         private String plan;
         private List<Past> past;
+        private @Nullable List<Integer> expected;
+        private @Nullable String autoscaler;
+        private @Nullable ResumeRequest resume;
+        private @Nullable List<ScalingBlocker> blockers;
 
         Draft(ScalingDecision from) {
             number = from.number;
@@ -134,9 +155,13 @@ public record ScalingDecision(
             node = from.node;
             plan = from.plan;
             past = from.past;
+            expected = from.expected;
+            autoscaler = from.autoscaler;
+            resume = from.resume;
+            blockers = from.blockers;
         }
 
-        ScalingDecision order() {
+        ScalingDecision build() {
             return new ScalingDecision(
                     number,
                     size,
@@ -151,22 +176,24 @@ public record ScalingDecision(
                     held,
                     node,
                     plan,
-                    past);
+                    past,
+                    expected,
+                    autoscaler,
+                    resume,
+                    blockers);
         }
     }
 
     private ScalingDecision with(Consumer<Draft> change) {
         var draft = new Draft(this);
         change.accept(draft);
-        return draft.order();
+        return draft.build();
     }
 
-    /** The next decision. */
+    /** Returns the next decision. */
     public ScalingDecision next(int to, Stage next, RequiredSize need, long nowMillis) {
-        List<Past> more = new ArrayList<>(past);
-        if (to != size) {
-            more.addFirst(new Past(nowMillis, size, to, need.why()));
-        }
+        Set<Integer> sizes = new TreeSet<>(isUnderWay() ? possible() : Set.of(inUse()));
+        sizes.add(to);
         return with(draft -> {
             draft.number++;
             draft.size = to;
@@ -174,11 +201,48 @@ public record ScalingDecision(
             draft.stage = next;
             draft.sinceMillis = nowMillis;
             draft.why = need.why();
-            draft.past = more.subList(0, Math.min(more.size(), MOST_PAST));
+            draft.past = to == size ? past : pastWith(new Past(nowMillis, size, to, need.why()));
+            draft.expected = List.copyOf(sizes);
         });
     }
 
-    /** The next decision, for somebody else to carry out. */
+    private List<Past> pastWith(Past newest) {
+        List<Past> more = new ArrayList<>(past);
+        more.addFirst(newest);
+        return more.subList(0, Math.min(more.size(), MOST_PAST));
+    }
+
+    /** Extends unfinished growth to a larger size. A rollback still starts from the size before that growth. */
+    ScalingDecision raised(RequiredSize need, long nowMillis) {
+        return next(need.size(), Stage.GROWING, need, nowMillis).with(draft -> draft.before = before);
+    }
+
+    /** Pauses autoscaling at a size that was set externally. */
+    ScalingDecision paused(int found, String reason, long nowMillis) {
+        return adopted(found, Stage.STOPPED, reason, nowMillis).failing(reason);
+    }
+
+    /** Resumes autoscaling from a size that was set externally. The history records it even if the size is the same. */
+    ScalingDecision resumed(int found, String reason, long nowMillis) {
+        ScalingDecision next = adopted(found, Stage.SETTLED, reason, nowMillis);
+        return next.with(draft -> draft.past = pastWith(new Past(nowMillis, size, next.size, reason)));
+    }
+
+    private ScalingDecision adopted(int found, Stage next, String reason, long nowMillis) {
+        int to = Math.min(found, MOST);
+        return next(to, next, new RequiredSize(to, reason), nowMillis)
+                .confirmed()
+                .failing(null)
+                .managedBy(null)
+                .resuming(null);
+    }
+
+    /** Records that the target has accepted the size, so that any other size is an external change. */
+    ScalingDecision confirmed() {
+        return with(draft -> draft.expected = List.of(size));
+    }
+
+    /** Returns a decision that recommends a size without changing it. */
     ScalingDecision advising(RequiredSize need, long nowMillis) {
         return next(need.size(), Stage.SETTLED, need, nowMillis).with(draft -> {
             draft.size = size;
@@ -188,15 +252,16 @@ public record ScalingDecision(
         });
     }
 
-    /** The same once more, for whoever carries it out. */
+    /** Repeats the decision, so that the actuator applies it again. */
     ScalingDecision again(long nowMillis) {
-        return with(draft -> {
-            draft.number++;
-            draft.sinceMillis = nowMillis;
-        });
+        return renumbered().at(stage, nowMillis);
     }
 
-    /** The same decision, further on. */
+    ScalingDecision renumbered() {
+        return with(draft -> draft.number++);
+    }
+
+    /** Returns the same decision at another stage. */
     public ScalingDecision at(Stage next, long nowMillis) {
         return with(draft -> {
             draft.stage = next;
@@ -204,7 +269,7 @@ public record ScalingDecision(
         });
     }
 
-    /** The same, after one more failure; null: all is well. */
+    /** Counts a failure, or clears the failures if {@code how} is null. */
     ScalingDecision failing(@Nullable String how) {
         return with(draft -> {
             draft.failures = how == null ? 0 : failures + 1;
@@ -232,37 +297,60 @@ public record ScalingDecision(
         return with(draft -> draft.plan = newest.fingerprint());
     }
 
-    /** What people call its stage. */
+    ScalingDecision managedBy(@Nullable String other) {
+        return with(draft -> draft.autoscaler = other);
+    }
+
+    ScalingDecision resuming(@Nullable ResumeRequest request) {
+        return with(draft -> draft.resume = request);
+    }
+
+    ScalingDecision blockedBy(List<ScalingBlocker> all) {
+        return with(draft -> draft.blockers = all);
+    }
+
+    /** Returns the stage as the status shows it. */
     public String state() {
         return size == 0 && stage == Stage.SETTLED ? ASLEEP : stage.word();
     }
 
-    /** Why there are so many replicas, or why there are not. */
+    /** Returns why the size does not follow the load, or else the reason for the size. */
     public String words() {
+        if (blockers != null && !blockers.isEmpty()) {
+            return ScalingBlocker.describe(blockers);
+        }
         String wrong = problem == null ? notice : problem;
         return wrong != null ? "PROBLEM: " + wrong : held != null ? "held because " + held : why;
     }
 
-    /** Whether somebody is to change something. */
+    /** Whether autoscaling is paused, and the target was last seen at this size. */
+    public boolean isPausedAt(int found) {
+        return stage == Stage.STOPPED && size == Math.min(found, MOST);
+    }
+
+    /** Whether the actuator has a change to apply. */
     public boolean isUnderWay() {
         return stage == Stage.GROWING || stage == Stage.UNDOING || stage == Stage.SHRINKING;
     }
 
-    /** How many replicas have clients, or are to have some. */
+    /** Returns the number of replicas that have clients or are about to. */
     public int inUse() {
         return stage == Stage.DRAINING ? before : size;
     }
 
-    /** How many replicas are there for sure. */
+    /** Returns the number of replicas that certainly exist. */
     public int present() {
         return stage == Stage.GROWING ? Math.min(before, size) : inUse();
     }
 
     /**
-     * The sizes that may be found. Of a change without an answer nobody knows whether it came through, be it that it
-     * was undone or that the next one did not wait for it.
+     * Returns the sizes that the target may have without an external change, while a change is under way. An
+     * unconfirmed change may or may not have taken effect, even if a later one has replaced it.
      */
     public Set<Integer> possible() {
+        if (expected != null) {
+            return new TreeSet<>(expected);
+        }
         Set<Integer> possible = new TreeSet<>(List.of(before, size));
         for (Past each : past.subList(0, Math.min(past.size(), failures + 2))) {
             possible.add(each.from());

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  *   <li>{@code /headgate/scaling/sizes/orders/TARGET}: the {@link ScalingDecision} in force, written by whoever has the
  *       turn.
  *   <li>{@code /headgate/scaling/sizes/wishes/TARGET}: a {@link ManualOverride}, written by whoever was asked.
+ *   <li>{@code /headgate/scaling/sizes/resumes/TARGET}: a {@link ResumeRequest}, until the leader takes it.
+ *   <li>{@code /headgate/scaling/sizes/problems/TARGET}: why the leader cannot make the first decision.
  *   <li>{@code /headgate/scaling/sizes/replicas/TARGET/NODE}: where a node runs replicas, under its lease.
  *   <li>{@code /headgate/scaling/sizes/calls/NODE}: since when requests wait there for a pool to wake, under its lease.
  *   <li>{@code /headgate/scaling/demand/nodes/NODE}: a {@link NodeLoad}, under the node's lease.
@@ -31,6 +33,8 @@ public final class ScalingKeys {
     private static final String SIZES_ROOT = ROOT + "sizes/";
     private static final String ORDERS_ROOT = SIZES_ROOT + "orders/";
     private static final String WISHES_ROOT = SIZES_ROOT + "wishes/";
+    private static final String RESUMES_ROOT = SIZES_ROOT + "resumes/";
+    private static final String PROBLEMS_ROOT = SIZES_ROOT + "problems/";
     private static final String REPLICAS_ROOT = SIZES_ROOT + "replicas/";
     private static final String CALLS_ROOT = SIZES_ROOT + "calls/";
     private static final String NODES_ROOT = ROOT + "demand/nodes/";
@@ -51,6 +55,14 @@ public final class ScalingKeys {
 
     static Bytes wish(String target) {
         return Bytes.of(WISHES_ROOT + target);
+    }
+
+    static Bytes resume(String target) {
+        return Bytes.of(RESUMES_ROOT + target);
+    }
+
+    static Bytes problem(String target) {
+        return Bytes.of(PROBLEMS_ROOT + target);
     }
 
     static Bytes replicas(String target, String node) {
@@ -77,6 +89,9 @@ public final class ScalingKeys {
         return use.key().text().substring(NODES_ROOT.length());
     }
 
+    /** Why the size of a target cannot be read. */
+    record StartupProblem(String problem) {}
+
     /** Replicas of a node. */
     record NodeReplicas(List<ReplicaEndpoint> replicas) {
         NodeReplicas {
@@ -92,6 +107,8 @@ public final class ScalingKeys {
         Map<String, ScalingDecision> orders = new TreeMap<>();
         Map<String, ManualOverride> wishes = new TreeMap<>();
         Map<String, Map<String, List<ReplicaEndpoint>>> replicas = new TreeMap<>();
+        Map<String, ResumeRequest> resumes = new TreeMap<>();
+        Map<String, String> startupProblems = new TreeMap<>();
         for (KeyValue found : store.range(SIZES, 0)) {
             String key = found.key().text();
             if (key.startsWith(ORDERS_ROOT)) {
@@ -100,6 +117,12 @@ public final class ScalingKeys {
             } else if (key.startsWith(WISHES_ROOT)) {
                 read(found, ManualOverride.class, problems)
                         .ifPresent(wish -> wishes.put(key.substring(WISHES_ROOT.length()), wish));
+            } else if (key.startsWith(RESUMES_ROOT)) {
+                read(found, ResumeRequest.class, problems)
+                        .ifPresent(request -> resumes.put(key.substring(RESUMES_ROOT.length()), request));
+            } else if (key.startsWith(PROBLEMS_ROOT)) {
+                read(found, StartupProblem.class, problems)
+                        .ifPresent(its -> startupProblems.put(key.substring(PROBLEMS_ROOT.length()), its.problem()));
             } else if (key.startsWith(REPLICAS_ROOT)) {
                 String[] names = key.substring(REPLICAS_ROOT.length()).split("/", 2);
                 read(found, NodeReplicas.class, problems)
@@ -107,7 +130,7 @@ public final class ScalingKeys {
                                 .put(names[1], its.replicas()));
             }
         }
-        return new ScalingSnapshot(orders, wishes, replicas);
+        return new ScalingSnapshot(orders, wishes, replicas, resumes, startupProblems);
     }
 
     /**

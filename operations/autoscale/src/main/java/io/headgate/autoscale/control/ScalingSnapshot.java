@@ -10,20 +10,32 @@ import org.jspecify.annotations.Nullable;
  * A node's view of the scaling state in the store: the active decisions, the manual overrides and the running replicas.
  * Immutable.
  *
- * @param orders in force, by target
- * @param wishes of people, by target; some may be over
- * @param replicas that bring their own endpoints, by target and node
+ * @param orders the active decisions, by target
+ * @param wishes the manual overrides, by target; some may have expired
+ * @param replicas the replicas that nodes run themselves, by target and node
+ * @param resumes the requests to resume that the leader has not taken yet, by target
+ * @param problems why the leader cannot read the size of a target that has no decision yet, by target
  */
 public record ScalingSnapshot(
         Map<String, ScalingDecision> orders,
         Map<String, ManualOverride> wishes,
-        Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {
-    public static final ScalingSnapshot UNKNOWN = new ScalingSnapshot(Map.of(), Map.of(), Map.of());
+        Map<String, Map<String, List<ReplicaEndpoint>>> replicas,
+        Map<String, ResumeRequest> resumes,
+        Map<String, String> problems) {
+    public static final ScalingSnapshot UNKNOWN = new ScalingSnapshot(Map.of(), Map.of());
 
     public ScalingSnapshot {
         orders = new TreeMap<>(orders);
         wishes = new TreeMap<>(wishes);
         replicas = new TreeMap<>(replicas);
+        resumes = new TreeMap<>(resumes);
+        problems = new TreeMap<>(problems);
+    }
+
+    /** Creates the part of a snapshot that determines the endpoints of pools. */
+    public ScalingSnapshot(
+            Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {
+        this(orders, Map.of(), replicas, Map.of(), Map.of());
     }
 
     /** Null before anything was decided. */
@@ -41,7 +53,7 @@ public record ScalingSnapshot(
     ScalingSnapshot with(String target, ScalingDecision order) {
         Map<String, ScalingDecision> all = new TreeMap<>(orders);
         all.put(target, order);
-        return new ScalingSnapshot(all, wishes, replicas);
+        return new ScalingSnapshot(all, wishes, replicas, resumes, problems);
     }
 
     public Map<String, List<ReplicaEndpoint>> replicas(String target) {

@@ -1,19 +1,25 @@
 package io.headgate.autoscale.control;
 
+import io.headgate.autoscale.control.ActuationStatus.Contested;
+import io.headgate.autoscale.control.ActuationStatus.Done;
+import io.headgate.autoscale.control.ActuationStatus.Failed;
+import io.headgate.autoscale.control.ActuationStatus.ScaledExternally;
+import io.headgate.autoscale.control.ActuationStatus.Working;
 import io.headgate.autoscale.control.ScalingDecision.Stage;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives a target's next {@link ScalingDecision} from the required size and the actuator's progress. A new decision is
- * made only after the previous one has been applied or has failed. Sans-I/O and stateless: the last decision is its
- * entire state.
+ * Derives a target's next {@link ScalingDecision} from the required size and the actuator's progress. Sans-I/O and
+ * stateless: the last decision is its entire state.
  *
- * <p>Whatever has come to nothing is tried again, later each time: an API or a program that was away comes back without
- * a word to anybody.
+ * <p>A failed change is retried with exponential backoff, because an API or a command recovers without notice. The
+ * rollback of failed growth keeps every replica that the actuator reports as ready. After an external change of the
+ * size, autoscaling pauses; only an operator ends a pause at size 0, with a request or a new configuration.
  */
 public final class ScalingStateMachine {
-    /** After a change that came to nothing; twice as long after each further one. */
+    /** The backoff after the first failure. It doubles with each further one. */
     private static final Duration FIRST_RETRY = Duration.ofSeconds(30);
 
     private static final Duration LAST_RETRY = Duration.ofMinutes(30);
@@ -21,69 +27,145 @@ public final class ScalingStateMachine {
     private ScalingStateMachine() {}
 
     /**
-     * The order that is in force from now on; {@code order} itself if nothing has changed.
+     * Returns the decision that is active from now on, which equals {@code decision} if nothing has changed.
      *
-     * @param standing of {@code order}
-     * @param node that has the turn
+     * @param status the actuator's progress with {@code decision}
+     * @param node the name of the leader
      */
     public static ScalingDecision next(
-            ScalingDecision order,
+            ScalingDecision decision,
             RequiredSize need,
-            ActuationStatus standing,
+            ActuationStatus status,
             ScalingPlan plan,
             String node,
             long nowMillis) {
-        ScalingDecision last =
-                order.wanting(need.size()).noting(notice(order, need, standing)).holding(need.held());
-        if (plan.isAdvice()) {
-            return advise(last, need, plan, nowMillis);
+        ScalingDecision last = decision.wanting(need.size())
+                .noting(notice(decision, need, status))
+                .holding(need.held());
+        ResumeRequest request = last.resume();
+        if (request != null && request.isExpired(nowMillis)) {
+            last = last.resuming(null);
         }
-        if (standing instanceof ActuationStatus.Contested(var by, var _) && last.stage() != Stage.STOPPED) {
-            return last.at(Stage.STOPPED, nowMillis).by(plan).failing(by);
+        ScalingDecision next =
+                plan.isAdvice() ? advise(last, need, plan, nowMillis) : step(last, need, status, plan, node, nowMillis);
+        return next.blockedBy(ScalingDiagnosis.onLeader(next, need, status, plan));
+    }
+
+    /**
+     * Accepts a request to resume. The actuator's last observation may be older than the external change that the
+     * operator has just made, so the decision gets a new number, and {@link #next} waits for the status of that. An
+     * actuator observes a change in progress continuously, and might repeat it for a new number.
+     */
+    static ScalingDecision requestResume(ScalingDecision decision, ResumeRequest request) {
+        return (decision.isUnderWay() ? decision : decision.renumbered()).resuming(request);
+    }
+
+    private static ScalingDecision step(
+            ScalingDecision last,
+            RequiredSize need,
+            ActuationStatus status,
+            ScalingPlan plan,
+            String node,
+            long nowMillis) {
+        if (status instanceof Contested(var by, var size)) {
+            boolean isKnown = last.isPausedAt(size) && by.equals(last.autoscaler());
+            return (isKnown ? last : last.paused(size, by, nowMillis).managedBy(by))
+                    .by(plan)
+                    .resuming(null);
         }
-        if (standing instanceof ActuationStatus.ScaledExternally(var how, var _) && last.stage() != Stage.STOPPED) {
-            return last.at(Stage.STOPPED, nowMillis).by(plan).failing(how);
+        if (status instanceof ScaledExternally(var description, var size)) {
+            return scaledExternally(last, description, size, plan, nowMillis);
         }
-        return switch (last.stage()) {
-            case SETTLED -> settled(last, need, plan, node, nowMillis);
-            case GROWING -> growing(last, standing, plan, nowMillis);
-            case UNDOING -> undoing(last, need, standing, plan, nowMillis);
-            case DRAINING -> draining(last, need, plan, nowMillis);
-            case SHRINKING -> shrinking(last, need, standing, plan, nowMillis);
-            case STOPPED -> last.plan().equals(plan.fingerprint()) ? last : resumed(last, standing, plan, nowMillis);
+        ScalingDecision now = isObserved(status) && last.stage() != Stage.STOPPED ? last.resuming(null) : last;
+        if (now.isUnderWay() && ready(status) != null) {
+            now = now.confirmed();
+        }
+        return switch (now.stage()) {
+            case SETTLED -> settled(now, need, plan, node, nowMillis);
+            case GROWING -> growing(now, need, status, plan, nowMillis);
+            case UNDOING -> undoing(now, need, status, plan, nowMillis);
+            case DRAINING -> draining(now, need, plan, nowMillis);
+            case SHRINKING -> shrinking(now, need, status, plan, nowMillis);
+            case STOPPED -> isObserved(status) ? paused(now, plan, nowMillis) : now;
         };
     }
 
-    /** What is not known of the load, or else what keeps a size from being there that was there before. */
-    private static @Nullable String notice(ScalingDecision order, RequiredSize need, ActuationStatus standing) {
-        if (need.notice() != null || order.stage() != Stage.SETTLED) {
-            return need.notice();
-        }
-        return switch (standing) {
-            case ActuationStatus.Working(var obstacle, var _) -> obstacle.isEmpty() ? null : obstacle;
-            case ActuationStatus.Failed(var why, var _) -> why;
-            case ActuationStatus.Done(var problem) -> problem.isEmpty() ? null : problem;
-            case ActuationStatus.Contested _, ActuationStatus.ScaledExternally _ -> null;
+    /** The missing load data, or else what keeps a settled target from having its size. */
+    private static @Nullable String notice(ScalingDecision decision, RequiredSize need, ActuationStatus status) {
+        return need.notice() != null || decision.stage() != Stage.SETTLED ? need.notice() : obstacle(status);
+    }
+
+    /** Returns the fault that the actuator reports, or null. */
+    static @Nullable String obstacle(ActuationStatus status) {
+        String text = switch (status) {
+            case Working working -> working.obstacle();
+            case Failed failed -> failed.why();
+            case Done done -> done.problem();
+            case Contested _, ScaledExternally _ -> "";
+        };
+        return text.isEmpty() ? null : text;
+    }
+
+    private static @Nullable Integer ready(ActuationStatus status) {
+        return switch (status) {
+            case Working working -> working.ready();
+            case Failed failed -> failed.ready();
+            case Done _, Contested _, ScaledExternally _ -> null;
         };
     }
 
-    /** Begins with the size that somebody else has left there, as soon as that is known. */
-    private static ScalingDecision resumed(
-            ScalingDecision last, ActuationStatus standing, ScalingPlan plan, long nowMillis) {
-        if (standing instanceof ActuationStatus.Working) {
-            return last;
-        }
-        int size = switch (standing) {
-            case ActuationStatus.Contested(var _, var found) -> found;
-            case ActuationStatus.ScaledExternally(var _, var found) -> found;
-            case ActuationStatus.Working _, ActuationStatus.Done _, ActuationStatus.Failed _ -> last.size();
-        };
-        return last.next(size, Stage.SETTLED, new RequiredSize(size, "initial size"), nowMillis)
-                .by(plan)
-                .failing(null);
+    /** Whether the actuator has found the target at the size of the decision, and without another autoscaler. */
+    private static boolean isObserved(ActuationStatus status) {
+        return status instanceof Done || ready(status) != null;
     }
 
-    /** There are as many as are listed, whatever was said. */
+    // -----------------------------------------------------------------------------------------------------------------
+    // Pausing and resuming.
+
+    private static ScalingDecision scaledExternally(
+            ScalingDecision last, String description, int size, ScalingPlan plan, long nowMillis) {
+        String reason = operatorsReasonToResume(last, plan);
+        if (reason != null) {
+            return last.resumed(size, reason, nowMillis).by(plan);
+        }
+        return last.isPausedAt(size)
+                ? last
+                : last.paused(size, description, nowMillis).by(plan);
+    }
+
+    /** The target still has the size at which autoscaling paused. */
+    private static ScalingDecision paused(ScalingDecision last, ScalingPlan plan, long nowMillis) {
+        String reason = operatorsReasonToResume(last, plan);
+        if (reason != null) {
+            return last.resumed(last.size(), reason, nowMillis).by(plan);
+        }
+        if (last.autoscaler() != null) {
+            return last.paused(last.size(), "another autoscaler managed the workload", nowMillis);
+        }
+        Duration delay = resumeDelay(last, plan);
+        return delay != null && isOver(delay.toMillis(), last, nowMillis)
+                ? last.resumed(last.size(), "resumed after " + ScalingPlan.shown(delay), nowMillis)
+                : last;
+    }
+
+    private static @Nullable String operatorsReasonToResume(ScalingDecision last, ScalingPlan plan) {
+        ResumeRequest request = last.resume();
+        if (request != null) {
+            return "resumed by " + request.by();
+        }
+        boolean isReconfigured = last.stage() == Stage.STOPPED && !last.plan().equals(plan.fingerprint());
+        return isReconfigured ? "resumed because the configuration changed" : null;
+    }
+
+    /** Returns how long a pause lasts; null if it has no limit. A size of 0 is a deliberate shutdown. */
+    static @Nullable Duration resumeDelay(ScalingDecision paused, ScalingPlan plan) {
+        return paused.size() == 0 ? null : plan.config().behavior().resumeAfter();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Changing the size.
+
+    /** The size is always the number of listed endpoints, whatever was recommended. */
     private static ScalingDecision advise(ScalingDecision last, RequiredSize need, ScalingPlan plan, long nowMillis) {
         ScalingDecision now = last.size() == plan.listed() && last.stage() == Stage.SETTLED
                 ? last
@@ -112,66 +194,69 @@ public final class ScalingStateMachine {
             return isDue(last, nowMillis) ? last.next(need.size(), Stage.GROWING, need, nowMillis) : last;
         }
         if (need.size() < last.size()) {
-            // Nobody uses a pool that falls asleep, and a replica that gets smaller keeps its clients.
+            // A pool that scales to zero has no clients, and a replica that gets smaller keeps its clients.
             boolean isAtOnce = need.size() == 0
                     || plan.config().isResized()
                     || plan.config().behavior().drain().isZero();
             return last.next(need.size(), isAtOnce ? Stage.SHRINKING : Stage.DRAINING, need, nowMillis);
         }
-        // What could not be had is not needed any more.
+        // The size that failed is no longer needed.
         return last.failures() > 0 && isDue(last, nowMillis) ? last.failing(null) : last;
     }
 
-    /** Also if the clock is far behind that of who has decided last: nobody should wait until it has caught up. */
+    /** Also true if this clock is far behind the previous leader's, so that nothing waits for it to catch up. */
     private static boolean isOver(long millis, ScalingDecision last, long nowMillis) {
         return Math.abs(nowMillis - last.sinceMillis()) >= millis;
     }
 
-    /** Whether it is time to try again, if something has failed. */
-    private static boolean isDue(ScalingDecision last, long nowMillis) {
-        long pauseMillis = last.failures() == 0
+    /** Returns the time from the start of the decision's stage until the next attempt; 0 without failures. */
+    static long backoffMillis(ScalingDecision last) {
+        return last.failures() == 0
                 ? 0
                 : Math.min(LAST_RETRY.toMillis(), FIRST_RETRY.toMillis() << Math.min(last.failures() - 1, 10));
-        return isOver(pauseMillis, last, nowMillis);
     }
 
-    /** Why an order has come to nothing; null if it has not, or not yet. */
+    private static boolean isDue(ScalingDecision last, long nowMillis) {
+        return isOver(backoffMillis(last), last, nowMillis);
+    }
+
+    /** Returns why a change has failed or timed out; null if it has not. */
     private static @Nullable String failure(
-            ScalingDecision last, ActuationStatus standing, String late, ScalingPlan plan, long nowMillis) {
+            ScalingDecision last, ActuationStatus status, String late, ScalingPlan plan, long nowMillis) {
         Duration ready = plan.config().behavior().ready();
-        return switch (standing) {
-            case ActuationStatus.Failed(var why, var _) -> why;
-            case ActuationStatus.Working(var obstacle, var _)
+        return switch (status) {
+            case Failed failed -> failed.why();
+            case Working(var obstacle, var _)
             when nowMillis - last.sinceMillis() >= ready.toMillis() ->
                 late + " within " + ScalingPlan.shown(ready) + (obstacle.isEmpty() ? "" : ": " + obstacle);
-            case ActuationStatus.Working _,
-                    ActuationStatus.Done _,
-                    ActuationStatus.Contested _,
-                    ActuationStatus.ScaledExternally _ -> null;
+            case Working _, Done _, Contested _, ScaledExternally _ -> null;
         };
     }
 
     private static ScalingDecision growing(
-            ScalingDecision last, ActuationStatus standing, ScalingPlan plan, long nowMillis) {
-        if (standing instanceof ActuationStatus.Done) {
+            ScalingDecision last, RequiredSize need, ActuationStatus status, ScalingPlan plan, long nowMillis) {
+        if (status instanceof Done) {
             return last.at(Stage.SETTLED, nowMillis).failing(null);
         }
-        String why = failure(last, standing, "replicas were not ready", plan, nowMillis);
+        String why = failure(last, status, "replicas were not ready", plan, nowMillis);
         if (why == null) {
-            return last;
+            // Each raise restarts the timeout, and the maximum size bounds their number.
+            return need.size() > last.size() && plan.takesOrdersAnyTime() ? last.raised(need, nowMillis) : last;
         }
-        // Fewer than the least are not gone back to: those that are to be there are ordered again.
-        return last.before() < plan.leastAwake() || last.before() >= last.size()
-                ? repeated(last, why, nowMillis)
-                : last.next(
-                                last.before(),
-                                Stage.UNDOING,
-                                new RequiredSize(last.before(), "rolled back: " + why),
-                                nowMillis)
-                        .failing(why);
+        Integer ready = ready(status);
+        int kept = Math.max(last.before(), Objects.requireNonNullElse(ready, 0));
+        // An actuator that usually counts ready replicas cannot reach its target: the new ones may be serving.
+        boolean isBlind =
+                ready == null && plan.takesOrdersAnyTime() && !plan.config().isResized();
+        if (isBlind || kept < plan.leastAwake() || kept >= last.size()) {
+            return repeated(last, why, nowMillis);
+        }
+        String action = kept == last.before() ? "rolled back: " : "kept the replicas that are ready: ";
+        return last.next(kept, Stage.UNDOING, new RequiredSize(kept, action + why), nowMillis)
+                .failing(why);
     }
 
-    /** Says what is wrong, and gives the same order again after a pause: nobody else would. */
+    /** Records the failure, and repeats the decision after the backoff. */
     private static ScalingDecision repeated(ScalingDecision last, String why, long nowMillis) {
         if (last.problem() == null) {
             return last.at(last.stage(), nowMillis).failing(why);
@@ -179,17 +264,17 @@ public final class ScalingStateMachine {
         return isDue(last, nowMillis) ? last.again(nowMillis).failing(why) : last;
     }
 
-    /** What had failed is tried again later, so that it is not forgotten when this is done. */
+    /** A finished rollback keeps the count of failures, so that the next attempt waits for the backoff. */
     private static ScalingDecision undoing(
-            ScalingDecision last, RequiredSize need, ActuationStatus standing, ScalingPlan plan, long nowMillis) {
-        if (standing instanceof ActuationStatus.Done) {
+            ScalingDecision last, RequiredSize need, ActuationStatus status, ScalingPlan plan, long nowMillis) {
+        if (status instanceof Done) {
             return last.at(Stage.SETTLED, nowMillis);
         }
-        String why = failure(last, standing, "the rollback did not finish", plan, nowMillis);
+        String why = failure(last, status, "the rollback did not finish", plan, nowMillis);
         if (why == null || !isDue(last, nowMillis)) {
             return last;
         }
-        // If neither size can be had, the one that is needed is the better one to try.
+        // If both sizes fail, the required one is the better one to retry.
         return need.size() > last.size()
                 ? last.next(need.size(), Stage.GROWING, need, nowMillis).failing(why)
                 : last.again(nowMillis).failing(why);
@@ -206,15 +291,15 @@ public final class ScalingStateMachine {
     }
 
     private static ScalingDecision shrinking(
-            ScalingDecision last, RequiredSize need, ActuationStatus standing, ScalingPlan plan, long nowMillis) {
-        if (standing instanceof ActuationStatus.Done) {
+            ScalingDecision last, RequiredSize need, ActuationStatus status, ScalingPlan plan, long nowMillis) {
+        if (status instanceof Done) {
             return last.at(Stage.SETTLED, nowMillis).failing(null);
         }
         if (need.size() > last.size() && (plan.takesOrdersAnyTime() || last.failures() > 0)) {
-            // What has not ended yet goes on.
+            // Replicas that have not stopped yet keep running.
             return last.next(need.size(), Stage.GROWING, need, nowMillis).failing(null);
         }
-        String why = failure(last, standing, "replicas did not stop", plan, nowMillis);
+        String why = failure(last, status, "replicas did not stop", plan, nowMillis);
         return why == null ? last : repeated(last, why, nowMillis);
     }
 }

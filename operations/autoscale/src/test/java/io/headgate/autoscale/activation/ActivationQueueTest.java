@@ -81,4 +81,16 @@ class ActivationQueueTest {
         assertThat(events).isEmpty();
         assertThat(door.counts().waiting()).isZero();
     }
+
+    @Test
+    void anEmptyPoolThatIsPausedRejectsRequestsAndProbesAtOnce() {
+        for (ActivationQueue door : List.of(door(), door("/"))) {
+            door.pause(true);
+            LocalResponse response = ((FilterResult.Respond) decide(door, null)).response();
+            assertThat(response.status() + " " + response.reason()).isEqualTo("503 scaling-paused");
+            door.open(true);
+            assertThat(decide(door, null)).isInstanceOf(FilterResult.Continue.class);
+        }
+        assertThat(events).isEmpty();
+    }
 }

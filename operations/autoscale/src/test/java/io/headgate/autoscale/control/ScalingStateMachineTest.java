@@ -49,7 +49,9 @@ class ScalingStateMachineTest {
                 assertThat(standing)
                         .as("an order that is under way is left alone")
                         .isNotEqualTo(ActuationStatus.DONE);
-                assertThat(after.failures()).as("it was undone, or given again").isPositive();
+                assertThat(after.failures() > 0 || (plan.isLocal() && after.size() > order.size()))
+                        .as("it was rolled back, repeated or raised")
+                        .isTrue();
             }
             order = after;
         }
@@ -79,7 +81,7 @@ class ScalingStateMachineTest {
         order = next(order, 3, ActuationStatus.DONE, COMMAND, 40);
         ScalingDecision failed = next(order, 3, new ActuationStatus.Failed("exit code 1"), COMMAND, 41);
         assertThat(failed.stage()).isEqualTo(Stage.SHRINKING);
-        assertThat(failed.words()).isEqualTo("PROBLEM: exit code 1");
+        assertThat(failed.words()).isEqualTo("PROBLEM: exit code 1; next attempt at 1970-01-01T00:01:11Z");
         assertThat(next(failed, 3, new ActuationStatus.Failed("exit code 1"), COMMAND, 70)
                         .number())
                 .isEqualTo(order.number());
@@ -114,15 +116,49 @@ class ScalingStateMachineTest {
     }
 
     @Test
-    void whoeverElseDecidesAboutTheSizeIsLeftAloneUntilTheConfigurationIsAnother() {
-        ScalingDecision stopped = next(settled(2, COMMAND), 5, new ActuationStatus.Contested("an HPA", 2), COMMAND, 10);
-        assertThat(stopped.stage()).isEqualTo(Stage.STOPPED);
-        assertThat(next(stopped, 5, ActuationStatus.DONE, COMMAND, 9_999)).isEqualTo(stopped.wanting(5));
-        ScalingPlan other =
-                ScalingPlans.of("max-replicas: 8, replica: { requests: 5 }, actuator: { exec: { command: [resize] } }");
-        assertThat(next(stopped, 5, ActuationStatus.DONE, other, 9_999).stage()).isEqualTo(Stage.SETTLED);
-        ScalingDecision resumed = next(stopped, 5, new ActuationStatus.Contested("somebody", 3), other, 9_999);
-        assertThat(resumed.stage()).isEqualTo(Stage.SETTLED);
-        assertThat(resumed.size()).as("what was left there").isEqualTo(3);
+    void partialGrowthKeepsTheReadyReplicasAndRetriesTheRest() {
+        ScalingDecision decision = next(settled(1, LOCAL), 5, ActuationStatus.DONE, LOCAL, 0);
+        decision = next(decision, 5, new ActuationStatus.Working("no room", 3), LOCAL, 300);
+        assertThat(decision.size()).isEqualTo(3);
+        assertThat(decision.why())
+                .startsWith("kept the replicas that are ready")
+                .endsWith("no room");
+        decision = next(decision, 5, ActuationStatus.DONE, LOCAL, 301);
+        assertThat(next(decision, 5, ActuationStatus.DONE, LOCAL, 330).size()).isEqualTo(3);
+        decision = next(decision, 5, ActuationStatus.DONE, LOCAL, 331);
+        assertThat(decision.size()).isEqualTo(5);
+        decision = next(decision, 5, new ActuationStatus.Failed("no room", 2), LOCAL, 332);
+        assertThat(decision.size()).as("never below the size before the change").isEqualTo(3);
+        decision = next(decision, 5, ActuationStatus.DONE, LOCAL, 333);
+        assertThat(decision.words()).endsWith("next attempt at 1970-01-01T00:06:33Z");
+    }
+
+    @Test
+    void growthIsNotRolledBackWhileReadyReplicasCannotBeCounted() {
+        ScalingDecision grown = next(settled(1, LOCAL), 5, ActuationStatus.DONE, LOCAL, 0);
+        ScalingDecision late = next(grown, 5, new ActuationStatus.Working("connection refused"), LOCAL, 300);
+        assertThat(late.size()).isEqualTo(5);
+        assertThat(late.problem()).endsWith("connection refused");
+    }
+
+    @Test
+    void risingLoadRaisesGrowthUnlessACommandIsRunning() {
+        ScalingDecision grown = next(settled(1, LOCAL), 3, ActuationStatus.DONE, LOCAL, 0);
+        ScalingDecision raised = next(grown, 6, ActuationStatus.WORKING, LOCAL, 60);
+        assertThat(List.of(raised.before(), raised.size())).containsExactly(1, 6);
+        assertThat(raised.possible()).containsExactly(1, 3, 6);
+        ScalingDecision running = next(settled(1, COMMAND), 3, ActuationStatus.DONE, COMMAND, 0);
+        assertThat(next(running, 6, ActuationStatus.WORKING, COMMAND, 60).size())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void anEarlierSizeIsExpectedOnlyUntilTheNewOneIsConfirmed() {
+        ScalingDecision waking = next(settled(0, LOCAL), 2, ActuationStatus.DONE, LOCAL, 0);
+        assertThat(waking.possible()).containsExactly(0, 2);
+        assertThat(next(waking, 2, new ActuationStatus.Working("", 0), LOCAL, 1).possible())
+                .containsExactly(2);
+        ScalingDecision awake = next(waking, 2, ActuationStatus.DONE, LOCAL, 1);
+        assertThat(next(awake, 4, ActuationStatus.DONE, LOCAL, 2).possible()).containsExactly(2, 4);
     }
 }

@@ -17,10 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
-/** The admin routes that set and release manual overrides of pool sizes. Thread-safe. */
+/** The admin routes that set and release manual overrides of pool sizes, and resume autoscaling. Thread-safe. */
 public final class ScalingApi {
     public static final String SET = "/v1/scale";
     public static final String RELEASE = "/v1/scale/release";
+    public static final String RESUME = "/v1/scale/resume";
 
     /** A longer one belongs into the configuration, where everybody sees it. */
     public static final DurationBounds TIME = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(30));
@@ -47,6 +48,13 @@ public final class ScalingApi {
                         "End an override and resume autoscaling",
                         Autoscaler.Wanted.class,
                         request -> answer(() -> capacity.release(request.parameter("pool"))),
+                        POOL),
+                AdminRoute.post(
+                        RESUME,
+                        AdminRole.OPERATE,
+                        "Resume autoscaling that paused after an external change of the size",
+                        Autoscaler.Resumed.class,
+                        request -> answer(() -> capacity.resume(request.parameter("pool"), request.by())),
                         POOL));
     }
 
@@ -62,7 +70,7 @@ public final class ScalingApi {
 
     @FunctionalInterface
     private interface Work {
-        Autoscaler.Wanted run() throws IOException;
+        Record run() throws IOException, InterruptedException;
     }
 
     private static Answer answer(Work work) {
@@ -72,6 +80,9 @@ public final class ScalingApi {
             throw new Refused(409, String.valueOf(wrong.getMessage()), List.of());
         } catch (Unavailable | AbortedException | RefusedException | IOException failed) {
             throw new Refused(503, String.valueOf(failed.getMessage()), List.of());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new Refused(503, "the node is shutting down", List.of());
         }
     }
 }

@@ -1,8 +1,6 @@
 package io.headgate.server.simulation;
 
-import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
-import io.headgate.autoscale.control.ManualOverride;
 import io.headgate.autoscale.control.PoolLoad;
 import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.autoscale.control.ScalingController;
@@ -17,12 +15,10 @@ import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.replica.SimulatedMember;
-import io.headgate.server.simulation.SiteMachines.Saying;
 import io.headgate.simulation.Node;
 import io.headgate.simulation.NodeEnvironment;
 import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
-import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,17 +32,15 @@ final class ScalingNode implements Node<ClusterMessage> {
     private static final long ROUND_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final List<ScalingPlan> PLANS = plans();
-
     private final NodeEnvironment<ClusterMessage> environment;
     private final SimulatedMember member;
     private final OwnStore store;
-    private final ScalingWorld world;
+    private final ScaledSystem world;
     private final String name;
     private final List<PoolLoad.Minute> minutes = new ArrayList<>();
     private final long begunMinute;
 
-    ScalingNode(NodeEnvironment<ClusterMessage> environment, SimulatedMember member, ScalingWorld world) {
+    ScalingNode(NodeEnvironment<ClusterMessage> environment, SimulatedMember member, ScaledSystem world) {
         this.environment = environment;
         this.member = member;
         this.world = world;
@@ -55,27 +49,11 @@ final class ScalingNode implements Node<ClusterMessage> {
         begunMinute = minute();
     }
 
-    private static List<ScalingPlan> plans() {
-        return switch (ConfigReader.read("front.yaml", """
-                listeners: { web: { bind: "127.0.0.1:80" } }
-                sites: { east: {}, west: {} }
-                hosts: { "*": { routes: [{ pool: api }] } }
-                pools: { api: { endpoints: { east: ["127.0.0.1:81"], west: ["127.0.0.1:82"] } } }
-                scaling:
-                  east: { pool: api, site: east, %1$s }
-                  west: { pool: api, site: west, %1$s }
-                """.formatted(target()))) {
+    static List<ScalingPlan> plans(String configuration) {
+        return switch (ConfigReader.read("front.yaml", configuration)) {
             case ConfigResult.Valid(var frontDoor, var _) -> ScalingPlan.of(frontDoor);
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
         };
-    }
-
-    private static String target() {
-        return "min-replicas: " + ScalingWorld.LEAST + ", max-replicas: " + ScalingWorld.MOST
-                + ", replica: { requests: " + ScalingWorld.REQUESTS + " }"
-                + ", behavior: { small-window: 1m, large-window: 1m, evaluate: 5s, cool-down: 0s, drain: 5s"
-                + ", ready: 1h }"
-                + ", actuator: { exec: { command: [machines] } }";
     }
 
     private long minute() {
@@ -97,7 +75,7 @@ final class ScalingNode implements Node<ClusterMessage> {
                     var visit = new ConfigSync(name, client, List.of(loop), environment.random())) {
                 while (true) {
                     boolean _ = visit.report(report);
-                    ScalingWorld.SITES.forEach(site -> write(site, client));
+                    world.writeRequests(environment.self(), client, environment.wallMillis());
                     visit.runLoops(
                             nothing,
                             visit.nodes(),
@@ -112,18 +90,6 @@ final class ScalingNode implements Node<ClusterMessage> {
         }
     }
 
-    /** As a node does that a person has asked. Written again if nobody knows whether it was. */
-    private void write(String site, Store client) {
-        Saying said = world.at(site).saying(environment.self());
-        if (said != null) {
-            long untilMillis = environment.wallMillis() + said.lasting().toMillis();
-            ManualOverride wish =
-                    said.size() == 0 ? null : new ManualOverride(said.size(), untilMillis, "somebody at " + name);
-            ScalingController.want(client, site, wish);
-            world.written(site, said, wish);
-        }
-    }
-
     private void sleep(Strand strand, long nanos) {
         boolean _ = strand.await(done -> environment.after(nanos, "round", () -> done.accept(true)));
     }
@@ -132,7 +98,7 @@ final class ScalingNode implements Node<ClusterMessage> {
     private final class Scaled implements ScalingController.Node {
         @Override
         public List<ScalingPlan> plans() {
-            return PLANS;
+            return world.plans();
         }
 
         @Override
@@ -158,7 +124,7 @@ final class ScalingNode implements Node<ClusterMessage> {
 
         @Override
         public Actuator actuator(ScalingPlan plan) {
-            return new Machines(plan.name());
+            return world.actuator(environment.self(), plan);
         }
 
         @Override
@@ -168,38 +134,8 @@ final class ScalingNode implements Node<ClusterMessage> {
         @Override
         public void tell(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
             environment.log(now.toString());
+            world.decided(environment.self(), before, now);
         }
-    }
-
-    /** Tells the world outside, which this node may do although its turn is over. */
-    private final class Machines implements Actuator {
-        private final String site;
-
-        Machines(String site) {
-            this.site = site;
-        }
-
-        @Override
-        public ActuationStatus follow(ScalingDecision order) {
-            if (!order.isUnderWay()) {
-                return ActuationStatus.DONE;
-            }
-            world.take(site, order);
-            return world.at(site).isDone(order) ? ActuationStatus.DONE : ActuationStatus.WORKING;
-        }
-
-        @Override
-        public Integer found() {
-            return ScalingWorld.LEAST;
-        }
-
-        @Override
-        public boolean become(ScalingPlan next) {
-            return true;
-        }
-
-        @Override
-        public void close() {}
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.headgate.simulation.Scenario;
 import io.headgate.simulation.Terms;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,17 @@ import org.jspecify.annotations.Nullable;
  * expired.
  */
 public class ScalingScenario implements Scenario<ClusterMessage, Operation, Long> {
+    /** Without clock jumps: a jump of hours times out changes that are in progress. */
+    static final Set<FaultKind> FAULTS = EnumSet.of(
+            FaultKind.CRASH,
+            FaultKind.PAUSE,
+            FaultKind.PARTITION,
+            FaultKind.CLOG,
+            FaultKind.DELAY,
+            FaultKind.LOSS,
+            FaultKind.DUPLICATE,
+            FaultKind.CLOCK_RATE);
+
     private static final int MOST_NODES = 4;
     private static final int MOST_REQUESTS = 30;
 
@@ -61,16 +73,7 @@ public class ScalingScenario implements Scenario<ClusterMessage, Operation, Long
                 .operations(12)
                 .safety(Duration.ofMinutes(4))
                 .liveness(Duration.ofMinutes(4))
-                // A clock that jumps by hours has orders undone that are being carried out.
-                .faults(EnumSet.of(
-                        FaultKind.CRASH,
-                        FaultKind.PAUSE,
-                        FaultKind.PARTITION,
-                        FaultKind.CLOG,
-                        FaultKind.DELAY,
-                        FaultKind.LOSS,
-                        FaultKind.DUPLICATE,
-                        FaultKind.CLOCK_RATE));
+                .faults(FAULTS);
     }
 
     @Override

@@ -15,4 +15,9 @@ final class ScalingSimulationTest {
     void nothingIsDoneTwiceAndNoSizeIsOutsideOfItsBoundsWhicheverNodeDies(TestCase tc) {
         Simulation.run(tc, ScalingScenario::new);
     }
+
+    @HegelTest(testCases = CASES, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void servingReplicasAreKeptAndExternalChangesAreRespected(TestCase tc) {
+        Simulation.run(tc, WorkloadScalingScenario::new);
+    }
 }

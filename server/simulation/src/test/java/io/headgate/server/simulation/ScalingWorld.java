@@ -1,9 +1,14 @@
 package io.headgate.server.simulation;
 
+import io.headgate.autoscale.control.ActuationStatus;
+import io.headgate.autoscale.control.Actuator;
 import io.headgate.autoscale.control.ManualOverride;
+import io.headgate.autoscale.control.ScalingController;
 import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.server.simulation.SiteMachines.Saying;
 import io.headgate.simulation.Probes;
+import io.headgate.store.Store;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,13 +16,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The simulated provisioner that starts machines for a pool at two sites, and the clients that load them. Confined to
  * one run.
  */
-final class ScalingWorld {
+final class ScalingWorld implements ScaledSystem {
     static final int LEAST = 2;
     static final int MOST = 9;
 
@@ -25,6 +29,16 @@ final class ScalingWorld {
     static final int REQUESTS = 10;
 
     static final List<String> SITES = List.of("east", "west");
+
+    private static final List<ScalingPlan> PLANS = ScalingNode.plans("""
+            listeners: { web: { bind: "127.0.0.1:80" } }
+            sites: { east: {}, west: {} }
+            hosts: { "*": { routes: [{ pool: api }] } }
+            pools: { api: { endpoints: { east: ["127.0.0.1:81"], west: ["127.0.0.1:82"] } } }
+            scaling:
+              east: { pool: api, site: east, %1$s }
+              west: { pool: api, site: west, %1$s }
+            """.formatted(target()));
 
     /** How full machines may be when another site is lost. */
     private static final double FULL = 0.85;
@@ -58,6 +72,18 @@ final class ScalingWorld {
         SITES.forEach(site -> machines.put(site, new SiteMachines()));
     }
 
+    private static String target() {
+        return "min-replicas: " + LEAST + ", max-replicas: " + MOST + ", replica: { requests: " + REQUESTS + " }"
+                + ", behavior: { small-window: 1m, large-window: 1m, evaluate: 5s, cool-down: 0s, drain: 5s"
+                + ", ready: 1h }"
+                + ", actuator: { exec: { command: [machines] } }";
+    }
+
+    @Override
+    public List<ScalingPlan> plans() {
+        return PLANS;
+    }
+
     static String site(int node) {
         return SITES.get(node % SITES.size());
     }
@@ -70,8 +96,8 @@ final class ScalingWorld {
         return loads.getOrDefault(node, FIRST_LOAD);
     }
 
-    /** A node tells the others what its clients want. */
-    int tell(int node) {
+    @Override
+    public int tell(int node) {
         toldNanos.put(node, nowNanos);
         return load(node);
     }
@@ -84,13 +110,47 @@ final class ScalingWorld {
         return its;
     }
 
-    void take(String site, ScalingDecision order) {
-        at(site).take(order, nowNanos, reserve());
+    /** A node may still call its actuator after its leader lease has expired. */
+    @Override
+    public Actuator actuator(int node, ScalingPlan plan) {
+        SiteMachines site = at(plan.name());
+        return new Actuator() {
+            @Override
+            public ActuationStatus follow(ScalingDecision order) {
+                if (!order.isUnderWay()) {
+                    return ActuationStatus.DONE;
+                }
+                site.take(order, nowNanos, reserve());
+                return site.isDone(order) ? ActuationStatus.DONE : ActuationStatus.WORKING;
+            }
+
+            @Override
+            public Integer found() {
+                return LEAST;
+            }
+
+            @Override
+            public boolean become(ScalingPlan next) {
+                return true;
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
-    /** The store has what a person has said. */
-    void written(String site, Saying said, @Nullable ManualOverride wish) {
-        at(site).written(said, wish, nowNanos);
+    @Override
+    public void writeRequests(int node, Store store, long wallMillis) {
+        for (String site : SITES) {
+            Saying said = at(site).saying(node);
+            if (said != null) {
+                long untilMillis = wallMillis + said.lasting().toMillis();
+                ManualOverride wish =
+                        said.size() == 0 ? null : new ManualOverride(said.size(), untilMillis, "operator at n" + node);
+                ScalingController.want(store, site, wish);
+                at(site).written(said, wish, nowNanos);
+            }
+        }
     }
 
     /**
