@@ -3,10 +3,10 @@ package io.headgate.server.drill;
 import java.util.List;
 
 /** The results of a program that checks real components, printed one per line. Thread-safe. */
-public final class Findings {
+final class Findings {
     private volatile boolean isWell = true;
 
-    public void say(boolean isSo, String what) {
+    void say(boolean isSo, String what) {
         if (!isSo) {
             isWell = false;
         }
@@ -14,7 +14,7 @@ public final class Findings {
     }
 
     /** Looks at one part; what ends that early does not keep the others from being looked at. */
-    public void of(Part part) {
+    void of(Part part) {
         try {
             part.look();
         } catch (InterruptedException e) {
@@ -26,12 +26,12 @@ public final class Findings {
     }
 
     /** Things to look at that belong together. */
-    public interface Part {
+    interface Part {
         void look() throws Exception;
     }
 
     /** Whether everything was so. */
-    public boolean areWell() {
+    boolean areWell() {
         return isWell;
     }
 }

@@ -70,13 +70,16 @@ record ClusterApi(KubernetesServer server) {
     static String path(String kind, String namespace) {
         String api = switch (kind) {
             case "ConfigMap", "Event", "Namespace", "Node", "Pod", "Secret", "Service", "ServiceAccount" -> "/api";
-            case "ClusterRole" -> "/apis/rbac.authorization.k8s.io";
+            case "ResourceQuota" -> "/api";
+            case "ClusterRole", "Role", "RoleBinding" -> "/apis/rbac.authorization.k8s.io";
             case "CustomResourceDefinition" -> "/apis/apiextensions.k8s.io";
-            case "Deployment" -> "/apis/apps";
+            case "Deployment", "StatefulSet" -> "/apis/apps";
             case "EndpointSlice" -> "/apis/discovery.k8s.io";
+            case "HorizontalPodAutoscaler" -> "/apis/autoscaling";
             case "Ingress" -> "/apis/networking.k8s.io";
             case "Lease" -> "/apis/coordination.k8s.io";
             case "PodDisruptionBudget" -> "/apis/policy";
+            case "Rollout" -> "/apis/argoproj.io";
             case "SubjectAccessReview" -> "/apis/authorization.k8s.io";
             default -> "/apis/gateway.networking.k8s.io";
         };

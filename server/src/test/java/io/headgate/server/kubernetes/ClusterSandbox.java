@@ -16,9 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -27,12 +30,19 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
  * Runs the methods of a test class in a second JVM that has its own network, because Kubernetes does not accept
- * loopback addresses for pods. The class has a constructor that takes the {@link TestCluster}, which its methods share
- * one at a time. They are skipped without root.
+ * loopback addresses for pods. The class has a constructor that takes the {@link TestCluster}, which its methods
+ * share. By default they run one at a time, and each starts with two steady replicas of the chart. They are skipped
+ * without root.
  */
 final class ClusterSandbox implements ParameterResolver, InvocationInterceptor {
-    /** Marks a class whose test installs the chart. All others start each test with two steady replicas. */
+    /** Marks a class whose test installs the chart. */
     interface InstallsChart {}
+
+    /**
+     * Marks a class whose tests need no chart and mostly wait. All of them start together, whichever are selected, and
+     * JUnit collects their results one by one.
+     */
+    interface RunsConcurrently {}
 
     /** All pod addresses are local, but belong to no interface: Headgate would take those for its own. */
     private static final String SET_UP = """
@@ -161,30 +171,47 @@ final class ClusterSandbox implements ParameterResolver, InvocationInterceptor {
         try {
             Class<?> testClass = Class.forName(arguments[0]);
             var cluster = new TestCluster(Path.of(arguments[1]));
-            boolean providesReplicas = !InstallsChart.class.isAssignableFrom(testClass);
-            if (providesReplicas) {
+            if (providesReplicas(testClass)) {
                 cluster.installChart("--set=allowExternalNames=true,workers=2");
             }
-            for (String name = input.readLine(); name != null; name = input.readLine()) {
-                var failure = new StringWriter();
-                try {
-                    Object test =
-                            testClass.getDeclaredConstructor(TestCluster.class).newInstance(cluster);
-                    if (providesReplicas) {
-                        cluster.awaitSteadyReplicas();
-                    }
-                    testClass.getDeclaredMethod(name).invoke(test);
-                } catch (InvocationTargetException | AssertionError e) {
-                    e.printStackTrace(new PrintWriter(failure));
-                    failure.append(cluster.logs());
+            Map<String, FutureTask<String>> started = new HashMap<>();
+            for (Method method : testClass.getDeclaredMethods()) {
+                if (RunsConcurrently.class.isAssignableFrom(testClass) && method.isAnnotationPresent(Test.class)) {
+                    var test = new FutureTask<>(() -> runTest(method, cluster));
+                    Thread.ofPlatform().name(method.getName()).start(test);
+                    started.put(method.getName(), test);
                 }
-                System.out.println(RESULT
-                        + Base64.getEncoder().encodeToString(failure.toString().getBytes(UTF_8)));
+            }
+            for (String name = input.readLine(); name != null; name = input.readLine()) {
+                FutureTask<String> test = started.get(name);
+                String failure = test == null ? runTest(testClass.getDeclaredMethod(name), cluster) : test.get();
+                System.out.println(RESULT + Base64.getEncoder().encodeToString(failure.getBytes(UTF_8)));
             }
         } catch (Exception | AssertionError e) {
             e.printStackTrace(System.out);
         } finally {
             Runtime.getRuntime().halt(0);
         }
+    }
+
+    private static boolean providesReplicas(Class<?> testClass) {
+        return !InstallsChart.class.isAssignableFrom(testClass) && !RunsConcurrently.class.isAssignableFrom(testClass);
+    }
+
+    /** Returns the stack trace and the replicas' logs, or an empty text if the test has passed. */
+    private static String runTest(Method method, TestCluster cluster) throws Exception {
+        Class<?> testClass = method.getDeclaringClass();
+        var failure = new StringWriter();
+        try {
+            Object test = testClass.getDeclaredConstructor(TestCluster.class).newInstance(cluster);
+            if (providesReplicas(testClass)) {
+                cluster.awaitSteadyReplicas();
+            }
+            method.invoke(test);
+        } catch (InvocationTargetException | AssertionError e) {
+            e.printStackTrace(new PrintWriter(failure));
+            failure.append(cluster.logs());
+        }
+        return failure.toString();
     }
 }

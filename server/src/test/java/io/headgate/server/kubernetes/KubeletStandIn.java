@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
@@ -13,12 +15,13 @@ import tools.jackson.databind.JsonNode;
 /**
  * The scheduler and the kubelet of a cluster with one node. A pod with the chart's image runs Headgate. Any other runs
  * an {@link EchoContainer} that responds with its image and its name. A container that exits is not restarted; its pod
- * is deleted.
+ * is deleted. An {@code EchoContainer} reports the resources in its manifest, so every resize succeeds.
  */
 final class KubeletStandIn {
     private final ClusterApi api;
     private final Path directory;
     private final List<HeadgateContainer> replicas = new CopyOnWriteArrayList<>();
+    private final Set<String> heldImages = ConcurrentHashMap.newKeySet();
 
     /** By UID. Confined to the loop. */
     private final Map<String, RunningPod> pods = new HashMap<>();
@@ -51,10 +54,22 @@ final class KubeletStandIn {
         return List.copyOf(replicas);
     }
 
+    /** Leaves new pods with this image Pending. */
+    void hold(String image) {
+        heldImages.add(image);
+    }
+
+    void release(String image) {
+        heldImages.remove(image);
+    }
+
     private void reconcile(JsonNode pod) throws IOException, InterruptedException {
         String namespace = pod.at("/metadata/namespace").asString();
         String name = pod.at("/metadata/name").asString();
         if (!pod.path("spec").has("nodeName")) {
+            if (heldImages.contains(pod.at("/spec/containers/0/image").asString())) {
+                return;
+            }
             api.server().make(ClusterApi.path("Pod", namespace) + "/" + name + "/binding", """
                     {"metadata": {"name": "%s"}, "target": {"kind": "Node", "name": "node"}}
                     """.formatted(name));
@@ -74,12 +89,25 @@ final class KubeletStandIn {
         } else {
             running.lastSeenUndeletedNanos = System.nanoTime();
         }
+        if (running.container instanceof EchoContainer) {
+            reportResources(pod, namespace, name);
+        }
         boolean isReady = running.container.isReady();
         if (!pod.path("status").has("podIP") || isReady != TestCluster.isTrue(pod.path("status"), "Ready")) {
             api.patch(
                     "Pod", namespace, name + "/status", """
                     status: {phase: Running, podIP: %1$s, podIPs: [ip: %1$s], conditions: [{type: Ready, status: %2$s}]}
                     """.formatted(running.address, isReady ? "'True'" : "'False'"));
+        }
+    }
+
+    private void reportResources(JsonNode pod, String namespace, String name) throws InterruptedException {
+        JsonNode container = pod.at("/spec/containers/0");
+        JsonNode resources = container.path("resources");
+        if (!resources.isEmpty() && !resources.equals(pod.at("/status/containerStatuses/0/resources"))) {
+            api.patch("Pod", namespace, name + "/status", """
+                    status: {containerStatuses: [{name: %s, state: {running: {}}, resources: %s}]}
+                    """.formatted(container.path("name"), resources));
         }
     }
 

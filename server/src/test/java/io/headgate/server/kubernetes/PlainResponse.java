@@ -20,7 +20,8 @@ record PlainResponse(int status, String body) {
 
     /** Sends a request that neither the client nor Headgate may repeat once it has been received. */
     static PlainResponse post(InetSocketAddress server, String host, String path) throws InterruptedException {
-        return send(request(server, host, path).POST(BodyPublishers.ofString("order")));
+        // The request may have to wait for a pod.
+        return send(request(server, host, path).timeout(TestCluster.TIMEOUT).POST(BodyPublishers.ofString("order")));
     }
 
     private static HttpRequest.Builder request(InetSocketAddress server, String host, String path) {

@@ -25,11 +25,16 @@ final class SteadyTraffic implements AutoCloseable {
 
     /** @param servers the current endpoints, which get requests in turn */
     SteadyTraffic(String host, Supplier<List<InetSocketAddress>> servers) throws Exception {
+        this(host, servers, PAUSE);
+    }
+
+    /** @param pause between two requests of a client */
+    SteadyTraffic(String host, Supplier<List<InetSocketAddress>> servers, Duration pause) throws Exception {
         for (int i = 0; i < CLIENTS; i++) {
             clients.submit(() -> {
                 while (!isClosed) {
                     send(host, servers.get());
-                    Thread.sleep(PAUSE);
+                    Thread.sleep(pause);
                 }
                 return null;
             });

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
-/** A cluster for the chart. It exists only in a {@link ClusterSandbox}, and ends with it. */
+/** A Kubernetes cluster. It exists only in a {@link ClusterSandbox}, and ends with it. */
 final class TestCluster {
     /** The namespace of the controller, and the name of its objects. */
     static final String HEADGATE = "headgate";
@@ -37,7 +37,8 @@ final class TestCluster {
         api = new ClusterApi(server);
         installCrds();
         server.controllers(
-                Path.of("kube-controller-manager"), "deployment,replicaset,endpointslice,disruption,garbagecollector");
+                Path.of("kube-controller-manager"),
+                "deployment,replicaset,statefulset,endpointslice,disruption,garbagecollector,resourcequota");
         // The API server then rejects pods that could run as root, gain privileges or keep capabilities.
         api.apply(ClusterApi.documents("""
                 apiVersion: v1
@@ -102,6 +103,10 @@ final class TestCluster {
 
     ClusterApi api() {
         return api;
+    }
+
+    KubeletStandIn kubelet() {
+        return kubelet;
     }
 
     ServiceProxy services() {

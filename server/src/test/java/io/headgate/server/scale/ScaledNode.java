@@ -13,7 +13,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** A node that scales its pool {@code api}, and a client for both the node and the pool. */
 final class ScaledNode implements AutoCloseable {
     private final Path folder;
-    private final String actuator;
     private final int web = FreePorts.next();
     private final int admin = FreePorts.next();
     private final HttpClient client =
@@ -37,32 +35,9 @@ final class ScaledNode implements AutoCloseable {
      * @param work of each request, as the backend has it
      */
     ScaledNode(Path folder, String scaling, int work) throws IOException {
-        this(folder, scaling, """
-                local:
-                        command: [%s, -XX:TieredStopAtLevel=1, -XX:+UseSerialGC, -cp, "%s", %s, "{port}", "%d"]
-                """.formatted(
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        PackedClassPath.get(),
-                        ScaledBackend.class.getName(),
-                        work));
-    }
-
-    /**
-     * Starts it.
-     *
-     * @param actuator in YAML
-     */
-    ScaledNode(Path folder, String scaling, String actuator) throws IOException {
         this.folder = folder;
-        this.actuator = actuator;
-        configure(scaling);
-        List<String> command = List.of("run", file().toString(), "--workers", "2", "--data", data().toString());
-        process = new NodeProcess(folder, Map.of(), command);
-    }
-
-    /** Writes the configuration file anew, which the node takes over. */
-    void configure(String scaling) throws IOException {
-        Path next = Files.writeString(folder.resolve("next.yaml"), """
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        Files.writeString(file(), """
                 drain: 1s
                 admin: { bind: "127.0.0.1:%d" }
                 listeners: { web: { bind: "127.0.0.1:%d" } }
@@ -73,9 +48,12 @@ final class ScaledNode implements AutoCloseable {
                     pool: api
                     %s
                     actuator:
-                      %s
-                """.formatted(admin, web, scaling, actuator));
-        Files.move(next, file(), StandardCopyOption.REPLACE_EXISTING);
+                      local:
+                        command: [%s, -XX:TieredStopAtLevel=1, -XX:+UseSerialGC, -cp, "%s", %s, "{port}", "%d"]
+                """.formatted(
+                        admin, web, scaling, java, PackedClassPath.get(), ScaledBackend.class.getName(), work));
+        List<String> command = List.of("run", file().toString(), "--workers", "2", "--data", data().toString());
+        process = new NodeProcess(folder, Map.of(), command);
     }
 
     private Path file() {

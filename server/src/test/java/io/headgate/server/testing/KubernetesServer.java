@@ -8,7 +8,6 @@ import io.headgate.apiclient.RemoteApiTls;
 import io.headgate.pki.CertificateIssuer;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.server.torture.StoreMemberProcess;
-import io.headgate.server.torture.StorePrograms;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -32,9 +30,6 @@ public final class KubernetesServer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LIFE = Duration.ofDays(2);
     private static final String ADMINISTRATOR = "administrator";
-
-    /** Later versions always say of an endpoint that its pod ends, and reject this gate. */
-    private static final String ENDING_PODS = "EndpointSliceTerminatingCondition=true";
 
     private final Path program;
     private final Path folder;
@@ -68,7 +63,7 @@ public final class KubernetesServer implements AutoCloseable {
                 address(),
                 new ApiCredentials.Token(ADMINISTRATOR),
                 RemoteApiTls.ofFiles(authorityFile(), /* certificate= */ null, /* key= */ null));
-        process = started(List.of());
+        process = started();
     }
 
     public String address() {
@@ -80,13 +75,13 @@ public final class KubernetesServer implements AutoCloseable {
         return folder.resolve("authority.pem");
     }
 
-    /** A key by which the cluster knows somebody of this name. */
-    public CertifiedKey certified(String name) throws GeneralSecurityException {
+    /** Issues a key and a certificate from the cluster's CA. */
+    private CertifiedKey certified(String name) throws GeneralSecurityException {
         return authority.issue(name, List.of("127.0.0.1"), since, LIFE);
     }
 
-    private StoreMemberProcess started(List<String> more) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
+    private StoreMemberProcess started() throws Exception {
+        List<String> command = List.of(
                 program.toString(),
                 "--etcd-servers=http://" + etcd.endpoint(),
                 "--bind-address=127.0.0.1",
@@ -103,11 +98,7 @@ public final class KubernetesServer implements AutoCloseable {
                 "--service-cluster-ip-range=10.96.0.0/16",
                 "--authorization-mode=RBAC",
                 // Nobody makes the accounts that pods have by default.
-                "--disable-admission-plugins=ServiceAccount"));
-        if (hasEndingPodsGate(program)) {
-            command.add("--feature-gates=" + ENDING_PODS);
-        }
-        command.addAll(more);
+                "--disable-admission-plugins=ServiceAccount");
         var started = new StoreMemberProcess("kube-apiserver", command, folder.resolve("kube-apiserver.log"));
         started.start();
         Await.until(START, () -> "an API server that answers", () -> {
@@ -118,10 +109,6 @@ public final class KubernetesServer implements AutoCloseable {
             return answers();
         });
         return started;
-    }
-
-    private static boolean hasEndingPodsGate(Path program) throws IOException {
-        return StorePrograms.run(program.toString(), "--help").contains(ENDING_PODS.replace("=true", ""));
     }
 
     private boolean answers() throws InterruptedException {
@@ -139,16 +126,12 @@ public final class KubernetesServer implements AutoCloseable {
      * @param names of the controllers, with commas between them
      */
     public StoreMemberProcess controllers(Path program, String names) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
+        List<String> command = List.of(
                 program.toString(),
                 "--kubeconfig=" + kubeconfig(),
                 "--controllers=" + names,
                 "--leader-elect=false",
-                "--secure-port=0"));
-        if (hasEndingPodsGate(program)) {
-            // Versions with this gate also have an insecure port.
-            command.addAll(List.of("--port=0", "--feature-gates=" + ENDING_PODS));
-        }
+                "--secure-port=0");
         var controllers = new StoreMemberProcess(
                 "kube-controller-manager", command, folder.resolve("kube-controller-manager.log"));
         controllers.start();
@@ -173,9 +156,9 @@ public final class KubernetesServer implements AutoCloseable {
         process.kill();
     }
 
-    /** Starts it again, with more options. */
-    public void start(String... more) throws Exception {
-        process = started(List.of(more));
+    /** Restarts the API server. */
+    public void start() throws Exception {
+        process = started();
     }
 
     /** Nobody can go on from what was there before now. */
