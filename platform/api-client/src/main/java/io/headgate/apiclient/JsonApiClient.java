@@ -19,6 +19,8 @@ import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +45,25 @@ public final class JsonApiClient implements AutoCloseable {
 
     private static final int UNAUTHORIZED = 401;
 
+    /** The headers that the client sets itself, or that control the connection. */
+    private static final Set<String> RESERVED_HEADERS = Set.of(
+            "accept",
+            "accept-encoding",
+            "authorization",
+            "connection",
+            "content-length",
+            "content-type",
+            "expect",
+            "host",
+            "proxy-authorization",
+            "transfer-encoding",
+            "upgrade");
+
     static final JsonMapper JSON = new JsonMapper();
 
     private final URI base;
     private final ApiCredentials credentials;
+    private final Map<String, String> headers;
 
     /** Null for plain HTTP. */
     private final @Nullable FileReloader<SSLContext> tls;
@@ -70,11 +87,13 @@ public final class JsonApiClient implements AutoCloseable {
         }
     }
 
-    private JsonApiClient(URI base, ApiCredentials credentials, RemoteApiTls settings, HttpClient.Version overTls)
+    private JsonApiClient(URI base, ApiCredentials credentials, RemoteApiTls settings, HttpClient.Version overTls, Map<String, String> headers)
             throws IOException {
         boolean isSecure = base.getScheme().equalsIgnoreCase("https");
         this.base = base;
         this.credentials = credentials;
+        headers.forEach(JsonApiClient::checkHeader);
+        this.headers = Map.copyOf(headers);
         this.tls = isSecure ? FileReloader.of(settings.files().make(), settings.context()) : null;
         this.clients = new HttpClientPool(isSecure ? overTls : HttpClient.Version.HTTP_1_1);
     }
@@ -88,13 +107,40 @@ public final class JsonApiClient implements AutoCloseable {
      * @throws IOException naming a TLS file that is missing or invalid
      */
     public static JsonApiClient of(String address, ApiCredentials credentials, RemoteApiTls tls) throws IOException {
-        return new JsonApiClient(address(address), credentials, tls, HttpClient.Version.HTTP_1_1);
+        return of(address, credentials, tls, Map.of());
+    }
+
+    /**
+     * Creates a client that uses HTTP/1.1 and adds these headers to every request.
+     *
+     * @param headers such as Mimir's {@code X-Scope-OrgID}
+     * @throws IllegalArgumentException if the address or a header is invalid, or the client sets that header itself
+     */
+    public static JsonApiClient of(
+            String address, ApiCredentials credentials, RemoteApiTls tls, Map<String, String> headers)
+            throws IOException {
+        return new JsonApiClient(address(address), credentials, tls, HttpClient.Version.HTTP_1_1, headers);
     }
 
     /** As {@link #of}, but concurrent requests share a connection if the server offers HTTP/2 over TLS. */
     public static JsonApiClient multiplexed(String address, ApiCredentials credentials, RemoteApiTls tls)
             throws IOException {
-        return new JsonApiClient(address(address), credentials, tls, HttpClient.Version.HTTP_2);
+        return new JsonApiClient(address(address), credentials, tls, HttpClient.Version.HTTP_2, Map.of());
+    }
+
+    /** Never quotes the value, which may be a secret. */
+    private static void checkHeader(String name, String value) {
+        if (!name.matches("[-!#$%&'*+.^_`|~0-9A-Za-z]+")) {
+            throw new IllegalArgumentException(
+                    "invalid header name \"" + clipped(name) + "\" (expected: a name such as X-Scope-OrgID)");
+        }
+        if (RESERVED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+            String advice = name.equalsIgnoreCase("Authorization") ? " Use a token file or a password file." : "";
+            throw new IllegalArgumentException("the header " + name + " cannot be set." + advice);
+        }
+        if (!value.matches("[\\t -~]*")) {
+            throw new IllegalArgumentException("invalid value of the header " + name + " (expected: printable ASCII)");
+        }
     }
 
     /**
@@ -243,6 +289,7 @@ public final class JsonApiClient implements AutoCloseable {
         var http = HttpRequest.newBuilder(URI.create(base + request.path())).timeout(headerTimeout(request));
         http.header("Accept", "application/json");
         http.header("User-Agent", "headgate");
+        headers.forEach(http::setHeader);
         Request.Body body = request.body();
         if (body == null) {
             http.method(request.method(), BodyPublishers.noBody());

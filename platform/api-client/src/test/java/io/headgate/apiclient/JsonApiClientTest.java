@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -50,6 +51,20 @@ final class JsonApiClientTest {
                     .withMessageStartingWith(server.address() + ": ")
                     .actual();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            authorization | x      | the header authorization cannot be set. Use a token file or a password file.
+            Host          | x      | the header Host cannot be set.
+            X Scope       | x      | invalid header name "X Scope" (expected: a name such as X-Scope-OrgID)
+            X-Scope-OrgID | sécret | invalid value of the header X-Scope-OrgID (expected: printable ASCII)
+            """)
+    void anInvalidOrReservedHeaderIsRejected(String name, String value, String message) {
+        assertThatExceptionOfType(IllegalArgumentException.class)
+                .isThrownBy(() -> JsonApiClient.of(
+                        "http://127.0.0.1", new ApiCredentials.Anonymous(), RemoteApiTls.ofMachine(), Map.of(name, value)))
+                .withMessage(message);
     }
 
     @ParameterizedTest

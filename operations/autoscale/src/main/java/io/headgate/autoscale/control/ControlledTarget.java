@@ -53,7 +53,7 @@ final class ControlledTarget {
             if (found == null) {
                 return;
             }
-            its = new UsagePoller(demand.plan().name(), found);
+            its = new UsagePoller(demand, found);
             measurer = its;
         }
         UsagePoller.Found found = its.take(now);

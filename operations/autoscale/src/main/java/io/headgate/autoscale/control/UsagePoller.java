@@ -1,6 +1,7 @@
 package io.headgate.autoscale.control;
 
 import io.headgate.autoscale.metrics.OomKillSource;
+import io.headgate.autoscale.metrics.StaleSeriesDetector;
 import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.autoscale.recommend.RecommenderInput.Kill;
@@ -17,50 +18,62 @@ import org.jspecify.annotations.Nullable;
 final class UsagePoller implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(30);
 
-    /** Samples come late: the last minutes are asked for again. */
-    private static final Duration AGAIN = Duration.ofMinutes(3);
+    /** Each poll reads this far back, because samples arrive late. */
+    private static final Duration LOOKBACK = Duration.ofMinutes(3);
 
-    private final String name;
+    private final TargetSizer target;
     private final UsageSource source;
+    private final StaleSeriesDetector staleSeries = new StaleSeriesDetector();
     private final AtomicReference<@Nullable Found> found = new AtomicReference<>();
-    private Instant asked = Instant.EPOCH;
-    private @Nullable Thread asking;
+    private Instant polled = Instant.EPOCH;
+    private @Nullable Thread polling;
 
-    /** What a source has said. */
+    /** The result of one poll. */
     record Found(UsageReading reading, List<Kill> kills) {}
 
-    /** @param name of the target, for people who look at threads */
-    UsagePoller(String name, UsageSource source) {
-        this.name = name;
+    UsagePoller(TargetSizer target, UsageSource source) {
+        this.target = target;
         this.source = source;
     }
 
-    /** What has come since the last time; null for nothing. Begins to ask when it is time. */
+    /** Returns the result that has arrived since the last call, or null. Starts the next poll when it is due. */
     @Nullable
     Found take(Instant now) {
-        Thread last = asking;
-        if ((last == null || !last.isAlive()) && !now.isBefore(asked.plus(PERIOD))) {
-            asked = now;
-            asking = Thread.ofVirtual().name("headgate-usage-" + name).start(() -> ask(now));
+        Found result = found.getAndSet(null);
+        Thread last = polling;
+        // The clock may have been set back.
+        boolean isDue = Duration.between(polled, now).abs().compareTo(PERIOD) >= 0;
+        if (isDue && (last == null || !last.isAlive())) {
+            polled = now;
+            polling = Thread.ofVirtual()
+                    .name("headgate-usage-" + target.plan().name())
+                    .start(() -> poll(now));
         }
-        return found.getAndSet(null);
+        return result == null ? null : new Found(withStaleSeries(result.reading()), result.kills());
     }
 
-    private void ask(Instant now) {
+    /** Other sources know their replicas. With {@code sizes}, the target's size is not a number of replicas. */
+    private UsageReading withStaleSeries(UsageReading reading) {
+        return source instanceof ConfiguredPrometheusSource && !target.plan().config().isResized()
+                ? staleSeries.check(reading, (int) Math.round(target.state().size()))
+                : reading;
+    }
+
+    private void poll(Instant now) {
         try {
-            UsageReading reading = source.read(now.minus(AGAIN), now);
+            UsageReading reading = source.read(now.minus(LOOKBACK), now);
             found.set(new Found(reading, source instanceof OomKillSource killed ? killed.kills() : List.of()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            // Whatever it is, the size is not lowered because of it.
+            // Any failure has to pause scale-down.
             found.set(new Found(new UsageReading(List.of(), List.of(e.toString())), List.of()));
         }
     }
 
     @Override
     public void close() {
-        Thread last = asking;
+        Thread last = polling;
         if (last != null) {
             last.interrupt();
         }

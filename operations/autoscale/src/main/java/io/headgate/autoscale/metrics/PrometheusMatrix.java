@@ -13,11 +13,19 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * The result of a Prometheus range query, in the {@code matrix} format. It is parsed as a stream, because a JSON tree
  * would take ten times the size of the response.
+ *
+ * @param warnings the server's reasons why the series may be incomplete; hints about the query are not included
  */
 record PrometheusMatrix(List<Series> series, List<String> warnings) {
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** Enough for people; a server may have one for each of its parts. */
+    /**
+     * Marks a hint about the query, such as a counter without {@code _total}. Prometheus 3 returns hints in
+     * {@code infos}; Prometheus 2.48 to 2.53 and Thanos return them in {@code warnings}.
+     */
+    private static final String HINT = "PromQL info:";
+
+    /** A server may return one warning for each of its stores. */
     private static final int MOST_WARNINGS = 5;
 
     /** What a server does unless it is told otherwise. */
@@ -121,6 +129,7 @@ record PrometheusMatrix(List<Series> series, List<String> warnings) {
                 switch (name) {
                     case "status" -> status = text();
                     case "warnings" -> readWarnings();
+                    case "isPartial" -> readPartial();
                     case "data" -> {
                         readData();
                         hasData = true;
@@ -140,9 +149,16 @@ record PrometheusMatrix(List<Series> series, List<String> warnings) {
             }
             while (json.nextToken() != JsonToken.END_ARRAY) {
                 String warning = text();
-                if (warnings.size() < MOST_WARNINGS) {
+                if (!warning.contains(HINT) && warnings.size() < MOST_WARNINGS) {
                     warnings.add(warning);
                 }
+            }
+        }
+
+        /** A VictoriaMetrics cluster reports unavailable storage nodes only in this field. */
+        private void readPartial() {
+            if (text().equals("true")) {
+                warnings.addFirst("the response is partial (isPartial), because storage nodes are unavailable");
             }
         }
 

@@ -48,7 +48,9 @@ public final class PrometheusSource implements UsageSource {
                 problems.add(missing);
             }
         } catch (RemoteApiException e) {
-            problems.add(e.getMessage());
+            // Prometheus returns 503 without an explanation while it replays its write-ahead log.
+            String message = String.valueOf(e.getMessage());
+            problems.add(message.endsWith(": 503") ? message + ". The server is starting or overloaded." : message);
         }
         return new UsageReading(samples, List.copyOf(problems));
     }

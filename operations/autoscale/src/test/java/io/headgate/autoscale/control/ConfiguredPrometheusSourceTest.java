@@ -2,18 +2,24 @@ package io.headgate.autoscale.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.configuration.model.ScalingConfig.Metrics;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +45,10 @@ class ConfiguredPrometheusSourceTest {
                 samples.append("cores{pod=\"" + pod + "\"} 3 " + (now.getEpochSecond() - seconds) + "\n");
             }
         }
+        store(samples);
+    }
+
+    private void store(CharSequence samples) throws Exception {
         Path file = Files.writeString(folder.resolve("samples"), samples + "# EOF\n");
         Process filling = start(
                 "promtool",
@@ -50,6 +60,15 @@ class ConfiguredPrometheusSourceTest {
         assertThat(filling.waitFor())
                 .as(Files.readString(folder.resolve("said")))
                 .isZero();
+    }
+
+    private Process startPrometheus(int port) throws IOException {
+        Path config = Files.writeString(folder.resolve("prometheus.yaml"), "scrape_configs: []\n");
+        return start(
+                "prometheus",
+                "--config.file=" + config,
+                "--web.listen-address=127.0.0.1:" + port,
+                "--storage.tsdb.path=" + folder.resolve("data"));
     }
 
     private static UsageReading whenReady(ConfiguredPrometheusSource usage, Process prometheus, Instant now)
@@ -75,12 +94,7 @@ class ConfiguredPrometheusSourceTest {
                         + "\"http://127.0.0.1:" + port + "\", cpu: 'sum by (pod) (cores)', label: pod }, "
                         + "actuator: { exec: { command: [resize] } }");
         Metrics metrics = Objects.requireNonNull(plan.config().metrics());
-        Path config = Files.writeString(folder.resolve("prometheus.yaml"), "scrape_configs: []\n");
-        Process prometheus = start(
-                "prometheus",
-                "--config.file=" + config,
-                "--web.listen-address=127.0.0.1:" + port,
-                "--storage.tsdb.path=" + folder.resolve("data"));
+        Process prometheus = startPrometheus(port);
         try (var usage = new ConfiguredPrometheusSource(metrics, folder)) {
             UsageReading reading = whenReady(usage, prometheus, now);
             assertThat(reading.problems()).isEmpty();
@@ -97,6 +111,107 @@ class ConfiguredPrometheusSourceTest {
                     .isEqualTo(6);
         } finally {
             prometheus.destroyForcibly().onExit().join();
+        }
+    }
+
+    /** Four idle pods. The series of one is missing in minutes 20 to 39, and those of all in minutes 50 to 69. */
+    private void fillWithGaps(Instant start) throws Exception {
+        var samples = new StringBuilder("# TYPE cores gauge\n");
+        for (String pod : List.of("a", "b", "c", "d")) {
+            for (int minute = 0; minute < 100; minute++) {
+                boolean isStale = (pod.equals("d") && minute >= 20 && minute < 40) || (minute >= 50 && minute < 70);
+                if (!isStale) {
+                    samples.append("cores{pod=\"" + pod + "\"} 0.01" + minute % 2 + " "
+                            + (start.getEpochSecond() + 60 * minute) + "\n");
+                }
+            }
+        }
+        store(samples);
+    }
+
+    /** Polls once for each minute from the first to the last, as the control loop does, and returns the last result. */
+    private static RequiredSize poll(UsagePoller poller, TargetSizer sizer, Instant start, int first, int last)
+            throws Exception {
+        ScalingDecision decision = ScalingDecision.first(4, sizer.plan(), start.toEpochMilli());
+        for (int minute = first; ; minute++) {
+            Instant now = start.plusSeconds(60L * minute);
+            Await.until("a reading", () -> {
+                UsagePoller.Found found = poller.take(now);
+                if (found != null) {
+                    sizer.measured(found.reading(), found.kills(), now.toEpochMilli());
+                }
+                return found != null;
+            });
+            sizer.hear(decision, Map.of(), Set.of(), now.toEpochMilli());
+            RequiredSize required = sizer.need(decision, 0, now.toEpochMilli());
+            if (minute == last) {
+                return required;
+            }
+        }
+    }
+
+    private static void assertPaused(RequiredSize required, String cause) {
+        assertThat(required.size()).isEqualTo(4);
+        assertThat(required.notice()).contains("scale-down is paused").contains(cause);
+    }
+
+    private static void assertScalesDown(RequiredSize required) {
+        assertThat(required.notice()).isNull();
+        assertThat(required.size()).isLessThan(4);
+    }
+
+    @Test
+    void staleSeriesAndAnOutagePauseScaleDownUntilTheDataIsBack() throws Exception {
+        Counterparts.require("promtool");
+        Instant start = Instant.now().truncatedTo(ChronoUnit.MINUTES).minusSeconds(3 * 3_600);
+        fillWithGaps(start);
+        int port = FreePorts.next();
+        ScalingPlan plan = ScalingPlans.of("max-replicas: 20, replica: { cpu: 2 }, behavior: { median: 1m, evaluate: 1m, small-window: 5m, large-window: 6m }, "
+                + "metrics: { prometheus: \"http://127.0.0.1:" + port + "\", cpu: cores, label: pod }, "
+                + "actuator: { exec: { command: [resize] } }");
+        var sizer = new TargetSizer(plan, null, 4, start.toEpochMilli());
+        var usage = new ConfiguredPrometheusSource(Objects.requireNonNull(plan.config().metrics()), folder);
+        Process prometheus = startPrometheus(port);
+        try (var poller = new UsagePoller(sizer, usage)) {
+            whenReady(usage, prometheus, start.plusSeconds(600));
+            assertScalesDown(poll(poller, sizer, start, 10, 18));
+            assertPaused(poll(poller, sizer, start, 30, 30), "the cpu query has recent data for only 3 of 4 replicas");
+            assertScalesDown(poll(poller, sizer, start, 41, 48));
+            assertPaused(poll(poller, sizer, start, 60, 60), "cores: no data since");
+            assertScalesDown(poll(poller, sizer, start, 71, 78));
+
+            prometheus.destroyForcibly().waitFor();
+            assertPaused(poll(poller, sizer, start, 80, 81), "http://127.0.0.1:" + port + ": cannot connect");
+
+            prometheus = startPrometheus(port);
+            whenReady(usage, prometheus, start.plusSeconds(600));
+            assertScalesDown(poll(poller, sizer, start, 88, 95));
+        } finally {
+            prometheus.destroyForcibly().onExit().join();
+        }
+    }
+
+    /** The stub is a Mimir that is starting. */
+    @Test
+    void theConfiguredHeadersAreSentAndA503IsExplained() throws Exception {
+        List<String> tenants = new CopyOnWriteArrayList<>();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/prometheus/api/v1/query_range", exchange -> {
+            tenants.add(exchange.getRequestHeaders().getFirst("X-Scope-OrgID"));
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(503, -1);
+            exchange.close();
+        });
+        server.start();
+        String address = "http://127.0.0.1:" + server.getAddress().getPort() + "/prometheus";
+        ScalingPlan plan = ScalingPlans.of("max-replicas: 20, replica: { cpu: 2 }, metrics: { prometheus: \"" + address
+                + "\", cpu: cores, headers: { X-Scope-OrgID: team-a } }, actuator: { exec: { command: [resize] } }");
+        try (var usage = new ConfiguredPrometheusSource(Objects.requireNonNull(plan.config().metrics()), folder)) {
+            assertThat(usage.read(Instant.EPOCH, Instant.ofEpochSecond(180)).problems())
+                    .containsExactly(address + ": 503. The server is starting or overloaded.");
+            assertThat(tenants).containsExactly("team-a");
+        } finally {
+            server.stop(0);
         }
     }
 }

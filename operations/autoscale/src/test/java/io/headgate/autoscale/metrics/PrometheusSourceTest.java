@@ -13,12 +13,14 @@ import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries a fake Prometheus with scripted responses, to cover those that a real one returns only occasionally. */
 final class PrometheusSourceTest {
@@ -119,6 +122,8 @@ final class PrometheusSourceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {"status":"success","warnings":["store-2 is away"],"data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1"]]}]}} | store-2 is away
+            {"status":"success","warnings":["PromQL info: a","PromQL info: b","PromQL info: c","PromQL info: d","PromQL info: e","PromQL warning: mixed"],"data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1"]]}]}} | missing: PromQL warning: mixed
+            {"status":"success","isPartial":true,"data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1"]]}]}} | the response is partial (isPartial)
             {"status":"success","data":{"resultType":"vector","result":[]}} | the response has a vector (expected: a Prometheus range query result
             {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"histograms":[]}]}} | the response has histograms
             {"status":"success","data":{"resultType":"matrix","result":[{"metric":{"pod":"a"},"values":[[60,"1,5"]]}]}} | "1,5" instead of a number
@@ -135,6 +140,26 @@ final class PrometheusSourceTest {
         UsageReading reading = read(1, 2);
         assertThat(reading.samples()).isEmpty();
         assertThat(reading.problems()).anyMatch(each -> each.contains(problem));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"isPartial\":false",
+                "\"warnings\":[\"PromQL info: metric might not be a counter\"]",
+                "\"infos\":[\"PromQL info: metric might not be a counter\"]"
+            })
+    void aHintDiscardsNothing(String field) throws Exception {
+        mostPoints = 100;
+        answer = "{" + field + "," + matrix("{\"metric\":{\"pod\":\"a\"},\"values\":[[60,\"1\"]]}").substring(1);
+        assertThat(read(1, 2))
+                .isEqualTo(new UsageReading(List.of(new Usage("a", ScalingResource.REQUESTS, 1, 60_000)), List.of()));
+
+        var trace = new StringWriter();
+        assertThat(new PrometheusTraceExporter(api, new PrometheusExpression("x", "pod", PrometheusExpression.INTERVAL))
+                        .write(PrometheusRangeQuery.time(1), PrometheusRangeQuery.time(2), trace))
+                .isEmpty();
+        assertThat(trace.toString().lines()).hasSize(2);
     }
 
     @ParameterizedTest
