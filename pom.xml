@@ -27,6 +27,7 @@
     <module>proof/coordination</module>
     <module>proof/specs</module>
     <module>platform/libc</module>
+    <module>platform/subprocess</module>
     <module>platform/report</module>
     <module>platform/pki</module>
     <module>platform/api-client</module>
@@ -150,6 +151,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-coordination</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-subprocess</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-api-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId><version>${project.version}</version></dependency>

@@ -20,6 +20,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-subprocess</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>

@@ -16,6 +16,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-api-client</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-subprocess</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -15,6 +15,7 @@
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-subprocess</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>

@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-subprocess</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-preamble</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-balance</artifactId></dependency>

@@ -1,6 +1,7 @@
 package io.headgate.failover;
 
 import io.headgate.failover.DataStoreException.Kind;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -56,19 +57,20 @@ public record ExternalProgram(
      *     has started
      */
     public Ended run() {
-        Process process = start();
+        ProcessFamily family = start();
+        Process process = family.process();
         var output = new OutputReader(process.getInputStream(), MOST_OUTPUT, /* keepsEnd= */ false, _ -> {});
         OutputReader errors = errors(process);
         try {
             write(process);
             if (!process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-                end(process);
+                end(family);
                 throw new DataStoreException(
                         Kind.TIME, what + " timed out after " + limit.toMillis() + " ms" + after(errors.text()));
             }
             return new Ended(process.exitValue(), output.lastWords(), errors.lastWords());
         } catch (InterruptedException _) {
-            end(process);
+            end(family);
             Thread.currentThread().interrupt();
             throw new DataStoreException(Kind.TIME, what + " was interrupted");
         }
@@ -98,11 +100,11 @@ public record ExternalProgram(
         return said.strip().replaceAll("\\s*\\R\\s*", " / ");
     }
 
-    Process start() {
+    ProcessFamily start() {
         var builder = new ProcessBuilder(words);
         builder.environment().putAll(environment);
         try {
-            return builder.start();
+            return ProcessFamily.startCommand(builder);
         } catch (IOException e) {
             throw new DataStoreException(Kind.SETUP, what + " could not be started: " + e.getMessage(), e);
         }
@@ -116,9 +118,10 @@ public record ExternalProgram(
         }
     }
 
-    static void end(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+    /** Kills the program with its processes, and closes its pipes. */
+    static void end(ProcessFamily family) {
+        family.kill();
+        family.process().destroyForcibly();
     }
 
     /** Reads an output, so that the program never waits for a reader. */

@@ -1,6 +1,7 @@
 package io.headgate.failover;
 
 import io.headgate.failover.DataStoreException.Kind;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,6 +23,7 @@ public final class TetheredProcess implements AutoCloseable {
     private static final String END = "\n";
 
     private final String what;
+    private final ProcessFamily family;
     private final Process process;
     private final OutputStream input;
     private final ExternalProgram.OutputReader errors;
@@ -30,7 +32,8 @@ public final class TetheredProcess implements AutoCloseable {
     /** Starts it. What the program is to read first is its input. */
     public TetheredProcess(ExternalProgram program) {
         what = program.what();
-        process = program.start();
+        family = program.start();
+        process = family.process();
         input = process.getOutputStream();
         Thread.ofVirtual().name("headgate-kept").start(this::listen);
         errors = program.errors(process);
@@ -100,11 +103,11 @@ public final class TetheredProcess implements AutoCloseable {
         boolean wasInterrupted = Thread.interrupted();
         try {
             if (!process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS)) {
-                ExternalProgram.end(process);
+                ExternalProgram.end(family);
             }
         } catch (InterruptedException _) {
             wasInterrupted = true;
-            ExternalProgram.end(process);
+            ExternalProgram.end(family);
         }
         if (wasInterrupted) {
             Thread.currentThread().interrupt();

@@ -96,7 +96,7 @@ final class HealthCheckOptionsTest {
         proxy.awaitHealth(HEALTHY);
 
         assertThat(Files.readAllLines(seen))
-                .filteredOn(line -> !line.matches("(PATH|PWD|SHLVL|_)=.*"))
+                .filteredOn(line -> !line.matches("(PATH|PWD|SHLVL|_|HEADGATE_FAMILY)=.*"))
                 .containsExactlyInAnyOrder(
                         "$HOME; *",
                         "HEADGATE_POOL=app",

@@ -1,6 +1,7 @@
 package io.headgate.autoscale.actuator;
 
 import io.headgate.autoscale.control.ScalingPlan;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,7 @@ final class ScalingCommandRun implements AutoCloseable {
     private final Duration timeout;
     private final Runnable ended;
     private final Thread thread;
-    private volatile @Nullable Process process;
+    private volatile @Nullable ProcessFamily family;
     private volatile boolean isClosed;
     /** Null while it runs. */
     private volatile @Nullable Result result;
@@ -60,17 +61,18 @@ final class ScalingCommandRun implements AutoCloseable {
     private void run(ProcessBuilder builder) {
         String problem;
         try {
-            Process started = builder.start();
-            process = started;
+            ProcessFamily processes = ProcessFamily.startCommand(builder);
+            Process started = processes.process();
+            family = processes;
             if (isClosed) {
-                end(started);
+                processes.killIfUnfinished();
             }
             Thread reading = Thread.ofVirtual().start(() -> read(started.getInputStream()));
             if (started.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 reading.join(LAST_WORDS);
                 problem = started.exitValue() == 0 ? null : "the command exited with code " + started.exitValue();
             } else {
-                end(started);
+                processes.kill();
                 problem = "the command timed out after " + ScalingPlan.shown(timeout);
             }
         } catch (IOException e) {
@@ -82,12 +84,6 @@ final class ScalingCommandRun implements AutoCloseable {
         String said = said();
         result = new Result(problem == null || said.isEmpty() ? problem : problem + ": " + said);
         ended.run();
-    }
-
-    /** With whatever it has started. */
-    private static void end(Process started) {
-        started.descendants().forEach(ProcessHandle::destroyForcibly);
-        started.destroyForcibly();
     }
 
     private void read(InputStream from) {
@@ -110,13 +106,13 @@ final class ScalingCommandRun implements AutoCloseable {
         }
     }
 
-    /** Ends it if it still runs. */
+    /** Kills the command and its processes if it still runs. */
     @Override
     public void close() {
         isClosed = true;
-        Process running = process;
-        if (running != null) {
-            end(running);
+        ProcessFamily processes = family;
+        if (processes != null) {
+            processes.killIfUnfinished();
         }
         thread.interrupt();
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.headgate.certificates.ca.DnsPublisher;
 import io.headgate.certificates.model.Challenge;
 import io.headgate.configuration.model.IssuerConfig.Dns;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,7 +51,8 @@ public final class CommandDnsPublisher implements DnsPublisher {
     private void run(String action, Challenge challenge) throws IOException {
         String description = config.command().getFirst() + " " + action;
         long deadlineNanos = System.nanoTime() + config.timeout().toNanos();
-        Process process = start(action, challenge);
+        ProcessFamily family = start(action, challenge);
+        Process process = family.process();
         try (InputStream from = process.getInputStream()) {
             byte[] output = new byte[0];
             boolean hasExited = false;
@@ -69,11 +71,11 @@ public final class CommandDnsPublisher implements DnsPublisher {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException(description + " was interrupted");
         } finally {
-            killWithDescendants(process);
+            family.killIfUnfinished();
         }
     }
 
-    private Process start(String action, Challenge challenge) throws IOException {
+    private ProcessFamily start(String action, Challenge challenge) throws IOException {
         List<String> words = new ArrayList<>(config.command());
         words.addAll(List.of(action, ChallengeResponses.dnsName(challenge), ChallengeResponses.dnsValue(challenge)));
         var builder = new ProcessBuilder(words)
@@ -82,16 +84,7 @@ public final class CommandDnsPublisher implements DnsPublisher {
                 .redirectErrorStream(true);
         // The node's own variables may hold credentials.
         builder.environment().keySet().retainAll(List.of("PATH"));
-        return builder.start();
-    }
-
-    private static void killWithDescendants(Process process) {
-        if (process.isAlive()) {
-            // Listed first, because they get another parent when the program dies.
-            List<ProcessHandle> descendants = process.descendants().toList();
-            process.destroyForcibly();
-            descendants.forEach(ProcessHandle::destroyForcibly);
-        }
+        return ProcessFamily.startCommand(builder);
     }
 
     private static byte[] endOf(byte[] earlier, byte[] more) {

@@ -1,6 +1,7 @@
 package io.headgate.kubernetes.client;
 
 import io.headgate.apiclient.JsonApiClient;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -111,7 +112,9 @@ final class ExecPlugin {
     byte[] run(String request) throws IOException, InterruptedException {
         checkPolicy();
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        Process process = start(request);
+        ProcessFamily family = start(request);
+        Process process = family.process();
+        boolean isFinished = false;
         try {
             process.getOutputStream().close();
             Future<byte[]> stdout = read(process.getInputStream());
@@ -123,6 +126,7 @@ final class ExecPlugin {
             if (!process.waitFor(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 throw new TimeoutException();
             }
+            isFinished = true;
             if (process.exitValue() != 0) {
                 throw new IOException(this + " exited with code " + process.exitValue() + quoted(stderr));
             }
@@ -132,20 +136,19 @@ final class ExecPlugin {
         } catch (ExecutionException e) {
             throw new IOException("cannot read the output of " + this + ": " + e.getCause(), e);
         } finally {
-            if (process.isAlive()) {
-                List<ProcessHandle> descendants = process.descendants().toList();
-                process.toHandle().destroyForcibly();
-                descendants.forEach(ProcessHandle::destroyForcibly);
+            // The plugin may have exited, and left a child that keeps its output open.
+            if (!isFinished) {
+                family.kill();
             }
         }
     }
 
-    private Process start(String request) throws IOException {
+    private ProcessFamily start(String request) throws IOException {
         var builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
         builder.environment().put("KUBERNETES_EXEC_INFO", request);
         try {
-            return builder.start();
+            return ProcessFamily.startCommand(builder);
         } catch (IOException e) {
             String hint = installHint.isBlank() ? "" : ". " + JsonApiClient.clipped(installHint.strip());
             throw new IOException(this + " cannot be started: " + e.getMessage() + hint, e);

@@ -1,6 +1,7 @@
 package io.headgate.drill.run;
 
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Runs the external commands that a drill plan specifies. Stateless. */
 public final class PlanCommandRunner {
@@ -55,7 +55,8 @@ public final class PlanCommandRunner {
             throws IOException, InterruptedException {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
-        Process process = builder.start();
+        ProcessFamily family = ProcessFamily.startCommand(builder);
+        Process process = family.process();
         try {
             process.getOutputStream().close();
             var end = new StringBuilder();
@@ -70,7 +71,9 @@ public final class PlanCommandRunner {
                 return new Result(exitCode, end.toString());
             }
         } finally {
-            end(process);
+            if (process.isAlive()) {
+                family.stop(Duration.ofMillis(PATIENCE_MILLIS));
+            }
         }
     }
 
@@ -88,23 +91,6 @@ public final class PlanCommandRunner {
             }
         } catch (IOException _) {
             // The program has ended, or was.
-        }
-    }
-
-    private static void end(Process process) {
-        List<ProcessHandle> all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
-                .filter(ProcessHandle::isAlive)
-                .toList();
-        if (process.isAlive()) {
-            all.forEach(ProcessHandle::destroy);
-            try {
-                if (!process.waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-                    all.forEach(ProcessHandle::destroyForcibly);
-                }
-            } catch (InterruptedException _) {
-                all.forEach(ProcessHandle::destroyForcibly);
-                Thread.currentThread().interrupt();
-            }
         }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.pki.AddressText;
 import io.headgate.proxy.upstream.Pool.HealthCheck;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,7 +84,8 @@ final class CommandProbe {
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true);
         setEnvironment(builder.environment());
-        Process process = builder.start();
+        ProcessFamily family = ProcessFamily.startCommand(builder);
+        Process process = family.process();
         try (InputStream from = process.getInputStream()) {
             boolean hasExited = false;
             while (!hasExited && leftNanos() > 0) {
@@ -95,7 +97,7 @@ final class CommandProbe {
             }
             return process.exitValue() == 0 ? null : withLastLine("exit code " + process.exitValue());
         } finally {
-            killWithDescendants(process);
+            family.killIfUnfinished();
         }
     }
 
@@ -116,15 +118,6 @@ final class CommandProbe {
         variables.put("HEADGATE_PORT", port);
         variables.put("HAPROXY_SERVER_ADDR", host.isEmpty() ? address.toString() : host);
         variables.put("HAPROXY_SERVER_PORT", port);
-    }
-
-    private static void killWithDescendants(Process process) {
-        if (process.isAlive()) {
-            // Listed first, because they get another parent when the program dies.
-            List<ProcessHandle> descendants = process.descendants().toList();
-            process.destroyForcibly();
-            descendants.forEach(ProcessHandle::destroyForcibly);
-        }
     }
 
     private void keepEndOf(byte[] more) {
