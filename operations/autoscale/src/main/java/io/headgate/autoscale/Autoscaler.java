@@ -373,11 +373,23 @@ public final class Autoscaler implements AutoCloseable {
             return switch (plan.config().actuator()) {
                 case Advise() -> new AdvisoryActuator(plan);
                 case Exec command ->
-                    new CommandActuator(plan, command, around.folder(), this::isReady, Autoscaler.this::lookAround);
+                    new CommandActuator(
+                            plan,
+                            command,
+                            around.folder(),
+                            this::isReady,
+                            this::readyReplicas,
+                            Autoscaler.this::lookAround);
                 case Kubernetes cluster ->
                     new KubernetesActuator(plan, cluster, clusters, work(plan, cluster), Autoscaler.this::lookAround);
                 case Local processes -> local.of(plan, processes);
             };
+        }
+
+        private @Nullable Integer readyReplicas(ScalingPlan plan, ScalingDecision decision) {
+            return plan.listsReplicas()
+                    ? doors.healthyExtent(plan.config().pool(), plan.config().site(), decision.size())
+                    : null;
         }
 
         private boolean isReady(ScalingPlan plan, ScalingDecision order) {
@@ -602,6 +614,11 @@ public final class Autoscaler implements AutoCloseable {
         if (alone != null) {
             alone.close();
         }
+    }
+
+    /** Kills the replicas on this machine before a forced exit, unless they were handed over. Thread-safe. */
+    public void killReplicas() {
+        local.kill();
     }
 
     /** Ends all replicas on this machine. To be called when the last client has left. */

@@ -87,7 +87,12 @@ public final class JsonApiClient implements AutoCloseable {
         }
     }
 
-    private JsonApiClient(URI base, ApiCredentials credentials, RemoteApiTls settings, HttpClient.Version overTls, Map<String, String> headers)
+    private JsonApiClient(
+            URI base,
+            ApiCredentials credentials,
+            RemoteApiTls settings,
+            HttpClient.Version overTls,
+            Map<String, String> headers)
             throws IOException {
         boolean isSecure = base.getScheme().equalsIgnoreCase("https");
         this.base = base;

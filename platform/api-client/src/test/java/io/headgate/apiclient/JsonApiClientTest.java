@@ -63,7 +63,10 @@ final class JsonApiClientTest {
     void anInvalidOrReservedHeaderIsRejected(String name, String value, String message) {
         assertThatExceptionOfType(IllegalArgumentException.class)
                 .isThrownBy(() -> JsonApiClient.of(
-                        "http://127.0.0.1", new ApiCredentials.Anonymous(), RemoteApiTls.ofMachine(), Map.of(name, value)))
+                        "http://127.0.0.1",
+                        new ApiCredentials.Anonymous(),
+                        RemoteApiTls.ofMachine(),
+                        Map.of(name, value)))
                 .withMessage(message);
     }
 

@@ -125,7 +125,8 @@ public record ProcessEntry(long pid, long parent, long session, long started) {
         return read(pid, "limits")
                 .lines()
                 .filter(line -> line.startsWith(LOCKS))
-                .flatMap(line -> Arrays.stream(line.substring(LOCKS.length()).strip().split(" +", -1)))
+                .flatMap(line ->
+                        Arrays.stream(line.substring(LOCKS.length()).strip().split(" +", -1)))
                 .limit(2)
                 .toList();
     }

@@ -73,9 +73,13 @@ final class ProcessFamilyTest {
         endLeader(started);
         endLeader(other);
 
-        ProcessFamily adopted = ProcessFamily.adopt(started.process().pid(), _ -> false, ProcessFamily.markedWith(mark));
+        ProcessFamily adopted =
+                ProcessFamily.adopt(started.process().pid(), _ -> false, ProcessFamily.markedWith(mark));
         assertThat(adopted.isLeaderRunning()).isFalse();
-        assertThat(adopted.members()).extracting(ProcessEntry::pid).contains(orphan.pid()).doesNotContain(stranger.pid());
+        assertThat(adopted.members())
+                .extracting(ProcessEntry::pid)
+                .contains(orphan.pid())
+                .doesNotContain(stranger.pid());
         adopted.stop(Duration.ofMillis(20));
 
         awaitExit(orphan);
@@ -99,9 +103,11 @@ final class ProcessFamilyTest {
         var unrelatedMark = ProcessFamily.markedWith(ProcessFamily.newMark());
         assertThat(stranger.session()).isEqualTo(pid);
 
-        assertThat(ProcessFamily.adopt(pid, _ -> false, unrelatedMark).members()).isEmpty();
+        assertThat(ProcessFamily.adopt(pid, _ -> false, unrelatedMark).members())
+                .isEmpty();
         endLeader(other);
-        assertThat(ProcessFamily.adopt(pid, _ -> false, unrelatedMark).members()).isEmpty();
+        assertThat(ProcessFamily.adopt(pid, _ -> false, unrelatedMark).members())
+                .isEmpty();
 
         var earlier = new ProcessEntry(stranger.pid(), stranger.parent(), pid, stranger.started() - 1);
         assertThat(earlier.isRunning()).isFalse();
@@ -115,7 +121,9 @@ final class ProcessFamilyTest {
         family.process().getOutputStream().write('\n');
         family.process().getOutputStream().flush();
         ProcessEntry daemon = child(family);
-        Await.until("the exit of the daemon's parent", () -> family.process().children().findAny().isEmpty());
+        Await.until(
+                "the exit of the daemon's parent",
+                () -> family.process().children().findAny().isEmpty());
 
         family.killIfUnfinished();
 

@@ -177,6 +177,7 @@ public final class NodeRuntime {
                                 practice,
                                 events),
                         settings.kubernetes())) {
+            end.beforeHalt(capacity::killReplicas);
             if (shared != null) {
                 capacity.lookBy(shared::lookAround);
             }

@@ -17,11 +17,17 @@ public final class GracefulShutdown implements AutoCloseable {
      */
     private static final Duration PATIENCE = Duration.ofSeconds(6);
 
+    /** The longest delay of a forced exit by {@link #beforeHalt}. */
+    private static final Duration LAST_ACTION = Duration.ofSeconds(1);
+
     private final SystemdNotifier manager;
     private final EventLog events;
 
     /** Null until the process is told to stop. */
     private @Nullable ShutdownWatchdog deadline;
+
+    /** Read by the watchdog's thread. */
+    private volatile Runnable lastAction = () -> {};
 
     public GracefulShutdown(SystemdNotifier manager, EventLog events) {
         this.manager = manager;
@@ -45,11 +51,26 @@ public final class GracefulShutdown implements AutoCloseable {
 
     /** The same for a process whose place another one has taken: that is the one which the service manager knows. */
     public void beginReplaced(Duration drain) {
-        deadline = new ShutdownWatchdog(
-                drain.plus(PATIENCE),
-                Thread.currentThread(),
-                events,
-                () -> Runtime.getRuntime().halt(CommandLine.ExitCode.SOFTWARE));
+        deadline = new ShutdownWatchdog(drain.plus(PATIENCE), Thread.currentThread(), events, this::halt);
+    }
+
+    /** Sets an action that runs before a forced exit, such as killing child processes. */
+    public void beforeHalt(Runnable action) {
+        lastAction = action;
+    }
+
+    private void halt() {
+        try {
+            var _ = Thread.ofPlatform()
+                    .daemon()
+                    .name("headgate-last-action")
+                    .start(lastAction)
+                    .join(LAST_ACTION);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            Runtime.getRuntime().halt(CommandLine.ExitCode.SOFTWARE);
+        }
     }
 
     /** It has ended by itself. */

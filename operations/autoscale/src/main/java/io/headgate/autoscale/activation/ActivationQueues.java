@@ -215,6 +215,27 @@ public final class ActivationQueues implements FilterProvider {
         return at != null && its != null && (its.health() == null || well(at, its, site, replicas) == replicas);
     }
 
+    /**
+     * Returns the position, from 1, of the last healthy replica among the first {@code replicas} that a pool lists at a
+     * site: 0 if none is healthy, null without a health check.
+     */
+    public @Nullable Integer healthyExtent(String pool, @Nullable String site, int replicas) {
+        Proxy at = connected();
+        PoolConfig config = served(pool);
+        if (at == null || config == null || config.health() == null) {
+            return null;
+        }
+        List<EndpointConfig> listed = replicas(config)
+                .filter(endpoint -> Objects.equals(endpoint.site(), site))
+                .limit(replicas)
+                .toList();
+        int extent = listed.size();
+        while (extent > 0 && !isHealthy(at, pool, listed.get(extent - 1))) {
+            extent--;
+        }
+        return extent;
+    }
+
     private synchronized @Nullable PoolConfig served(String pool) {
         return served.get(pool);
     }

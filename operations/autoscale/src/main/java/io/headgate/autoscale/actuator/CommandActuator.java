@@ -9,6 +9,7 @@ import io.headgate.configuration.model.ScalingConfig.Actuator.Exec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandActuator implements Actuator {
     private final Path folder;
     private final BiPredicate<ScalingPlan, ScalingDecision> isReady;
+    private final BiFunction<ScalingPlan, ScalingDecision, @Nullable Integer> readyReplicas;
     private final Runnable changed;
     private ScalingPlan plan;
     private Exec command;
@@ -32,6 +34,7 @@ public final class CommandActuator implements Actuator {
      *
      * @param folder where programs and files of the command are looked for
      * @param isReady whether the replicas of an order serve, as far as anybody can tell
+     * @param readyReplicas the smallest size that keeps every healthy replica; null if their health is unknown
      * @param changed told when a command has ended; must not wait
      */
     public CommandActuator(
@@ -39,11 +42,13 @@ public final class CommandActuator implements Actuator {
             Exec command,
             Path folder,
             BiPredicate<ScalingPlan, ScalingDecision> isReady,
+            BiFunction<ScalingPlan, ScalingDecision, @Nullable Integer> readyReplicas,
             Runnable changed) {
         this.plan = plan;
         this.command = command;
         this.folder = folder;
         this.isReady = isReady;
+        this.readyReplicas = readyReplicas;
         this.changed = changed;
     }
 
@@ -78,7 +83,7 @@ public final class CommandActuator implements Actuator {
         }
         return order.stage() != Stage.GROWING || isReady.test(plan, order)
                 ? ActuationStatus.DONE
-                : ActuationStatus.WORKING;
+                : new ActuationStatus.Working("", readyReplicas.apply(plan, order));
     }
 
     private ScalingCommandRun begin(ScalingDecision order) {

@@ -1,6 +1,5 @@
 package io.headgate.autoscale.actuator;
 
-import io.headgate.autoscale.actuator.LocalReplicaHost.Running;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Goal;
 import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
@@ -30,47 +29,49 @@ import java.util.function.BiPredicate;
  * Applies scaling decisions by starting and stopping replica processes on the node's own machine. Guarded by this
  * object's lock, which is never held while waiting.
  *
- * <p>Processes whose command is no longer the configured one go on until as many new ones serve.
+ * <p>After a change of the command, the old replicas keep running until enough new ones serve.
  */
 final class LocalActuator implements Actuator {
-    private final LocalReplicaHost place;
+    /** A shorter start is not reported as an obstacle, because each report is a write to the store and an event. */
+    private static final Duration SLOW_START = Duration.ofSeconds(10);
+
+    private final LocalReplicaHost host;
     private final Duration grace;
     private final BiPredicate<String, String> isUsed;
     private final Runnable changed;
     private final List<ReplicaProcess> processes = new ArrayList<>();
     private ScalingPlan plan;
     private Local config;
-    /** The newest that it was told; -1 before the first. */
+    /** The number of the newest decision; -1 before the first. */
     private long newest = -1;
 
     private boolean isClosed;
 
     /**
-     * Goes on with what an earlier process of the node has left.
+     * Adopts the replicas that an earlier process of the node has left.
      *
      * @param grace how long other nodes may send clients to a replica that has left
-     * @param isUsed whether an endpoint of a pool is served, or has requests in progress
-     * @param changed told when replicas come or go; must not wait
+     * @param isUsed whether an endpoint of a pool is served, or has requests in flight
+     * @param changed called when replicas come or go; must not block
      */
     LocalActuator(
             ScalingPlan plan,
             Local config,
-            LocalReplicaHost place,
+            LocalReplicaHost host,
             Duration grace,
             BiPredicate<String, String> isUsed,
             Runnable changed) {
         this.plan = plan;
         this.config = config;
-        this.place = place;
+        this.host = host;
         this.grace = grace;
         this.isUsed = isUsed;
         this.changed = changed;
-        for (Running left : place.of(plan.name())) {
-            processes.add(new ReplicaProcess(new Owner(), place, plan.name(), left.slot(), left.command(), left));
+        for (ReplicaRun run : host.claim(plan.name()::equals)) {
+            processes.add(ReplicaProcess.adopt(new Owner(), host, run, Goal.SERVE));
         }
     }
 
-    /** What a process asks. */
     private final class Owner implements ReplicaProcess.Owner {
         @Override
         public boolean answers(InetSocketAddress address) {
@@ -119,7 +120,7 @@ final class LocalActuator implements Actuator {
         return false;
     }
 
-    /** The target was no longer scaled in this way, and is again: what has not ended yet may go on. */
+    /** Reopens a closed actuator. The replicas that have not begun to stop may serve again. */
     synchronized void resume(ScalingPlan next, Local its) {
         plan = next;
         config = its;
@@ -127,54 +128,59 @@ final class LocalActuator implements Actuator {
         isClosed = false;
     }
 
-    /** Whether nobody wants it any more, and nothing is left of it. */
+    /** Returns whether the actuator is closed and all of its replicas have stopped. */
     synchronized boolean isOver() {
         return isClosed && processes.stream().allMatch(ReplicaProcess::isGone);
     }
 
-    /** What an earlier process of the node has left. */
+    /** Returns the number of adopted replicas. */
     @Override
     public synchronized Integer found() {
         return processes.size();
     }
 
     @Override
-    public synchronized ActuationStatus follow(ScalingDecision order) {
-        if (isClosed || order.number() < newest) {
+    public synchronized ActuationStatus follow(ScalingDecision decision) {
+        if (isClosed || decision.number() < newest) {
             return ActuationStatus.WORKING;
         }
-        newest = order.number();
+        newest = decision.number();
         processes.removeIf(ReplicaProcess::isGone);
         List<ReplicaProcess> current = current();
-        while (current.size() < order.inUse()) {
+        while (current.size() < decision.inUse()) {
             current.add(start());
         }
         int serving = 0;
         for (int i = 0; i < current.size(); i++) {
-            boolean stays = i < order.size();
-            current.get(i).want(stays ? Goal.SERVE : order.stage() == Stage.DRAINING ? Goal.DRAIN : Goal.END);
+            boolean stays = i < decision.size();
+            current.get(i).want(stays ? Goal.SERVE : decision.stage() == Stage.DRAINING ? Goal.DRAIN : Goal.END);
             serving += stays && current.get(i).isServing() ? 1 : 0;
         }
-        boolean isReady = serving == order.size();
+        boolean isReady = serving == decision.size();
         if (isReady) {
             processes.stream().filter(each -> !isCurrent(each)).forEach(each -> each.want(Goal.END));
         }
-        boolean isStopping = order.stage() == Stage.SHRINKING || order.stage() == Stage.UNDOING;
-        boolean isDone = isStopping ? processes.size() == order.size() : isReady;
-        return isDone ? ActuationStatus.DONE : new ActuationStatus.Working(obstacle());
+        boolean isStopping = decision.stage() == Stage.SHRINKING || decision.stage() == Stage.UNDOING;
+        boolean isDone = isStopping ? processes.size() == decision.size() : isReady;
+        return isDone ? ActuationStatus.DONE : new ActuationStatus.Working(obstacle(current), serving);
     }
 
-    private String obstacle() {
-        for (ReplicaProcess each : processes) {
-            String its = each.problem();
-            if (its != null) {
-                return its;
+    /** Prefers a replica that has failed to one that is slow. */
+    private String obstacle(List<ReplicaProcess> replicas) {
+        Duration halfOfReady = plan.config().behavior().ready().dividedBy(2);
+        Duration slow = halfOfReady.compareTo(SLOW_START) < 0 ? halfOfReady : SLOW_START;
+        String slowStart = null;
+        for (ReplicaProcess each : replicas) {
+            String failure = each.failure();
+            if (failure != null) {
+                return failure;
             }
+            slowStart = slowStart == null ? each.slowStart(slow) : slowStart;
         }
-        return "";
+        return slowStart == null ? "" : slowStart;
     }
 
-    /** Those that serve first, so that others leave before them. */
+    /** Returns the replicas with the configured command. Those that serve come first, and so are stopped last. */
     private List<ReplicaProcess> current() {
         List<ReplicaProcess> current =
                 new ArrayList<>(processes.stream().filter(this::isCurrent).toList());
@@ -191,7 +197,7 @@ final class LocalActuator implements Actuator {
         while (isTaken(slot)) {
             slot++;
         }
-        var next = new ReplicaProcess(new Owner(), place, plan.name(), slot, config.command(), /* left= */ null);
+        var next = ReplicaProcess.start(new Owner(), host, plan.name(), slot, config.command());
         processes.add(next);
         return next;
     }
@@ -200,7 +206,7 @@ final class LocalActuator implements Actuator {
         return processes.stream().anyMatch(each -> each.slot() == slot);
     }
 
-    /** Where clients may be sent. */
+    /** Returns the replicas to which clients may be sent. */
     synchronized List<ReplicaEndpoint> replicas() {
         List<ReplicaEndpoint> replicas = new ArrayList<>();
         for (ReplicaProcess each : processes) {
@@ -217,12 +223,16 @@ final class LocalActuator implements Actuator {
         return new LocalUsageSource(this::measured, InstantSource.system());
     }
 
-    private synchronized Map<String, LocalReplica> measured() {
+    private synchronized List<ReplicaProcess> serving() {
+        return processes.stream().filter(ReplicaProcess::isServing).toList();
+    }
+
+    private Map<String, LocalReplica> measured() {
         Map<String, LocalReplica> measured = new TreeMap<>();
-        for (ReplicaProcess each : processes) {
-            Long process = each.process();
-            if (process != null && each.isServing()) {
-                measured.put(plan.name() + "-" + each.slot(), new LocalReplica.Processes(process));
+        for (ReplicaProcess each : serving()) {
+            List<Long> pids = each.pids();
+            if (!pids.isEmpty()) {
+                measured.put(each.name(), new LocalReplica.Processes(pids.getFirst(), pids.subList(1, pids.size())));
             }
         }
         return measured;
@@ -239,12 +249,12 @@ final class LocalActuator implements Actuator {
         ended().forEach(ReplicaProcess::letGo);
     }
 
-    /** Ends all processes, and waits for that. */
+    /** Stops all replicas, and waits for them. */
     void end() {
         List<ReplicaProcess> all = ended();
         all.forEach(each -> each.want(Goal.END));
-        Duration patience = grace.plus(config.stopTimeout()).plus(Duration.ofSeconds(2));
-        all.forEach(each -> each.join(patience));
+        Duration timeout = grace.plus(config.stopTimeout()).plus(Duration.ofSeconds(2));
+        all.forEach(each -> each.awaitEnd(timeout));
     }
 
     private synchronized List<ReplicaProcess> ended() {
@@ -252,7 +262,7 @@ final class LocalActuator implements Actuator {
         return List.copyOf(processes);
     }
 
-    /** They end by themselves, when their clients have left. */
+    /** Does not wait: each replica stops when its clients have left. */
     @Override
     public void close() {
         ended().forEach(each -> each.want(Goal.END));

@@ -1,14 +1,17 @@
 package io.headgate.autoscale.actuator;
 
+import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Goal;
 import io.headgate.autoscale.control.Actuator;
 import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
 import io.headgate.pki.AddressText;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
 
 /**
@@ -16,86 +19,132 @@ import java.util.function.BiPredicate;
  * removed. Thread-safe.
  */
 public final class LocalActuators {
-    private final LocalReplicaHost place;
+    private final LocalReplicaHost host;
     private final Duration grace;
     private final BiPredicate<String, String> isUsed;
     private final Runnable changed;
     private final Map<String, LocalActuator> actuators = new ConcurrentHashMap<>();
 
+    /** The replicas of an earlier process that are being stopped, because no actuator adopts them. */
+    private final List<ReplicaProcess> unwanted = new CopyOnWriteArrayList<>();
+
+    /** False until {@link #endLeft}: before a handover is complete, the replicas belong to the old process. */
+    private volatile boolean ownsRegistry;
+
+    private volatile boolean isHandedOver;
+
     /**
      * Starts nothing.
      *
-     * @param grace how long other nodes may send clients to a replica that has left
-     * @param isUsed whether an endpoint of a pool is served, or has requests in progress
-     * @param changed told when replicas come or go; must not wait
+     * @param grace how long other nodes may send clients to a replica that has left the pool
+     * @param isUsed whether an endpoint of a pool is served, or has requests in flight
+     * @param changed called when replicas come or go; must not block
      */
-    public LocalActuators(
-            LocalReplicaHost place, Duration grace, BiPredicate<String, String> isUsed, Runnable changed) {
-        this.place = place;
+    public LocalActuators(LocalReplicaHost host, Duration grace, BiPredicate<String, String> isUsed, Runnable changed) {
+        this.host = host;
         this.grace = grace;
         this.isUsed = isUsed;
         this.changed = changed;
     }
 
-    /** Who runs a target's replicas: the same as before if some of them are still there. */
+    /** The owner of a replica that only has to stop. Its configuration is unknown. */
+    private static final class NoTarget implements ReplicaProcess.Owner {
+        @Override
+        public boolean answers(InetSocketAddress address) {
+            return false;
+        }
+
+        @Override
+        public boolean isUsed(InetSocketAddress address) {
+            return false;
+        }
+
+        @Override
+        public void changed() {}
+
+        @Override
+        public Duration grace() {
+            return Duration.ZERO;
+        }
+
+        @Override
+        public Duration stopTimeout() {
+            return Local.DEFAULT_STOP_TIMEOUT;
+        }
+    }
+
+    /** Returns a target's actuator: the previous one if it still has replicas. */
     public Actuator of(ScalingPlan plan, Local processes) {
-        forgetEnded();
+        actuators.values().removeIf(LocalActuator::isOver);
         LocalActuator before = actuators.get(plan.name());
         if (before != null) {
             before.resume(plan, processes);
             return before;
         }
-        var next = new LocalActuator(plan, processes, place, grace, isUsed, changed);
+        var next = new LocalActuator(plan, processes, host, grace, isUsed, changed);
         actuators.put(plan.name(), next);
         return next;
     }
 
-    private void forgetEnded() {
-        actuators.values().removeIf(LocalActuator::isOver);
-    }
-
-    /** Where clients may be sent. */
+    /** Returns the replicas to which clients may be sent, including those of an earlier process. */
     public List<ReplicaEndpoint> replicas(String target) {
-        LocalActuator its = actuators.get(target);
-        return its != null
-                ? its.replicas()
-                : place.of(target).stream()
-                        .map(left -> new ReplicaEndpoint(
-                                AddressText.expanded(place.host()), left.port(), /* isLeaving= */ false))
+        LocalActuator actuator = actuators.get(target);
+        return actuator != null
+                ? actuator.replicas()
+                : host.unclaimed(target).stream()
+                        .filter(ReplicaRun::mayServe)
+                        .map(run -> new ReplicaEndpoint(
+                                AddressText.expanded(host.address()),
+                                run.entry().port(),
+                                /* isLeaving= */ false))
                         .toList();
     }
 
-    /** Where they may be sent by this process's doing; nothing of what an earlier one has left. */
+    /** As {@link #replicas}, but only those that this process supervises. */
     public List<ReplicaEndpoint> own(String target) {
-        LocalActuator its = actuators.get(target);
-        return its == null ? List.of() : its.replicas();
+        LocalActuator actuator = actuators.get(target);
+        return actuator == null ? List.of() : actuator.replicas();
     }
 
-    /** Ends what an earlier process of the node has left of targets that are no more. */
+    /** Begins to stop the replicas that an earlier process of the node has left for other targets than these. */
     public void endLeft(List<ScalingPlan> plans) {
-        for (LocalReplicaHost.Running left : place.all()) {
-            boolean isKnown = actuators.containsKey(left.target())
-                    || plans.stream()
-                            .anyMatch(plan -> plan.isLocal() && plan.name().equals(left.target()));
-            if (!isKnown) {
-                place.end(left);
-            }
+        ownsRegistry = true;
+        List<String> wanted = plans.stream()
+                .filter(ScalingPlan::isLocal)
+                .map(ScalingPlan::name)
+                .toList();
+        for (ReplicaRun run : host.claim(target -> !wanted.contains(target))) {
+            unwanted.add(ReplicaProcess.adopt(new NoTarget(), host, run, Goal.END));
         }
     }
 
-    /** Another process of the node had them until now. */
+    /** Takes over the replicas that the old process of a handover has left. */
     public void takeOver() {
-        place.readAgain();
+        host.readRegistry();
     }
 
-    /** Leaves them to the next process of the node. */
+    /** Leaves all replicas to the next process of the node. */
     public void letGo() {
+        isHandedOver = true;
         actuators.values().forEach(LocalActuator::letGo);
+        unwanted.forEach(ReplicaProcess::letGo);
     }
 
-    /** Ends them all at once, and waits for that: each may take its time. */
+    /** Kills all replicas that belong to this process, and does not wait. */
+    public void kill() {
+        if (ownsRegistry && !isHandedOver) {
+            actuators.values().forEach(LocalActuator::close);
+            host.runs().forEach(run -> run.family().kill());
+        }
+    }
+
+    /** Stops all replicas concurrently, and waits for them. */
     public void end() {
+        if (ownsRegistry) {
+            endLeft(List.of());
+        }
         actuators.values().forEach(LocalActuator::close);
         actuators.values().forEach(LocalActuator::end);
+        unwanted.forEach(replica -> replica.awaitEnd(Local.DEFAULT_STOP_TIMEOUT));
     }
 }

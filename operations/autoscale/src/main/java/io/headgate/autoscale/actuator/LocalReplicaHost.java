@@ -1,8 +1,14 @@
 package io.headgate.autoscale.actuator;
 
+import io.headgate.autoscale.actuator.ReplicaRun.Entry;
+import io.headgate.autoscale.actuator.ReplicaRun.Family;
 import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
 import io.headgate.configuration.yaml.Json;
+import io.headgate.pki.AddressText;
 import io.headgate.pki.PrivateFiles;
+import io.headgate.subprocess.ProcessEntry;
+import io.headgate.subprocess.ProcessFamily;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,7 +21,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,120 +33,135 @@ import org.slf4j.LoggerFactory;
 public final class LocalReplicaHost {
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaHost.class);
 
-    /** A log that is longer is put aside, in place of the one before. */
-    private static final long MOST_LOG_BYTES = 16L << 20;
+    /** A longer log is rotated, and replaces the previous rotated one. */
+    private static final long MAX_LOG_BYTES = 16L << 20;
 
-    /** The system counts from its own start, which each process computes anew. */
-    private static final long ROUNDING_MILLIS = 2_000;
+    /** Start times count from the boot time, which each JVM derives with a precision of one second. */
+    private static final long START_TOLERANCE_MILLIS = 2_000;
 
-    private final InetAddress host;
-    private final Path folder;
+    private final InetAddress address;
+    private final Path directory;
     private final Path data;
-    private final Path list;
+    private final Path registry;
 
-    /** Guarded by this. */
-    private final List<Running> running = new ArrayList<>();
+    /** All runs in the registry. Guarded by this. */
+    private final List<ReplicaRun> runs = new ArrayList<>();
 
-    /**
-     * A process.
-     *
-     * @param slot tells the replicas of a target apart; those that are free are taken first
-     * @param startedMillis by which another process of the same number is known to be another
-     */
-    record Running(String target, int slot, long process, long startedMillis, int port, List<String> command) {
-        Running {
-            command = List.copyOf(command);
-        }
+    /** The runs of an earlier process that have no supervisor yet. Guarded by this. */
+    private final List<ReplicaRun> unclaimed = new ArrayList<>();
 
-        /** Empty if it has ended. */
-        Optional<ProcessHandle> handle() {
-            return ProcessHandle.of(process)
-                    .filter(ProcessHandle::isAlive)
-                    .filter(found -> Math.abs(LocalReplicaHost.startedMillis(found) - startedMillis) < ROUNDING_MILLIS);
-        }
-    }
-
-    private record Kept(List<Running> running) {}
+    private record Registry(List<Entry> running) {}
 
     /**
-     * Reads what an earlier process has left.
+     * Reads the registry that an earlier process has left.
      *
-     * @param host that replicas listen on
-     * @param folder of the configuration
-     * @param data where logs and the list are
+     * @param address on which replicas listen
+     * @param directory of the configuration
+     * @param data the directory for the logs and the registry
      */
-    public LocalReplicaHost(InetAddress host, Path folder, Path data) {
-        this.host = host;
-        this.folder = folder;
+    public LocalReplicaHost(InetAddress address, Path directory, Path data) {
+        this.address = address;
+        this.directory = directory;
         this.data = data;
-        list = data.resolve("processes.json");
-        readAgain();
+        registry = data.resolve("processes.json");
+        readRegistry();
     }
 
-    /** Another process of the node had the list until now. */
-    synchronized void readAgain() {
-        running.clear();
-        if (!Files.exists(list)) {
+    /** Reads the registry, which another process of the node has written. No replica may have a supervisor yet. */
+    synchronized void readRegistry() {
+        runs.clear();
+        unclaimed.clear();
+        if (!Files.exists(registry)) {
             return;
         }
-        switch (Attempt.at(() -> Json.read(Files.readAllBytes(list), Kept.class))) {
-            case Attempt.Made<Kept>(var kept) ->
-                kept.running().stream()
-                        .filter(each -> each.handle().isPresent())
-                        .forEach(running::add);
-            case Attempt.Failed<Kept>(var why) ->
+        switch (Attempt.at(() -> Json.read(Files.readAllBytes(registry), Registry.class))) {
+            case Attempt.Made<Registry>(var stored) ->
+                stored.running().stream()
+                        .map(this::find)
+                        .filter(run -> !run.family().members().isEmpty())
+                        .forEach(runs::add);
+            case Attempt.Failed<Registry>(var why) ->
                 LOG.warn(
                         "Could not read {}: {}. Replicas from the previous run are not adopted; stop them manually.",
-                        list,
+                        registry,
                         why);
         }
+        unclaimed.addAll(runs);
     }
 
-    static long startedMillis(ProcessHandle process) {
+    /** A process of a run without a mark is recognised by the port in its environment together with its log file. */
+    private ReplicaRun find(Entry entry) {
+        Path log = logFile(entry.target(), entry.slot());
+        Predicate<ProcessEntry> isMarked = entry.family() != null
+                ? ProcessFamily.markedWith(entry.family().mark())
+                : process -> process.hasVariable("PORT=" + entry.port()) && process.writesTo(log);
+        Predicate<ProcessEntry> isLeader = process -> ProcessHandle.of(process.pid())
+                .filter(found -> Math.abs(startedMillis(found) - entry.startedMillis()) < START_TOLERANCE_MILLIS)
+                .isPresent();
+        return new ReplicaRun(entry, ProcessFamily.adopt(entry.process(), isLeader, isMarked));
+    }
+
+    private static long startedMillis(ProcessHandle process) {
         return process.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
     }
 
-    InetAddress host() {
-        return host;
+    InetAddress address() {
+        return address;
     }
 
-    Path folder() {
-        return folder;
-    }
-
-    /** What a command's first word stands for: a file, or what the system finds by that name. */
-    static List<String> program(List<String> words, Path folder) {
+    /** Resolves a command's first word against a directory, unless it is a name to look up in {@code PATH}. */
+    static List<String> program(List<String> words, Path directory) {
         String first = words.getFirst();
-        if (first.indexOf('/') < 0 && !Files.isExecutable(folder.resolve(first))) {
+        if (first.indexOf('/') < 0 && !Files.isExecutable(directory.resolve(first))) {
             return words;
         }
         List<String> found = new ArrayList<>(words);
-        found.set(0, folder.resolve(first).normalize().toString());
+        found.set(0, directory.resolve(first).normalize().toString());
         return found;
     }
 
-    /** A port that was free a moment ago. A process that finds it taken ends, and gets another one. */
-    int freePort() throws IOException {
-        try (var probe = new ServerSocket(0, 1, host)) {
+    /** Starts a replica's command on a free port, and adds it to the registry. */
+    ReplicaRun start(String target, int slot, List<String> command) throws IOException {
+        PrivateFiles.createFolders(data);
+        int port = freePort();
+        String portText = Integer.toString(port);
+        List<String> words =
+                command.stream().map(word -> word.replace(Local.PORT, portText)).toList();
+        var builder = new ProcessBuilder(program(words, directory))
+                .directory(directory.toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(logFile(target, slot).toFile()));
+        builder.environment()
+                .putAll(Map.of("PORT", portText, "HOST", AddressText.of(address), "HEADGATE_SCALING", target));
+        long mark = ProcessFamily.newMark();
+        ProcessFamily family = ProcessFamily.startService(builder, mark);
+        ProcessHandle leader = family.process().toHandle();
+        var marked = new Family(mark, /* background= */ false);
+        var run = new ReplicaRun(
+                new Entry(target, slot, leader.pid(), startedMillis(leader), port, command, marked), family);
+        add(run);
+        return run;
+    }
+
+    /** Returns a port that was free a moment ago. A replica that finds it taken exits, and restarts with another. */
+    private int freePort() throws IOException {
+        try (var probe = new ServerSocket(0, 1, address)) {
             return probe.getLocalPort();
         }
     }
 
-    /** Where a replica's output goes. */
-    Path log(String target, int slot) throws IOException {
-        PrivateFiles.createFolders(data);
-        return logFile(target, slot);
-    }
-
-    private Path logFile(String target, int slot) {
+    /** Returns the file that receives a replica's output. */
+    Path logFile(String target, int slot) {
         return data.resolve(target + "-" + slot + ".log");
     }
 
-    /** Puts a replica's log aside if it has grown too long; who writes it goes on in the same file. */
-    void cutLog(String target, int slot) {
+    /** Copies and truncates a log that is too long, so that the replica can keep the file open. */
+    void rotateLog(String target, int slot) {
         Path log = logFile(target, slot);
         try {
-            if (Files.exists(log) && Files.size(log) > MOST_LOG_BYTES) {
+            if (Files.exists(log) && Files.size(log) > MAX_LOG_BYTES) {
                 Files.copy(log, Path.of(log + ".1"), StandardCopyOption.REPLACE_EXISTING);
                 try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
                     file.truncate(0);
@@ -150,40 +172,47 @@ public final class LocalReplicaHost {
         }
     }
 
-    /** Processes of a target that run, or ran when the list was read. */
-    synchronized List<Running> of(String target) {
-        return running.stream().filter(each -> each.target().equals(target)).toList();
+    synchronized List<ReplicaRun> runs() {
+        return List.copyOf(runs);
     }
 
-    synchronized List<Running> all() {
-        return List.copyOf(running);
+    /** Returns the runs of a target that an earlier process has left, and that have no supervisor yet. */
+    synchronized List<ReplicaRun> unclaimed(String target) {
+        return unclaimed.stream()
+                .filter(run -> run.entry().target().equals(target))
+                .toList();
     }
 
-    synchronized void add(Running process) {
-        running.add(process);
-        write();
+    /** Hands the unclaimed runs of these targets to the caller, which has to supervise them. */
+    synchronized List<ReplicaRun> claim(Predicate<String> targets) {
+        List<ReplicaRun> claimed = unclaimed.stream()
+                .filter(run -> targets.test(run.entry().target()))
+                .toList();
+        unclaimed.removeAll(claimed);
+        return claimed;
     }
 
-    synchronized void remove(Running process) {
-        if (running.remove(process)) {
-            write();
+    private synchronized void add(ReplicaRun run) {
+        runs.add(run);
+        save();
+    }
+
+    synchronized void remove(ReplicaRun run) {
+        if (runs.remove(run)) {
+            save();
         }
     }
 
-    /** Tells a process to end that nobody has any more. */
-    void end(Running process) {
-        process.handle().ifPresent(ProcessHandle::destroy);
-        remove(process);
-    }
-
-    private void write() {
+    /** Writes the registry. */
+    synchronized void save() {
+        var stored = new Registry(runs.stream().map(ReplicaRun::entry).toList());
         try {
             PrivateFiles.createFolders(data);
-            PrivateFiles.replace(list, Json.line(new Kept(running)).getBytes(StandardCharsets.UTF_8));
+            PrivateFiles.replace(registry, Json.line(stored).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             LOG.warn(
                     "Could not write {}: {}. If this process is killed, its replicas will be orphaned.",
-                    list,
+                    registry,
                     e.toString());
         }
     }

@@ -1,97 +1,123 @@
 package io.headgate.autoscale.actuator;
 
-import io.headgate.autoscale.actuator.LocalReplicaHost.Running;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Action;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Goal;
+import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Liveness;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Observation;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Stage;
 import io.headgate.autoscale.control.ReplicaEndpoint;
-import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
 import io.headgate.pki.AddressText;
+import io.headgate.subprocess.ProcessEntry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Supervises the process of one local replica as {@link ReplicaProcessPolicy} directs, on its own thread. */
+/**
+ * Supervises the processes of one local replica as {@link ReplicaProcessPolicy} directs, on its own thread. Any thread
+ * may call its methods.
+ */
 final class ReplicaProcess {
-    private static final Duration SOON = Duration.ofMillis(10);
-    private static final Duration LATER = Duration.ofMillis(500);
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaProcess.class);
+
+    private static final Duration FAST_POLL = Duration.ofMillis(10);
+    private static final Duration STOP_POLL = Duration.ofMillis(50);
+    private static final Duration SLOW_POLL = Duration.ofMillis(500);
+    private static final Duration THREAD_EXIT = Duration.ofSeconds(1);
 
     private final Owner owner;
-    private final LocalReplicaHost place;
+    private final LocalReplicaHost host;
     private final String target;
     private final int slot;
     private final List<String> command;
     private final ReplicaProcessPolicy policy;
-    private final Semaphore news = new Semaphore(0);
+    private final long createdNanos = System.nanoTime();
+    private final Semaphore wakeUp = new Semaphore(0);
     private final Thread thread;
 
-    private volatile Goal wish = Goal.SERVE;
+    private volatile Goal goal;
     private volatile boolean isLetGo;
-    /** Null while there is none. Written by the thread. */
-    private volatile @Nullable Running running;
+
+    /** Null while the replica has no process. Only the supervising thread writes this and the fields below. */
+    private volatile @Nullable ReplicaRun run;
 
     private volatile boolean isServing;
+    private volatile boolean hasServed;
     private volatile boolean isGone;
-    private volatile @Nullable String problem;
+    private volatile @Nullable String failure;
 
-    /** Who has it. Called on the replica's thread. */
+    /** The actuator of the replica. Called on the supervising thread. */
     interface Owner {
-        /** Whether somebody listens there who takes clients. */
+        /** Returns whether the replica at this address is ready for clients. */
         boolean answers(InetSocketAddress address);
 
-        /** Whether clients are sent there, or requests are in progress. */
+        /** Returns whether clients are sent to this address, or requests to it are in flight. */
         boolean isUsed(InetSocketAddress address);
 
-        /** It serves, or does not any more. Must not wait. */
+        /** Signals a change of the replica's state. Must not block. */
         void changed();
 
-        /** How long other nodes may still send clients to what has left. */
+        /** Returns how long other nodes may send clients to a replica that has left the pool. */
         Duration grace();
 
         Duration stopTimeout();
     }
 
-    /** @param left by an earlier process of the node; null: it is to be started */
-    ReplicaProcess(
+    private ReplicaProcess(
             Owner owner,
-            LocalReplicaHost place,
+            LocalReplicaHost host,
             String target,
             int slot,
             List<String> command,
-            @Nullable Running left) {
+            @Nullable ReplicaRun adopted,
+            Goal goal) {
         this.owner = owner;
-        this.place = place;
+        this.host = host;
         this.target = target;
         this.slot = slot;
         this.command = List.copyOf(command);
-        running = left;
+        this.goal = goal;
+        run = adopted;
         policy = new ReplicaProcessPolicy(
-                owner.grace().toNanos(), owner.stopTimeout().toNanos(), left != null, System.nanoTime());
-        thread = Thread.ofVirtual().name("headgate-" + target + "-" + slot).start(this::run);
+                owner.grace().toNanos(), owner.stopTimeout().toNanos(), adopted != null, createdNanos);
+        thread = Thread.ofVirtual().name("headgate-" + name()).start(this::supervise);
+    }
+
+    static ReplicaProcess start(Owner owner, LocalReplicaHost host, String target, int slot, List<String> command) {
+        return new ReplicaProcess(owner, host, target, slot, command, /* adopted= */ null, Goal.SERVE);
+    }
+
+    /** Supervises a replica that an earlier process of the node has started. */
+    static ReplicaProcess adopt(Owner owner, LocalReplicaHost host, ReplicaRun run, Goal goal) {
+        ReplicaRun.Entry entry = run.entry();
+        return new ReplicaProcess(owner, host, entry.target(), entry.slot(), entry.command(), run, goal);
+    }
+
+    String name() {
+        return target + "-" + slot;
     }
 
     int slot() {
         return slot;
     }
 
-    /** With what stands for the port still in it. */
+    /** Returns the command as configured, with the placeholder for the port. */
     List<String> command() {
         return command;
     }
 
-    /** Where it serves; null while it does not. */
+    /** Returns the replica's address; null while it does not serve. */
     @Nullable
     ReplicaEndpoint replica() {
-        Running its = running;
-        return isServing && its != null
-                ? new ReplicaEndpoint(AddressText.expanded(place.host()), its.port(), wish == Goal.DRAIN)
+        ReplicaRun current = run;
+        return isServing && current != null
+                ? new ReplicaEndpoint(
+                        AddressText.expanded(host.address()), current.entry().port(), goal == Goal.DRAIN)
                 : null;
     }
 
@@ -103,148 +129,173 @@ final class ReplicaProcess {
         return isGone;
     }
 
-    /** Its number in the system; null while there is none. */
-    @Nullable
-    Long process() {
-        Running its = running;
-        return its == null ? null : (Long) its.process();
+    /** Returns the PIDs of the replica's processes, the oldest first. Reads the system's process table. */
+    List<Long> pids() {
+        ReplicaRun current = run;
+        return current == null
+                ? List.of()
+                : current.family().members().stream().map(ProcessEntry::pid).toList();
     }
 
-    /** Why it does not serve; null: nothing is wrong. */
+    /** Describes the last exit or failed start; null if there was none since the replica last became ready. */
     @Nullable
-    String problem() {
-        return problem;
+    String failure() {
+        return failure;
+    }
+
+    /** Describes a replica that has been starting for at least this long; null otherwise. */
+    @Nullable
+    String slowStart(Duration threshold) {
+        return !hasServed && goal != Goal.END && System.nanoTime() - createdNanos >= threshold.toNanos()
+                ? "replica " + name() + " is running but not ready yet; see " + host.logFile(target, slot)
+                : null;
     }
 
     void want(Goal next) {
-        if (wish != next) {
-            wish = next;
-            news.release();
+        if (goal != next) {
+            goal = next;
+            wakeUp.release();
             owner.changed();
         }
     }
 
-    /** Leaves the process to the next one of the node. */
+    /** Stops supervising, and leaves the processes to the next process of the node. */
     void letGo() {
         isLetGo = true;
-        news.release();
-        join(SOON.multipliedBy(100));
+        wakeUp.release();
+        join(THREAD_EXIT);
     }
 
-    /** Waits until it has ended. */
-    void join(Duration patience) {
+    /** Waits for a replica with the goal {@code END} to stop, and kills it if that takes longer. */
+    void awaitEnd(Duration timeout) {
+        join(timeout);
+        ReplicaRun current = run;
+        if (current != null) {
+            current.family().kill();
+            join(THREAD_EXIT);
+        }
+    }
+
+    private void join(Duration timeout) {
         try {
-            thread.join(patience);
+            thread.join(timeout);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void run() {
+    private void supervise() {
         try {
-            while (!isLetGo && policy.stage() != Stage.GONE) {
-                carryOut(policy.step(look(), wish, System.nanoTime()));
-                show();
-                place.cutLog(target, slot);
-                if (news.tryAcquire(pause().toNanos(), TimeUnit.NANOSECONDS)) {
-                    news.drainPermits();
+            while (!isLetGo) {
+                step();
+                if (policy.stage() == Stage.GONE) {
+                    isGone = true;
+                    owner.changed();
+                    return;
+                }
+                host.rotateLog(target, slot);
+                if (wakeUp.tryAcquire(pollInterval().toNanos(), TimeUnit.NANOSECONDS)) {
+                    wakeUp.drainPermits();
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        if (!isLetGo) {
-            forget();
-            isGone = true;
-            isServing = false;
-            owner.changed();
+    }
+
+    private void step() {
+        ReplicaRun current = run;
+        boolean shouldRun = policy.shouldRun();
+        Observation seen = current == null
+                ? new Observation(Liveness.EXITED, /* answers= */ false, /* isUsed= */ false)
+                : observe(current);
+        Action action = policy.step(seen, goal, System.nanoTime());
+        if (current != null && shouldRun && !seen.isAlive()) {
+            fail("replica " + name() + " " + current.describeExit()
+                    + (policy.failures() > 1 ? " (" + policy.failures() + " exits in a row)" : "")
+                    + "; see " + host.logFile(target, slot));
+        }
+        publishServing();
+        execute(action, current);
+        if (current != null && (policy.stage() == Stage.PAUSED || policy.stage() == Stage.GONE)) {
+            run = null;
+            host.remove(current);
         }
     }
 
-    /** Somebody may wait for a process that starts; what fails again and again has time. */
-    private Duration pause() {
+    /** A request may be waiting for a first start. A replica that keeps failing is in no hurry. */
+    private Duration pollInterval() {
         return switch (policy.stage()) {
-            case PAUSED, STARTING -> policy.failures() == 0 ? SOON : LATER;
-            case LEAVING, STOPPING -> SOON.multipliedBy(5);
-            case SERVING, GONE -> LATER;
+            case PAUSED, STARTING -> policy.failures() == 0 ? FAST_POLL : SLOW_POLL;
+            case CLEANING, LEAVING, STOPPING -> STOP_POLL;
+            case SERVING, GONE -> SLOW_POLL;
         };
     }
 
-    private Observation look() {
-        Running its = running;
-        boolean isAlive = its != null && its.handle().isPresent();
-        if (its == null || !isAlive) {
-            forget();
-            return new Observation(/* isAlive= */ false, /* answers= */ false, /* isUsed= */ false);
+    private Observation observe(ReplicaRun current) {
+        Stage stage = policy.stage();
+        if (stage == Stage.CLEANING || stage == Stage.STOPPING) {
+            return new Observation(current.checkStopping(), /* answers= */ false, /* isUsed= */ false);
         }
-        var address = new InetSocketAddress(place.host(), its.port());
+        ReplicaRun.Entry before = current.entry();
+        var address = new InetSocketAddress(host.address(), before.port());
+        Liveness liveness = current.check(() -> stage == Stage.SERVING && ReplicaReadinessProbe.refuses(address));
+        if (!current.entry().equals(before)) {
+            host.save();
+        }
+        boolean isAlive = liveness == Liveness.ALIVE;
         return new Observation(
-                /* isAlive= */ true,
-                policy.stage() == Stage.STARTING && owner.answers(address),
-                policy.stage() == Stage.LEAVING && owner.isUsed(address));
+                liveness,
+                isAlive && stage == Stage.STARTING && owner.answers(address),
+                isAlive && stage == Stage.LEAVING && owner.isUsed(address));
     }
 
-    private void show() {
-        boolean isNow = policy.isServing();
-        if (isNow != isServing) {
-            isServing = isNow;
-            problem = isNow ? null : problem;
-            owner.changed();
+    private void publishServing() {
+        if (policy.isServing() == isServing) {
+            return;
         }
+        ReplicaRun current = run;
+        if (policy.isServing() && current != null) {
+            current.ready();
+            hasServed = true;
+            failure = null;
+        }
+        isServing = policy.isServing();
+        owner.changed();
     }
 
-    private void carryOut(Action action) {
-        Running its = running;
+    private void execute(Action action, @Nullable ReplicaRun current) {
+        if (current == null) {
+            if (action == Action.START) {
+                startRun();
+            }
+            return;
+        }
         switch (action) {
-            case NOTHING -> {}
-            case START -> start();
-            case TERMINATE -> {
-                if (its != null) {
-                    its.handle().ifPresent(ProcessHandle::destroy);
-                }
-            }
-            case KILL -> {
-                if (its != null) {
-                    its.handle().ifPresent(process -> {
-                        process.descendants().forEach(ProcessHandle::destroyForcibly);
-                        process.destroyForcibly();
-                    });
-                }
-            }
+            case NOTHING, START -> {}
+            case TERMINATE -> current.family().terminate();
+            case KILL -> current.family().kill();
+            case ABANDON ->
+                LOG.warn("Could not kill the processes {} of replica {}. Stop them manually.", pids(), name());
         }
     }
 
-    private void start() {
+    private void startRun() {
         try {
-            int port = place.freePort();
-            Path log = place.log(target, slot);
-            String text = Integer.toString(port);
-            List<String> words =
-                    command.stream().map(word -> word.replace(Local.PORT, text)).toList();
-            var builder = new ProcessBuilder(LocalReplicaHost.program(words, place.folder()))
-                    .directory(place.folder().toFile())
-                    .redirectInput(Path.of("/dev/null").toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            builder.environment()
-                    .putAll(Map.of("PORT", text, "HOST", AddressText.of(place.host()), "HEADGATE_SCALING", target));
-            Process process = builder.start();
-            var next = new Running(
-                    target, slot, process.pid(), LocalReplicaHost.startedMillis(process.toHandle()), port, command);
-            running = next;
-            place.add(next);
-            process.onExit().thenRun(news::release);
-            problem = "the replica is not ready yet; see " + log;
+            ReplicaRun next = host.start(target, slot, command);
+            run = next;
+            next.family().process().onExit().thenRun(wakeUp::release);
         } catch (IOException e) {
-            problem = String.valueOf(e.getMessage());
+            fail("replica " + name() + " could not be started: " + e.getMessage());
         }
     }
 
-    private void forget() {
-        Running its = running;
-        if (its != null) {
-            running = null;
-            place.remove(its);
+    /** Logs a series of failures with decreasing frequency. */
+    private void fail(String message) {
+        if (Integer.bitCount(policy.failures()) <= 1) {
+            LOG.warn("{}", message);
         }
+        failure = message;
+        owner.changed();
     }
 }

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.HealthCheckConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.pki.AddressText;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
@@ -36,6 +37,16 @@ final class ReplicaReadinessProbe {
                     || passes(socket, http, address);
         } catch (IOException _) {
             return false;
+        }
+    }
+
+    /** Returns whether the port is certainly closed. A timeout does not count: the replica may be overloaded. */
+    static boolean refuses(InetSocketAddress address) {
+        try (var socket = new Socket()) {
+            socket.connect(address, CONNECT_MILLIS);
+            return false;
+        } catch (IOException e) {
+            return e instanceof ConnectException;
         }
     }
 

@@ -3,7 +3,8 @@
  *
  * <ul>
  *   <li>{@code LocalActuator} starts and stops processes on the node's own machine. Each is supervised by a
- *       {@code ReplicaProcess}, which follows the sans-I/O {@code ReplicaProcessPolicy}.
+ *       {@code ReplicaProcess}, which follows the sans-I/O {@code ReplicaProcessPolicy}. A {@code ReplicaRun} is one
+ *       start of its command, with all processes that descend from it.
  *   <li>{@code KubernetesActuator} changes a workload's replica count ({@code ReplicaCountAdjuster}) or its pod size
  *       ({@code PodSizeAdjuster}).
  *   <li>{@code CommandActuator} runs a user-defined command.

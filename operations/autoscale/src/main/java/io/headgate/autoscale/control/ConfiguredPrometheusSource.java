@@ -60,8 +60,7 @@ public final class ConfiguredPrometheusSource implements UsageSource, AutoClosea
                     login(),
                     isOfMachine
                             ? RemoteApiTls.ofMachine()
-                            : RemoteApiTls.ofFiles(
-                                    folder.resolve(authority), /* certificate= */ null, /* key= */ null),
+                            : RemoteApiTls.ofFiles(folder.resolve(authority), /* certificate= */ null, /* key= */ null),
                     metrics.headers());
             api = known;
         }
@@ -90,7 +89,8 @@ public final class ConfiguredPrometheusSource implements UsageSource, AutoClosea
             return;
         }
         var asked = new PrometheusExpression(expression, metrics.label(), metrics.interval());
-        UsageReading reading = new PrometheusSource(from, asked, resource, InstantSource.fixed(until)).read(since, until);
+        UsageReading reading =
+                new PrometheusSource(from, asked, resource, InstantSource.fixed(until)).read(since, until);
         samples.addAll(reading.samples());
         problems.addAll(reading.problems());
     }

@@ -54,7 +54,8 @@ final class UsagePoller implements AutoCloseable {
 
     /** Other sources know their replicas. With {@code sizes}, the target's size is not a number of replicas. */
     private UsageReading withStaleSeries(UsageReading reading) {
-        return source instanceof ConfiguredPrometheusSource && !target.plan().config().isResized()
+        return source instanceof ConfiguredPrometheusSource
+                        && !target.plan().config().isResized()
                 ? staleSeries.check(reading, (int) Math.round(target.state().size()))
                 : reading;
     }

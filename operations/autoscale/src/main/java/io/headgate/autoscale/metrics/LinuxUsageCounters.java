@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Reads the CPU and memory counters of local replicas from cgroup v2 and {@code /proc}. Immutable. */
 final class LinuxUsageCounters {
@@ -45,7 +44,7 @@ final class LinuxUsageCounters {
         try {
             own = group("self");
             for (Map.Entry<String, LocalReplica> each : replicas.entrySet()) {
-                if (each.getValue() instanceof LocalReplica.Processes(long pid)) {
+                if (each.getValue() instanceof LocalReplica.Processes(long pid, var _)) {
                     groups.put(each.getKey(), group(Long.toString(pid)));
                 }
             }
@@ -68,7 +67,7 @@ final class LinuxUsageCounters {
             return Optional.of(
                     switch (replica) {
                         case LocalReplica.Group(Path folder) -> group(folder);
-                        case LocalReplica.Processes(long pid) -> processes(pid);
+                        case LocalReplica.Processes(long pid, var others) -> processes(pid, others);
                     });
         } catch (NoSuchFileException e) {
             if (isGone(replica)) {
@@ -81,7 +80,7 @@ final class LinuxUsageCounters {
     private boolean isGone(LocalReplica replica) {
         return switch (replica) {
             case LocalReplica.Group(Path folder) -> !Files.isDirectory(folder);
-            case LocalReplica.Processes(long pid) -> !Files.isDirectory(processes.resolve(Long.toString(pid)));
+            case LocalReplica.Processes(long pid, var _) -> !Files.isDirectory(processes.resolve(Long.toString(pid)));
         };
     }
 
@@ -107,14 +106,10 @@ final class LinuxUsageCounters {
         return 0;
     }
 
-    private CounterSample processes(long pid) throws IOException {
+    private CounterSample processes(long pid, List<Long> others) throws IOException {
         String[] first = stat(pid);
         double ticks = ticks(first);
         double bytes = bytes(pid);
-        List<Long> others;
-        try (Stream<ProcessHandle> descendants = ProcessHandle.of(pid).stream().flatMap(ProcessHandle::descendants)) {
-            others = descendants.map(ProcessHandle::pid).toList();
-        }
         for (long other : others) {
             try {
                 double its = ticks(stat(other));

@@ -114,7 +114,8 @@ final class PrometheusRangeQuery {
         return api.address() + ": " + expression.text()
                 + (since.isPresent()
                         ? ": data starts at " + time(since.getAsLong()) + ", later than the requested " + time(first)
-                        : ": no data since " + time(first) + ". Check the query, that its targets are scraped, and the server's retention time.");
+                        : ": no data since " + time(first)
+                                + ". Check the query, that its targets are scraped, and the server's retention time.");
     }
 
     /** The first minute with a value, up to this one; empty if there is none. */

@@ -7,52 +7,69 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Action;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Goal;
+import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Liveness;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Observation;
 import io.headgate.autoscale.actuator.ReplicaProcessPolicy.Stage;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import java.time.Duration;
+import org.junit.jupiter.api.Test;
 
 class ReplicaProcessPolicyTest {
     private static final long MILLI = 1_000_000;
+    private static final long SECOND = 1_000 * MILLI;
     private static final long GRACE = 50 * MILLI;
 
-    /** A process that obeys, or does not, and whose clients come and go. */
+    /** The replica ignores SIGTERM, may exit or leave orphans at any time, and its clients come and go. */
     @HegelTest
-    void noProcessIsStartedTwiceOrStoppedUnderItsClients(TestCase tc) {
-        var policy = new ReplicaProcessPolicy(GRACE, Duration.ofSeconds(1).toNanos(), /* isRunning= */ false, 0);
-        boolean isAlive = false;
+    void noReplicaIsStartedTwiceLeakedOrStoppedUnderItsClients(TestCase tc) {
+        var policy = new ReplicaProcessPolicy(GRACE, SECOND, /* isRunning= */ false, 0);
+        Liveness liveness = Liveness.EXITED;
         long nowNanos = 0;
         for (int step = 0; step < 80; step++) {
             nowNanos += tc.draw(integers(0, 2_000)) * MILLI;
-            isAlive &= !tc.draw(integers(0, 9)).equals(0);
+            liveness = switch (tc.draw(integers(0, 14))) {
+                case 0 -> Liveness.EXITED;
+                case 1 -> liveness == Liveness.ALIVE ? Liveness.ORPHANS : liveness;
+                default -> liveness;
+            };
             boolean isUsed = tc.draw(booleans());
-            boolean wasServing = policy.stage() == Stage.LEAVING;
+            boolean hasClients = policy.stage() == Stage.LEAVING && liveness == Liveness.ALIVE && isUsed;
             Action action = policy.step(
-                    new Observation(isAlive, tc.draw(booleans()), isUsed), tc.draw(enums(Goal.class)), nowNanos);
+                    new Observation(liveness, tc.draw(booleans()), isUsed), tc.draw(enums(Goal.class)), nowNanos);
             switch (action) {
-                case START -> {
-                    assertThat(isAlive).isFalse();
-                    isAlive = true;
-                }
+                case START -> assertThat(liveness).isEqualTo(Liveness.EXITED);
                 case TERMINATE -> {
-                    assertThat(isAlive).isTrue();
-                    assertThat(wasServing
-                                    && isUsed
-                                    && nowNanos < Duration.ofMinutes(1).toNanos())
-                            .as("somebody still uses it")
+                    assertThat(liveness).isNotEqualTo(Liveness.EXITED);
+                    assertThat(hasClients && nowNanos < 60 * SECOND)
+                            .as("stopped under its clients")
                             .isFalse();
                 }
-                case KILL -> isAlive = false;
-                case NOTHING -> {}
+                case ABANDON -> throw new AssertionError("SIGKILL worked");
+                case KILL, NOTHING -> {}
             }
+            liveness = after(action, liveness);
         }
         for (int step = 0; step < 200 && policy.stage() != Stage.GONE; step++) {
-            nowNanos += 1_000 * MILLI;
-            Action action = policy.step(new Observation(isAlive, true, /* isUsed= */ true), Goal.END, nowNanos);
-            isAlive = action == Action.START || (isAlive && action != Action.KILL);
+            nowNanos += SECOND;
+            Action action = policy.step(new Observation(liveness, true, /* isUsed= */ true), Goal.END, nowNanos);
+            liveness = after(action, liveness);
         }
-        assertThat(policy.stage()).as("whoever is to end does").isEqualTo(Stage.GONE);
-        assertThat(isAlive).isFalse();
+        assertThat(policy.stage()).isEqualTo(Stage.GONE);
+        assertThat(liveness).isEqualTo(Liveness.EXITED);
+    }
+
+    private static Liveness after(Action action, Liveness before) {
+        return action == Action.START ? Liveness.ALIVE : action == Action.KILL ? Liveness.EXITED : before;
+    }
+
+    @Test
+    void anOrphanThatCannotBeKilledDoesNotPreventTheRestart() {
+        var policy = new ReplicaProcessPolicy(GRACE, SECOND, /* isRunning= */ true, 0);
+        var orphans = new Observation(Liveness.ORPHANS, /* answers= */ false, /* isUsed= */ false);
+        assertThat(policy.step(orphans, Goal.SERVE, 0)).isEqualTo(Action.TERMINATE);
+        assertThat(policy.step(orphans, Goal.SERVE, SECOND)).isEqualTo(Action.KILL);
+        assertThat(policy.step(orphans, Goal.SERVE, 30 * SECOND)).isEqualTo(Action.NOTHING);
+        assertThat(policy.step(orphans, Goal.SERVE, 31 * SECOND)).isEqualTo(Action.ABANDON);
+        assertThat(policy.stage()).isEqualTo(Stage.PAUSED);
     }
 }

@@ -122,7 +122,7 @@ class ConfiguredPrometheusSourceTest {
                 boolean isStale = (pod.equals("d") && minute >= 20 && minute < 40) || (minute >= 50 && minute < 70);
                 if (!isStale) {
                     samples.append("cores{pod=\"" + pod + "\"} 0.01" + minute % 2 + " "
-                            + (start.getEpochSecond() + 60 * minute) + "\n");
+                            + (start.getEpochSecond() + 60L * minute) + "\n");
                 }
             }
         }
@@ -166,11 +166,13 @@ class ConfiguredPrometheusSourceTest {
         Instant start = Instant.now().truncatedTo(ChronoUnit.MINUTES).minusSeconds(3 * 3_600);
         fillWithGaps(start);
         int port = FreePorts.next();
-        ScalingPlan plan = ScalingPlans.of("max-replicas: 20, replica: { cpu: 2 }, behavior: { median: 1m, evaluate: 1m, small-window: 5m, large-window: 6m }, "
+        ScalingPlan plan = ScalingPlans.of("max-replicas: 20, replica: { cpu: 2 }, "
+                + "behavior: { median: 1m, evaluate: 1m, small-window: 5m, large-window: 6m }, "
                 + "metrics: { prometheus: \"http://127.0.0.1:" + port + "\", cpu: cores, label: pod }, "
                 + "actuator: { exec: { command: [resize] } }");
         var sizer = new TargetSizer(plan, null, 4, start.toEpochMilli());
-        var usage = new ConfiguredPrometheusSource(Objects.requireNonNull(plan.config().metrics()), folder);
+        var usage = new ConfiguredPrometheusSource(
+                Objects.requireNonNull(plan.config().metrics()), folder);
         Process prometheus = startPrometheus(port);
         try (var poller = new UsagePoller(sizer, usage)) {
             whenReady(usage, prometheus, start.plusSeconds(600));
@@ -206,7 +208,8 @@ class ConfiguredPrometheusSourceTest {
         String address = "http://127.0.0.1:" + server.getAddress().getPort() + "/prometheus";
         ScalingPlan plan = ScalingPlans.of("max-replicas: 20, replica: { cpu: 2 }, metrics: { prometheus: \"" + address
                 + "\", cpu: cores, headers: { X-Scope-OrgID: team-a } }, actuator: { exec: { command: [resize] } }");
-        try (var usage = new ConfiguredPrometheusSource(Objects.requireNonNull(plan.config().metrics()), folder)) {
+        try (var usage = new ConfiguredPrometheusSource(
+                Objects.requireNonNull(plan.config().metrics()), folder)) {
             assertThat(usage.read(Instant.EPOCH, Instant.ofEpochSecond(180)).problems())
                     .containsExactly(address + ": 503. The server is starting or overloaded.");
             assertThat(tenants).containsExactly("team-a");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.headgate.autoscale.recommend.RecommenderInput.Kill;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
 import io.headgate.autoscale.recommend.ScalingResource;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ final class LocalUsageSourceTest {
         }
         Map<String, LocalReplica> replicas = new TreeMap<>();
         for (long process = 1; process <= 4; process++) {
-            replicas.put("api-" + process, new LocalReplica.Processes(process));
+            replicas.put("api-" + process, new LocalReplica.Processes(process, List.of()));
         }
         var files = new LinuxUsageCounters(folder, folder.resolve("groups"));
         Map<String, LocalReplica> placed = new TreeMap<>(replicas);
@@ -90,7 +91,9 @@ final class LocalUsageSourceTest {
         Process process = new ProcessBuilder("sh", "-c", "sh -c 'while :; do :; done' 'a name) (with' & wait").start();
         try {
             var files = new LinuxUsageCounters(Path.of("/proc"), Path.of("/sys/fs/cgroup"));
-            var replica = new LocalReplica.Processes(process.pid());
+            Await.until("the child", () -> process.descendants().findAny().isPresent());
+            var replica = new LocalReplica.Processes(
+                    process.pid(), process.descendants().map(ProcessHandle::pid).toList());
             LocalUsageMeter.CounterSample first = files.look(replica).orElseThrow();
             LocalUsageMeter.CounterSample later = first;
             while (later.cpuSeconds() < first.cpuSeconds() + 0.1) {

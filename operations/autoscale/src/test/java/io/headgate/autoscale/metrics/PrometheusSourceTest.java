@@ -151,7 +151,8 @@ final class PrometheusSourceTest {
             })
     void aHintDiscardsNothing(String field) throws Exception {
         mostPoints = 100;
-        answer = "{" + field + "," + matrix("{\"metric\":{\"pod\":\"a\"},\"values\":[[60,\"1\"]]}").substring(1);
+        answer = "{" + field + ","
+                + matrix("{\"metric\":{\"pod\":\"a\"},\"values\":[[60,\"1\"]]}").substring(1);
         assertThat(read(1, 2))
                 .isEqualTo(new UsageReading(List.of(new Usage("a", ScalingResource.REQUESTS, 1, 60_000)), List.of()));
 
