@@ -94,7 +94,15 @@ public final class Informer implements AutoCloseable {
 
     private void loop() throws InterruptedException {
         Effect.Send send = machine.start();
+        String server = client.address();
         while (send != null && !client.isClosedWithin(send.delay())) {
+            String current = client.address();
+            if (!current.equals(server)) {
+                // The kubeconfig may name another cluster now, in which the resource version means nothing.
+                server = current;
+                send = step(new Input.Failed(KubernetesClient.GONE, "the server has changed", Duration.ZERO));
+                continue;
+            }
             try {
                 send = switch (send.request()) {
                     case Request.Page(var limit, var continueToken) ->
@@ -118,8 +126,8 @@ public final class Informer implements AutoCloseable {
         }
     }
 
-    private static Input failure(RemoteApiException e) {
-        String message = String.valueOf(e.getMessage());
+    private Input failure(RemoteApiException e) {
+        String message = client.describe(e);
         return e.outcome() == RemoteApiException.Outcome.TOO_LARGE
                 ? new Input.PageTooLarge(message)
                 : new Input.Failed(e.status(), message, e.retryAfter());

@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -49,11 +50,19 @@ public final class Kubeconfig {
     /** Merges several files as kubectl does: the first one that defines a name or the current context wins. */
     static KubernetesAccess read(List<Path> files, @Nullable String contextName, KubeconfigPolicy policy)
             throws IOException {
+        return read(files, contents(files), contextName, policy);
+    }
+
+    private static KubernetesAccess read(
+            List<Path> files, List<String> contents, @Nullable String contextName, KubeconfigPolicy policy)
+            throws IOException {
         List<Section> roots = new ArrayList<>();
-        for (Path file : files) {
-            roots.add(parse(file, policy));
+        for (int i = 0; i < files.size(); i++) {
+            roots.add(parse(files.get(i), contents.get(i), policy));
         }
-        Section context = named(roots, "context", contextName == null ? currentContext(roots) : contextName);
+        // The name is kept for later reads, so that "kubectl config use-context" does not redirect a running process.
+        String selected = contextName == null ? currentContext(roots) : contextName;
+        Section context = named(roots, "context", selected);
         Section cluster = named(roots, "cluster", context.required("cluster"));
         String userName = context.text("user");
         Section user = userName == null
@@ -70,15 +79,36 @@ public final class Kubeconfig {
                 cluster.required("server"),
                 credentials(cluster, user),
                 tls(cluster, user),
-                namespace == null ? "default" : namespace);
+                namespace == null ? "default" : namespace,
+                () -> reread(files, contents, selected, policy));
     }
 
-    private static Section parse(Path file, KubeconfigPolicy policy) throws IOException {
-        if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
-            throw new IOException(file + ": the kubeconfig is not a file, or is larger than " + MAX_BYTES + " bytes");
+    private static Optional<KubernetesAccess> reread(
+            List<Path> files, List<String> previous, String context, KubeconfigPolicy policy) throws IOException {
+        for (Path file : files) {
+            // The file may have become a link since the configuration that names it was validated.
+            new Section(file, JsonNodeFactory.instance.missingNode(), policy).checkReadable("kubeconfig", file);
         }
+        List<String> contents = contents(files);
+        return contents.equals(previous) ? Optional.empty() : Optional.of(read(files, contents, context, policy));
+    }
+
+    /** Returns the bytes of each file, as a string in ISO 8859-1. */
+    private static List<String> contents(List<Path> files) throws IOException {
+        List<String> contents = new ArrayList<>();
+        for (Path file : files) {
+            if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
+                throw new IOException(
+                        file + ": the kubeconfig is not a file, or is larger than " + MAX_BYTES + " bytes");
+            }
+            contents.add(Files.readString(file, StandardCharsets.ISO_8859_1));
+        }
+        return contents;
+    }
+
+    private static Section parse(Path file, String content, KubeconfigPolicy policy) throws IOException {
         try {
-            return new Section(file, new YAMLMapper().readTree(Files.readAllBytes(file)), policy);
+            return new Section(file, new YAMLMapper().readTree(content.getBytes(StandardCharsets.ISO_8859_1)), policy);
         } catch (JacksonException e) {
             // The parser's message quotes the line, which may contain a token.
             String line = e.getLocation() == null

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +18,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address such as {@code https://10.0.0.1:6443}
  * @param namespace the namespace of the pod or of the kubeconfig's context
+ * @param source the kubeconfig that these settings come from; null if they cannot change
  */
-public record KubernetesAccess(String address, ApiCredentials credentials, RemoteApiTls tls, String namespace) {
+public record KubernetesAccess(String address, ApiCredentials credentials, RemoteApiTls tls, String namespace, @Nullable Source source) {
     /** The directory at which the kubelet mounts a pod's service account. */
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
     private static final String SERVICE_HOST = "KUBERNETES_SERVICE_HOST";
+
+    /** The files from which settings were read. */
+    @FunctionalInterface
+    public interface Source {
+        /**
+         * Reads the same context again. Returns empty if the files have not changed.
+         *
+         * @throws IOException describing what is missing or invalid
+         */
+        Optional<KubernetesAccess> reread() throws IOException;
+    }
+
+    /** Creates settings that do not change. */
+    public KubernetesAccess(String address, ApiCredentials credentials, RemoteApiTls tls, String namespace) {
+        this(address, credentials, tls, namespace, /* source= */ null);
+    }
 
     /**
      * Finds the cluster for a command line. The first of these applies: the given kubeconfig; the service account, if

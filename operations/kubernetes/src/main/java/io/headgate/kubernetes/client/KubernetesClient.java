@@ -1,6 +1,5 @@
 package io.headgate.kubernetes.client;
 
-import io.headgate.apiclient.JsonApiClient;
 import io.headgate.apiclient.JsonApiClient.Request;
 import io.headgate.apiclient.RemoteApiException;
 import io.headgate.apiclient.RemoteResponse;
@@ -11,8 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -42,15 +39,13 @@ public final class KubernetesClient implements AutoCloseable {
     private static final String FIELD_MANAGER = "?fieldManager=headgate";
     private static final String JSON_TYPE = "application/json";
 
-    private final JsonApiClient api;
+    private final ReloadingApiClient api;
     private final String namespace;
-    private final CountDownLatch closed;
     private final Duration timeout;
 
-    private KubernetesClient(JsonApiClient api, String namespace, CountDownLatch closed, Duration timeout) {
+    private KubernetesClient(ReloadingApiClient api, String namespace, Duration timeout) {
         this.api = api;
         this.namespace = namespace;
-        this.closed = closed;
         this.timeout = timeout;
     }
 
@@ -61,31 +56,33 @@ public final class KubernetesClient implements AutoCloseable {
      * @throws IOException naming a TLS file that is missing or invalid
      */
     public static KubernetesClient of(KubernetesAccess access) throws IOException {
-        return new KubernetesClient(
-                JsonApiClient.multiplexed(access.address(), access.credentials(), access.tls()),
-                access.namespace(),
-                new CountDownLatch(1),
-                DEFAULT_TIMEOUT);
+        return new KubernetesClient(new ReloadingApiClient(access, WATCH_TIMEOUT), access.namespace(), DEFAULT_TIMEOUT);
     }
 
     /** Returns a view of this client whose requests have another timeout. */
     KubernetesClient withTimeout(Duration other) {
-        return new KubernetesClient(api, namespace, closed, other);
+        return new KubernetesClient(api, namespace, other);
     }
 
     /** Returns the API server's address, for messages. */
     public String address() {
-        return api.address();
+        return api.current().address();
     }
 
-    /** Returns the namespace of the pod, or of the kubeconfig's context. */
+    /** Returns the message of a failure, and the reason why a changed kubeconfig is not in use if there is one. */
+    public String describe(RemoteApiException failure) {
+        String problem = api.problem();
+        return failure.getMessage() + (problem == null ? "" : ". The kubeconfig could not be reloaded: " + problem);
+    }
+
+    /** Returns the namespace of the pod, or of the kubeconfig's context when the client was created. */
     public String namespace() {
         return namespace;
     }
 
     /** Reads a path, such as that of a subresource. */
     public JsonNode get(String path) throws InterruptedException {
-        return api.json(Request.get(path, timeout));
+        return api.send(http -> http.json(Request.get(path, timeout)));
     }
 
     /** Sends a patch of the given media type to a path, and returns the patched object. */
@@ -155,7 +152,7 @@ public final class KubernetesClient implements AutoCloseable {
         ListPage page = page(query.path(), selectors(query), limit, continueToken);
         if (page.resourceVersion().isEmpty()) {
             // Some other JSON document would otherwise count as an empty list, and delete every object.
-            throw api.unexpected(
+            throw api.current().unexpected(
                     "the response has no resourceVersion",
                     "a list of " + query.resource().plural());
         }
@@ -168,11 +165,12 @@ public final class KubernetesClient implements AutoCloseable {
 
     /** Opens the stream of events after a resource version. The caller closes it. */
     RemoteResponse watch(ResourceQuery query, String resourceVersion) throws InterruptedException {
-        return api.open(Request.get(
+        Request request = Request.get(
                 query.path() + "?watch=true&allowWatchBookmarks=true&timeoutSeconds=" + WATCH_DURATION.toSeconds()
                         + selectors(query)
                         + parameter("resourceVersion", resourceVersion),
-                WATCH_TIMEOUT));
+                WATCH_TIMEOUT);
+        return api.send(http -> http.open(request));
     }
 
     private static String selectors(ResourceQuery query) {
@@ -254,25 +252,25 @@ public final class KubernetesClient implements AutoCloseable {
     }
 
     private JsonNode send(String method, String path, String type, JsonNode body) throws InterruptedException {
-        return api.json(new Request(method, path, new Request.Body(type, body.toString()), timeout));
+        var request = new Request(method, path, new Request.Body(type, body.toString()), timeout);
+        return api.send(http -> http.json(request));
     }
 
     private ObjectNode object(JsonNode response) {
         if (response instanceof ObjectNode object) {
             return ListPage.withoutManagedFields(object);
         }
-        throw api.unexpected("the response is not a JSON object", "a Kubernetes object");
+        throw api.current().unexpected("the response is not a JSON object", "a Kubernetes object");
     }
 
     /** Waits for the given time or until the client is closed, and returns whether it is closed. */
     boolean isClosedWithin(Duration time) throws InterruptedException {
-        return closed.await(time.toNanos(), TimeUnit.NANOSECONDS);
+        return api.isClosedWithin(time);
     }
 
     /** Aborts the requests in flight, and stops the client's informers. */
     @Override
     public void close() {
-        closed.countDown();
         api.close();
     }
 }

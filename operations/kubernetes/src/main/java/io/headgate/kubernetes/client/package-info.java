@@ -14,7 +14,8 @@
  * <ul>
  *   <li>{@code KubernetesAccess} describes how to reach a cluster: from a pod, or as a {@code Kubeconfig} says. {@code
  *       ExecCredentials} runs a kubeconfig's credential plugin, if the {@code KubeconfigPolicy} allows it.
- *   <li>{@code KubernetesClient} sends single requests, and retries none except after a 401.
+ *   <li>{@code KubernetesClient} sends single requests, and retries none except after a 401. {@code
+ *       ReloadingApiClient} follows changes of its kubeconfig.
  *   <li>{@code Informer} lists and watches. {@code InformerMachine} makes its decisions.
  *   <li>{@code LeaseElector} elects a leader. {@code LeaseMachine} makes its decisions.
  * </ul>

@@ -57,8 +57,11 @@ final class ScriptedApiServer implements AutoCloseable {
     }
 
     KubernetesClient client(ApiCredentials credentials) throws IOException {
-        String address = "http://127.0.0.1:" + server.getAddress().getPort();
-        return KubernetesClient.of(new KubernetesAccess(address, credentials, RemoteApiTls.ofMachine(), "default"));
+        return KubernetesClient.of(new KubernetesAccess(address(), credentials, RemoteApiTls.ofMachine(), "default"));
+    }
+
+    String address() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
     /** Waits for the next request. */
