@@ -360,9 +360,11 @@ public final class Autoscaler implements AutoCloseable {
         public Map<String, List<ReplicaEndpoint>> replicas() {
             Map<String, List<ReplicaEndpoint>> replicas = new TreeMap<>();
             for (ScalingPlan plan : plans) {
-                List<ReplicaEndpoint> serving = plan.isLocal() ? local.own(plan.name()) : List.of();
-                if (!serving.isEmpty()) {
-                    replicas.put(plan.name(), serving);
+                List<ReplicaEndpoint> own = plan.config().actuator() instanceof Kubernetes cluster
+                        ? clusters.draining(cluster)
+                        : plan.isLocal() ? local.own(plan.name()) : List.of();
+                if (!own.isEmpty()) {
+                    replicas.put(plan.name(), own);
                 }
             }
             return replicas;
@@ -400,15 +402,7 @@ public final class Autoscaler implements AutoCloseable {
         private WorkloadAdjuster work(ScalingPlan plan, Kubernetes cluster) {
             return plan.config().isResized()
                     ? new PodSizeAdjuster(plan, cluster, clusters)
-                    : new ReplicaCountAdjuster(cluster, clusters, size -> hasReplicas(cluster, size));
-        }
-
-        private boolean hasReplicas(Kubernetes cluster, int size) {
-            return cluster.service() == null
-                    || clusters.replicas(cluster).stream()
-                                    .filter(each -> !each.isLeaving())
-                                    .count()
-                            >= size;
+                    : new ReplicaCountAdjuster(cluster, clusters);
         }
 
         @Override

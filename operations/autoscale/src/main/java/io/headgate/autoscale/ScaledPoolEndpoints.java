@@ -114,7 +114,11 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
 
     private List<ReplicaEndpoint> replicas(ScalingPlan plan) {
         return switch (plan.config().actuator()) {
-            case Kubernetes cluster -> clusters.replicas(cluster);
+            case Kubernetes cluster ->
+                clusters.replicas(
+                        cluster,
+                        sizes.order(plan.name()),
+                        sizes.replicas(plan.name()).values());
             case Local _ -> {
                 List<ReplicaEndpoint> found = new ArrayList<>(local.replicas(plan.name()));
                 sizes.replicas(plan.name()).forEach((other, its) -> {

@@ -1,65 +1,87 @@
 package io.headgate.autoscale.actuator;
 
 import io.headgate.apiclient.RemoteApiException;
-import io.headgate.autoscale.actuator.WorkloadAdjuster.Found;
+import io.headgate.autoscale.actuator.WorkloadAdjuster.Observation;
 import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
 import io.headgate.autoscale.control.ScalingDecision;
 import io.headgate.autoscale.control.ScalingPlan;
+import io.headgate.autoscale.kubernetes.PodEndpoint;
 import io.headgate.autoscale.kubernetes.PodUsageSource;
 import io.headgate.autoscale.metrics.UsageSource;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Applies scaling decisions to a Kubernetes workload, on its own thread. Thread-safe. */
 public final class KubernetesActuator implements Actuator {
-    /** How soon a change is seen to be carried out, and how often a size that stays is compared. */
-    private static final Duration SOON = Duration.ofSeconds(1);
+    /** The poll intervals: during a change, for a settled workload that has a problem, and otherwise. */
+    private static final Duration CHANGE_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration LATER = Duration.ofSeconds(30);
+    private static final Duration PROBLEM_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(30);
 
-    /** Whoever has the turn repeats an order every few seconds; without that it may be another node's by now. */
-    private static final Duration TURN = Duration.ofSeconds(10);
+    /** The leader repeats its decision every few seconds. After this long without one, another node may lead. */
+    private static final Duration DECISION_LIFETIME = Duration.ofSeconds(10);
+
+    private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(1);
 
     private final ScalingPlan plan;
     private final Kubernetes config;
     private final KubernetesClusters clusters;
-    private final WorkloadAdjuster work;
+    private final WorkloadAdjuster adjuster;
     private final Runnable changed;
-    private final Semaphore orders = new Semaphore(0);
+    private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread;
 
-    /** Written by who has the turn; null before there is one. */
-    private volatile @Nullable ScalingDecision order;
+    /** Written by the control loop; null before the first one. */
+    private volatile @Nullable ScalingDecision decision;
 
-    /** When {@link #order} was heard last; without a meaning before there is one. */
-    private volatile long heardNanos;
+    /** When {@link #decision} was last repeated. */
+    private volatile long decidedAtNanos;
 
-    /** What the thread has found last. */
-    private volatile Seen seen = new Seen(-1, Found.NOTHING);
+    /** The number of the Service's ready endpoints at the last call of {@link #follow}. */
+    private volatile long readyEndpoints;
 
-    /** Why there is no size yet, as people know it. Confined to the thread. */
-    private String told = "";
+    /** Written by the thread. */
+    private volatile Poll last = new Poll(-1, /* wasChanging= */ false, Observation.NONE);
 
-    /** @param number of the order that was carried out then; -1 for none */
-    private record Seen(long number, Found found) {}
+    /** The last failure that was logged before the first decision. Confined to the thread. */
+    private String logged = "";
 
     /**
-     * Begins to look.
+     * @param number the number of the decision that was applied; -1 for none
+     * @param wasChanging whether that decision was in a stage that changes the workload
+     */
+    private record Poll(long number, boolean wasChanging, Observation observation) {
+        /** A decision keeps its number when draining ends, but the result of that stage says nothing about the next. */
+        boolean isOf(ScalingDecision decision) {
+            return number == decision.number() && (wasChanging || !decision.isUnderWay());
+        }
+    }
+
+    /**
+     * Starts to poll the workload.
      *
-     * @param changed told of news; must not wait
+     * @param changed called when the result of a poll differs from the previous one; must not block
      */
     public KubernetesActuator(
-            ScalingPlan plan, Kubernetes config, KubernetesClusters clusters, WorkloadAdjuster work, Runnable changed) {
+            ScalingPlan plan,
+            Kubernetes config,
+            KubernetesClusters clusters,
+            WorkloadAdjuster adjuster,
+            Runnable changed) {
         this.plan = plan;
         this.config = config;
         this.clusters = clusters;
-        this.work = work;
+        this.adjuster = adjuster;
         this.changed = changed;
         thread = Thread.ofVirtual().name("headgate-kubernetes-" + plan.name()).start(this::run);
     }
@@ -73,74 +95,131 @@ public final class KubernetesActuator implements Actuator {
 
     @Override
     public @Nullable Integer found() {
-        return seen.found().size();
+        return last.observation().size();
+    }
+
+    @Override
+    public @Nullable String problem() {
+        return last.observation().status() instanceof ActuationStatus.Working(var obstacle, var _)
+                        && !obstacle.isEmpty()
+                ? obstacle
+                : null;
     }
 
     @Override
     public ActuationStatus follow(ScalingDecision next) {
-        heardNanos = System.nanoTime();
-        ScalingDecision last = order;
-        if (last == null || next.number() > last.number() || next.stage() != last.stage()) {
-            order = next;
-            orders.release();
+        decidedAtNanos = System.nanoTime();
+        ScalingDecision previous = decision;
+        if (previous == null || next.number() >= previous.number()) {
+            decision = next;
+            if (previous == null || next.number() != previous.number() || next.stage() != previous.stage()) {
+                wakeUps.release();
+            }
         }
-        Seen now = seen;
-        return now.number() == next.number() ? now.found().standing() : ActuationStatus.WORKING;
+        long ready = clusters.endpoints(config).stream()
+                .filter(endpoint -> endpoint.state() == PodEndpoint.State.READY)
+                .count();
+        long before = readyEndpoints;
+        readyEndpoints = ready;
+        // Another party may have scaled the workload to zero, or the missing pods have arrived.
+        if (ready != before && (ready == 0 || (before < next.size() && ready >= next.size()))) {
+            wakeUps.release();
+        }
+        Poll poll = last;
+        return withServiceProblem(poll.isOf(next) ? poll.observation().status() : ActuationStatus.WORKING);
+    }
+
+    /** A Service that cannot have endpoints explains missing replicas better than their pods do. */
+    private ActuationStatus withServiceProblem(ActuationStatus status) {
+        String problem = clusters.serviceProblem(config);
+        if (problem.isEmpty()) {
+            return status;
+        }
+        if (status instanceof ActuationStatus.Working(var obstacle, var ready)
+                && (ready != null || obstacle.isEmpty())) {
+            return new ActuationStatus.Working(problem, ready);
+        }
+        return status instanceof ActuationStatus.Done ? new ActuationStatus.Done(problem) : status;
     }
 
     private void run() {
         try {
             while (true) {
-                ScalingDecision now = order;
-                boolean isUnderWay = now == null || now.isUnderWay();
-                if (now == null || System.nanoTime() - heardNanos < TURN.toNanos()) {
-                    look(now);
+                ScalingDecision current = decision;
+                if (current == null || System.nanoTime() - decidedAtNanos < DECISION_LIFETIME.toNanos()) {
+                    // Not even a new decision shortens the delay that the server has asked for.
+                    Thread.sleep(poll(current));
+                } else {
+                    clusters.drain(config, Set.of());
                 }
-                if (orders.tryAcquire((isUnderWay ? SOON : LATER).toNanos(), TimeUnit.NANOSECONDS)) {
-                    orders.drainPermits();
+                if (wakeUps.tryAcquire(interval(current).toNanos(), TimeUnit.NANOSECONDS)) {
+                    wakeUps.drainPermits();
                 }
             }
         } catch (InterruptedException _) {
+            clusters.drain(config, Set.of());
             Thread.currentThread().interrupt();
         }
     }
 
-    private void look(@Nullable ScalingDecision now) throws InterruptedException {
-        Found before = seen.found();
-        Found next;
-        try {
-            next = now == null ? work.look() : work.carryOut(now);
-        } catch (RemoteApiException | IOException | IllegalArgumentException e) {
-            // The cluster's API being away changes no size: it may be back before the order is late.
-            String why = String.valueOf(e.getMessage());
-            next = new Found(before.size(), new ActuationStatus.Working(why), before.selector());
-            if (now == null && !why.equals(told)) {
-                told = why;
-                clusters.tell("scaling " + plan.name() + ": " + why);
-            }
+    private Duration interval(@Nullable ScalingDecision current) {
+        if (current == null || current.isUnderWay() || current.stage() == ScalingDecision.Stage.DRAINING) {
+            return CHANGE_INTERVAL;
         }
-        var news = new Seen(now == null ? -1 : now.number(), next);
-        boolean isNews = !news.equals(seen);
-        seen = news;
-        if (isNews) {
+        ActuationStatus status = last.observation().status();
+        boolean isIdle = status.equals(ActuationStatus.DONE) || status instanceof ActuationStatus.Contested;
+        return isIdle ? IDLE_INTERVAL : PROBLEM_INTERVAL;
+    }
+
+    /** Returns the delay that a failure's {@code Retry-After} asks for, or zero. */
+    private Duration poll(@Nullable ScalingDecision current) throws InterruptedException {
+        Observation observation;
+        Duration retryAfter = Duration.ZERO;
+        try {
+            observation = current == null ? adjuster.observe() : adjuster.apply(current);
+        } catch (RemoteApiException e) {
+            observation = failed(current, clusters.describe(config, e));
+            retryAfter = Collections.min(List.of(e.retryAfter(), MAX_RETRY_AFTER));
+        } catch (IOException | IllegalArgumentException e) {
+            observation = failed(current, String.valueOf(e.getMessage()));
+        }
+        var poll =
+                new Poll(current == null ? -1 : current.number(), current != null && current.isUnderWay(), observation);
+        if (!poll.equals(last)) {
+            last = poll;
             changed.run();
         }
+        return retryAfter;
+    }
+
+    /** A failed request does not fail the decision, because the API may recover before the decision times out. */
+    private Observation failed(@Nullable ScalingDecision current, String reason) {
+        if (current == null && !reason.equals(logged)) {
+            logged = reason;
+            clusters.log("scaling " + plan.name() + ": " + reason);
+        }
+        Observation previous = last.observation();
+        return new Observation(previous.size(), new ActuationStatus.Working(reason), previous.selector());
     }
 
     @Override
     public @Nullable UsageSource usage() {
-        String selector = seen.found().selector();
+        String selector = last.observation().selector();
         try {
             return selector.isBlank()
                     ? null
                     : new PodUsageSource(
-                            clusters.of(config), clusters.namespace(config), selector, InstantSource.system());
+                            clusters.client(config),
+                            clusters.namespace(config),
+                            selector,
+                            config.container(),
+                            InstantSource.system());
         } catch (IOException _) {
-            return null; // as soon as there is something to scale it is said why
+            return null; // the next poll reports the same failure
         }
     }
 
-    /** The workload stays as large as it is. */
+    /** Leaves the workload at its current size. */
     @Override
     public void close() {
         thread.interrupt();

@@ -1,9 +1,13 @@
 package io.headgate.autoscale.actuator;
 
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.control.ReplicaEndpoint;
+import io.headgate.autoscale.control.ScalingDecision;
+import io.headgate.autoscale.control.ScalingDecision.Stage;
 import io.headgate.autoscale.kubernetes.EndpointWatch;
 import io.headgate.autoscale.kubernetes.PodEndpoint;
 import io.headgate.autoscale.kubernetes.Workload;
+import io.headgate.autoscale.kubernetes.WorkloadScaler;
 import io.headgate.configuration.model.ScalingConfig.Actuator;
 import io.headgate.kubernetes.client.Kubeconfig;
 import io.headgate.kubernetes.client.KubeconfigPolicy;
@@ -12,156 +16,199 @@ import io.headgate.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Holds a node's Kubernetes clients, and watches the Services whose pods are endpoints of its pools. Thread-safe. */
 public final class KubernetesClusters implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    /** The delay before an invalid kubeconfig is read again. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
-    private final Path folder;
+    private final Path directory;
     private final KubeconfigPolicy policy;
     private final Runnable changed;
     private final Consumer<String> problems;
 
     /** Guarded by this. */
-    private final Map<ClientKey, KubernetesClient> known = new HashMap<>();
+    private final Map<ClientKey, KubernetesClient> clients = new HashMap<>();
 
-    private final Map<Actuator.Kubernetes, Followed> followed = new ConcurrentHashMap<>();
+    private final Map<Actuator.Kubernetes, WatchedService> services = new ConcurrentHashMap<>();
+
+    /** The results of API discovery, until the scaling configuration changes. */
+    private final Map<Actuator.Kubernetes, Workload> discovered = new ConcurrentHashMap<>();
 
     /** Both are null for the cluster that the node's pod runs in. */
     private record ClientKey(
             @Nullable String kubeconfig, @Nullable String context) {}
 
-    /** A service. */
-    private static final class Followed {
-        private final CountDownLatch gone = new CountDownLatch(1);
-        private volatile List<ReplicaEndpoint> replicas = List.of();
-        private @Nullable Thread thread;
-    }
-
     /**
-     * Connects to nobody yet.
+     * Does not connect yet.
      *
-     * @param folder of the configuration
+     * @param directory the directory of the configuration
      * @param policy the files and programs that kubeconfigs may use
-     * @param changed told when pods come or go; must not wait
-     * @param problems told, in words
+     * @param changed called when the endpoints or the problem of a Service change; must not block
+     * @param problems receives messages for the log
      */
-    public KubernetesClusters(Path folder, KubeconfigPolicy policy, Runnable changed, Consumer<String> problems) {
-        this.folder = folder;
+    public KubernetesClusters(Path directory, KubeconfigPolicy policy, Runnable changed, Consumer<String> problems) {
+        this.directory = directory;
         this.policy = policy;
         this.changed = changed;
         this.problems = problems;
     }
 
-    /** @throws IOException saying what is not there */
-    synchronized KubernetesClient of(Actuator.Kubernetes config) throws IOException {
+    /** @throws IOException describing what is missing or invalid in the kubeconfig or the service account */
+    synchronized KubernetesClient client(Actuator.Kubernetes config) throws IOException {
         var key = new ClientKey(config.kubeconfig(), config.context());
-        KubernetesClient cluster = known.get(key);
-        if (cluster == null) {
+        KubernetesClient client = clients.get(key);
+        if (client == null) {
             KubernetesAccess access = config.kubeconfig() == null
                     ? KubernetesAccess.ofPod()
-                    : Kubeconfig.read(folder.resolve(config.kubeconfig()), config.context(), policy);
-            cluster = KubernetesClient.of(access);
-            known.put(key, cluster);
+                    : Kubeconfig.read(directory.resolve(config.kubeconfig()), config.context(), policy);
+            client = KubernetesClient.of(access);
+            clients.put(key, client);
         }
-        return cluster;
+        return client;
+    }
+
+    String describe(Actuator.Kubernetes config, RemoteApiException failure) {
+        try {
+            return client(config).describe(failure);
+        } catch (IOException _) {
+            return String.valueOf(failure.getMessage());
+        }
     }
 
     String namespace(Actuator.Kubernetes config) throws IOException {
-        return config.namespace() == null ? of(config).namespace() : config.namespace();
+        return config.namespace() == null ? client(config).namespace() : config.namespace();
     }
 
-    /** What is scaled there. */
-    Workload workload(Actuator.Kubernetes config) throws IOException {
+    /** Returns the workload to scale. The first call for a {@code resource} sends a request. */
+    Workload workload(Actuator.Kubernetes config) throws IOException, InterruptedException {
         String namespace = namespace(config);
-        return config.isStatefulSet()
-                ? Workload.statefulSet(namespace, config.workload())
-                : Workload.deployment(namespace, config.workload());
+        Actuator.ScalableKind type = config.resource();
+        if (type == null) {
+            return config.isStatefulSet()
+                    ? Workload.statefulSet(namespace, config.workload())
+                    : Workload.deployment(namespace, config.workload());
+        }
+        Workload workload = discovered.get(config);
+        if (workload == null) {
+            workload = new WorkloadScaler(client(config))
+                    .discover(namespace, type.apiVersion(), type.kind(), config.workload());
+            discovered.put(config, workload);
+        }
+        return workload;
     }
 
-    /** Says what is wrong, to people. */
-    void tell(String problem) {
+    static String noSelector(Workload workload) {
+        return "the scale of " + workload + " has no status.selector. Set labelSelectorPath in its"
+                + " CustomResourceDefinition.";
+    }
+
+    void log(String problem) {
         problems.accept(problem);
     }
 
-    /** Follows these services from now on and no others. */
-    public void follow(List<Actuator.Kubernetes> services) {
-        followed.entrySet().removeIf(each -> {
-            Thread thread = each.getValue().thread;
-            boolean isGone = !services.contains(each.getKey());
-            if (isGone && thread != null) {
-                each.getValue().gone.countDown();
-                thread.interrupt();
+    /** Watches the Services of these actuators from now on, and no others. */
+    public void follow(List<Actuator.Kubernetes> configs) {
+        discovered.clear();
+        services.entrySet().removeIf(each -> {
+            boolean isRemoved = !configs.contains(each.getKey());
+            if (isRemoved) {
+                each.getValue().stop();
             }
-            return isGone;
+            return isRemoved;
         });
-        for (Actuator.Kubernetes config : services) {
-            followed.computeIfAbsent(config, this::follow);
+        for (Actuator.Kubernetes config : configs) {
+            if (!services.containsKey(config)) {
+                var service = new WatchedService(config);
+                services.put(config, service);
+                service.thread.start();
+            }
         }
     }
 
-    private Followed follow(Actuator.Kubernetes config) {
-        var its = new Followed();
-        its.thread = Thread.ofVirtual()
-                .name("headgate-endpoints-" + config.service())
-                .start(() -> run(config, its));
-        return its;
+    /** Returns the endpoints of the actuator's Service, as Kubernetes reports them; none without a Service. */
+    List<PodEndpoint> endpoints(Actuator.Kubernetes config) {
+        WatchedService service = services.get(config);
+        return service == null ? List.of() : service.endpoints;
     }
 
-    private void run(Actuator.Kubernetes config, Followed its) {
-        var listener = new EndpointWatch.Listener() {
-            @Override
-            public void changed(List<PodEndpoint> endpoints) {
-                its.replicas = endpoints.stream()
-                        .filter(each -> each.state() != PodEndpoint.State.NOT_READY)
-                        .map(each -> new ReplicaEndpoint(
-                                each.address(), each.port(), each.state() == PodEndpoint.State.DRAINING))
-                        .toList();
-                changed.run();
-            }
+    /** Returns why the Service has no endpoints, or why they may be outdated; empty if there is no such problem. */
+    String serviceProblem(Actuator.Kubernetes config) {
+        WatchedService service = services.get(config);
+        return service == null ? "" : service.problem;
+    }
 
-            @Override
-            public void failed(String reason) {
-                problems.accept(reason);
-            }
-        };
-        String told = "";
-        try {
-            do {
-                try {
-                    new EndpointWatch(
-                                    of(config),
-                                    namespace(config),
-                                    Objects.requireNonNull(config.service()),
-                                    config.port(),
-                                    listener)
-                            .run();
-                } catch (IOException | IllegalArgumentException e) {
-                    String why = String.valueOf(e.getMessage());
-                    if (!why.equals(told)) {
-                        told = why;
-                        tell(why);
-                    }
-                }
-            } while (!its.gone.await(PAUSE.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+    /** Sets the names of the pods that this node, as the leader, has chosen to remove. */
+    void drain(Actuator.Kubernetes config, Set<String> pods) {
+        WatchedService service = services.get(config);
+        if (service != null && !service.drained.equals(pods)) {
+            service.drained = Set.copyOf(pods);
+            changed.run();
         }
     }
 
-    /** Where the pods of a service take clients. */
-    public List<ReplicaEndpoint> replicas(Actuator.Kubernetes config) {
-        Followed its = followed.get(config);
-        return its == null ? List.of() : its.replicas;
+    /** Returns the endpoints that this node has chosen to remove, which it must publish to all nodes. */
+    public List<ReplicaEndpoint> draining(Actuator.Kubernetes config) {
+        WatchedService service = services.get(config);
+        if (service == null) {
+            return List.of();
+        }
+        Set<String> drained = service.drained;
+        return service.endpoints.stream()
+                .filter(endpoint -> drained.contains(endpoint.pod()))
+                .map(endpoint -> replica(endpoint, /* isLeaving= */ true))
+                .toList();
+    }
+
+    /**
+     * Returns the pool's endpoints: the Service's pods that serve.
+     *
+     * @param decision null before the first one
+     * @param published the results of {@link #draining} on all nodes
+     */
+    public List<ReplicaEndpoint> replicas(
+            Actuator.Kubernetes config,
+            @Nullable ScalingDecision decision,
+            Collection<List<ReplicaEndpoint>> published) {
+        List<PodEndpoint> serving = endpoints(config).stream()
+                .filter(endpoint -> endpoint.state() != PodEndpoint.State.NOT_READY)
+                .toList();
+        boolean isReducing =
+                decision != null && (decision.stage() == Stage.DRAINING || decision.stage() == Stage.SHRINKING);
+        boolean removesAll = decision != null && decision.stage() == Stage.SHRINKING && decision.size() == 0;
+        Set<ReplicaEndpoint> drained =
+                isReducing ? published.stream().flatMap(List::stream).collect(Collectors.toSet()) : Set.of();
+        List<ReplicaEndpoint> replicas = serving.stream()
+                .map(endpoint -> replica(
+                        endpoint, removesAll || isTerminating(endpoint) || drained.contains(replica(endpoint, true))))
+                .toList();
+        if (removesAll || !replicas.stream().allMatch(ReplicaEndpoint::isLeaving)) {
+            return replicas;
+        }
+        // The pods that were to stay have failed, and the leader has not chosen again yet.
+        return serving.stream()
+                .map(endpoint -> replica(endpoint, isTerminating(endpoint)))
+                .toList();
+    }
+
+    private static boolean isTerminating(PodEndpoint endpoint) {
+        return endpoint.state() == PodEndpoint.State.DRAINING;
+    }
+
+    private static ReplicaEndpoint replica(PodEndpoint endpoint, boolean isLeaving) {
+        return new ReplicaEndpoint(endpoint.address(), endpoint.port(), isLeaving);
     }
 
     @Override
@@ -169,10 +216,76 @@ public final class KubernetesClusters implements AutoCloseable {
         follow(List.of());
         synchronized (this) {
             // A method reference would load the client's class in a node that has no client.
-            for (KubernetesClient client : known.values()) {
+            for (KubernetesClient client : clients.values()) {
                 client.close();
             }
-            known.clear();
+            clients.clear();
+        }
+    }
+
+    /** The watch of one Service, on its own thread. */
+    private final class WatchedService implements EndpointWatch.Listener {
+        private final Actuator.Kubernetes config;
+        private final Thread thread;
+        private final CountDownLatch stopped = new CountDownLatch(1);
+
+        /** Written by the watch's thread. */
+        private volatile List<PodEndpoint> endpoints = List.of();
+
+        private volatile String problem = "";
+
+        /** Written by the actuator's thread. */
+        private volatile Set<String> drained = Set.of();
+
+        WatchedService(Actuator.Kubernetes config) {
+            this.config = config;
+            thread = Thread.ofVirtual()
+                    .name("headgate-endpoints-" + config.service())
+                    .unstarted(this::run);
+        }
+
+        private void run() {
+            String name = Objects.requireNonNull(config.service());
+            try {
+                do {
+                    try {
+                        var watch = new EndpointWatch(client(config), namespace(config), name, config.port(), this);
+                        problemChanged("");
+                        watch.run();
+                    } catch (IOException | IllegalArgumentException e) {
+                        problemChanged(String.valueOf(e.getMessage()));
+                    }
+                } while (!stopped.await(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS));
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void changed(List<PodEndpoint> current) {
+            endpoints = current;
+            changed.run();
+        }
+
+        @Override
+        public void failed(String reason) {
+            problemChanged(reason);
+        }
+
+        @Override
+        public void problemChanged(String current) {
+            if (!current.equals(problem)) {
+                problem = current;
+                if (!current.isEmpty()) {
+                    log(current);
+                }
+                changed.run();
+            }
+        }
+
+        void stop() {
+            stopped.countDown();
+            thread.interrupt();
         }
     }
 }

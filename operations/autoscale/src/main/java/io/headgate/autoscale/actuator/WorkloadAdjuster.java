@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
  */
 public interface WorkloadAdjuster {
     /**
-     * How a workload was found.
+     * The state of a workload at one poll.
      *
-     * @param size that it has; null before it is known
-     * @param standing of the order that was carried out
-     * @param selector of its pods; nothing before it is known
+     * @param size null until it is known
+     * @param status the progress of the decision that was applied
+     * @param selector the label selector of the pods; empty until it is known
      */
-    record Found(@Nullable Integer size, ActuationStatus standing, String selector) {
-        static final Found NOTHING = new Found(null, ActuationStatus.WORKING, "");
+    record Observation(@Nullable Integer size, ActuationStatus status, String selector) {
+        static final Observation NONE = new Observation(null, ActuationStatus.WORKING, "");
     }
 
-    /** What there is before anything was ordered. */
-    Found look() throws InterruptedException, IOException;
+    /** Reads the workload before the first decision. */
+    Observation observe() throws InterruptedException, IOException;
 
-    /** Orders it, unless somebody else steers that, and says how it stands. */
-    Found carryOut(ScalingDecision order) throws InterruptedException, IOException;
+    /** Applies a decision, unless another party controls the size, and returns the progress. */
+    Observation apply(ScalingDecision decision) throws InterruptedException, IOException;
 }

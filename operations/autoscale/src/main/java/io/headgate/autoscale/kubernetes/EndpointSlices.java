@@ -1,5 +1,6 @@
 package io.headgate.autoscale.kubernetes;
 
+import io.headgate.apiclient.JsonApiClient;
 import io.headgate.autoscale.kubernetes.PodEndpoint.State;
 import io.headgate.kubernetes.client.ObjectName;
 import java.util.ArrayList;
@@ -8,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -17,10 +20,16 @@ import tools.jackson.databind.JsonNode;
  * <p>While an endpoint moves from one slice to another it can be in both, or briefly in neither.
  */
 final class EndpointSlices {
-    /** A Service has one slice for every hundred pods. */
-    private final Map<String, List<PodEndpoint>> byName = new HashMap<>();
+    /** A Service has one slice for every hundred pods and each address family. */
+    private final Map<String, Slice> byName = new HashMap<>();
 
     private final @Nullable String port;
+
+    /**
+     * @param ports the ports, as a message shows them; empty in the placeholder slice of a Service without pods
+     * @param hasPort whether the configured port is among them
+     */
+    private record Slice(String addressType, List<String> ports, boolean hasPort, List<PodEndpoint> endpoints) {}
 
     /** @param port the port's name; null if the Service has only one port */
     EndpointSlices(@Nullable String port) {
@@ -32,17 +41,26 @@ final class EndpointSlices {
     }
 
     void put(JsonNode slice) {
-        int its = port(slice);
+        int number = port(slice);
         List<PodEndpoint> endpoints = new ArrayList<>();
-        if (its > 0) {
+        if (number > 0) {
             for (JsonNode endpoint : slice.path("endpoints")) {
                 // All addresses of an endpoint are the same pod's; the first is the one to use.
                 String address = endpoint.path("addresses").path(0).asString("");
                 String pod = endpoint.path("targetRef").path("name").asString("");
-                endpoints.add(new PodEndpoint(address, its, pod, state(endpoint.path("conditions"))));
+                endpoints.add(new PodEndpoint(address, number, pod, state(endpoint.path("conditions"))));
             }
         }
-        byName.put(ObjectName.of(slice).name(), endpoints);
+        List<String> ports =
+                slice.path("ports").valueStream().map(EndpointSlices::describe).toList();
+        byName.put(
+                ObjectName.of(slice).name(),
+                new Slice(slice.path("addressType").asString(""), ports, number > 0, endpoints));
+    }
+
+    private static String describe(JsonNode port) {
+        String name = port.path("name").asString("");
+        return name.isEmpty() ? "an unnamed port" : name;
     }
 
     /** Returns 0 if the slice lacks the port, or has several and none was named. */
@@ -67,15 +85,48 @@ final class EndpointSlices {
         return isReady && !isEnding ? State.READY : isServing && isEnding ? State.DRAINING : State.NOT_READY;
     }
 
-    /** Returns each endpoint once, in an order that does not depend on the order of events. */
+    /**
+     * Returns each endpoint once, in an order that does not depend on the order of events. A dual-stack Service has
+     * every pod in both families, and only IPv4 is used.
+     */
     List<PodEndpoint> endpoints() {
+        boolean hasIpv4 =
+                byName.values().stream().anyMatch(slice -> slice.addressType().equals("IPv4"));
         Map<String, PodEndpoint> once = new TreeMap<>();
-        byName.values()
-                .forEach(slice -> slice.forEach(endpoint -> once.merge(
+        for (Slice slice : byName.values()) {
+            if (hasIpv4 && slice.addressType().equals("IPv6")) {
+                continue;
+            }
+            for (PodEndpoint endpoint : slice.endpoints()) {
+                once.merge(
                         endpoint.address() + " " + endpoint.port(),
                         endpoint,
-                        (one, other) ->
-                                Comparator.comparing(PodEndpoint::state).compare(one, other) <= 0 ? one : other)));
+                        BinaryOperator.minBy(Comparator.comparing(PodEndpoint::state)));
+            }
+        }
         return List.copyOf(once.values());
+    }
+
+    /**
+     * Returns why the Service cannot have endpoints, whatever its pods do; empty if it can.
+     *
+     * @param service the namespace and name, for the message
+     */
+    String problem(String service) {
+        if (byName.isEmpty()) {
+            // Kubernetes keeps an empty slice for a Service whose selector matches no pod.
+            return "Service " + service + " does not exist, or has no EndpointSlices. Check service and namespace.";
+        }
+        String ports = JsonApiClient.clipped(byName.values().stream()
+                .flatMap(slice -> slice.ports().stream())
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(", ")));
+        if (ports.isEmpty() || byName.values().stream().anyMatch(Slice::hasPort)) {
+            return "";
+        }
+        return port == null
+                ? "Service " + service + " has several ports: " + ports + ". Set port to one of them."
+                : "Service " + service + " has no port named " + port + ". It has: " + ports + ".";
     }
 }

@@ -20,6 +20,7 @@ public final class EndpointWatch {
 
     private final KubernetesClient cluster;
     private final ResourceQuery query;
+    private final String serviceName;
     private final @Nullable String port;
     private final Listener listener;
     private final InformerBackoff backoff;
@@ -31,6 +32,12 @@ public final class EndpointWatch {
 
         /** Receives the reason why changes do not arrive at the moment. The watch recovers by itself. */
         void failed(String reason);
+
+        /**
+         * Receives the current problem whenever it changes: a failure of the watch, a missing Service, or a port that
+         * the Service does not have. It is empty once there is none.
+         */
+        default void problemChanged(String problem) {}
     }
 
     /** @param port the name of the Service's port; null if it has only one */
@@ -49,6 +56,7 @@ public final class EndpointWatch {
         Workload.checkName("namespace", namespace);
         Workload.checkName("service", service);
         this.cluster = cluster;
+        this.serviceName = namespace + "/" + service;
         this.port = port;
         this.listener = listener;
         this.backoff = backoff;
@@ -71,6 +79,9 @@ public final class EndpointWatch {
         /** Null before the first list. */
         private @Nullable List<PodEndpoint> published;
 
+        private String error = "";
+        private String publishedProblem = "";
+
         @Override
         public void changed(List<ObjectNode> updated, List<ObjectName> deleted) {
             updated.forEach(slices::put);
@@ -81,14 +92,20 @@ public final class EndpointWatch {
         @Override
         public void statusChanged(InformerStatus status) {
             isComplete = !status.isListing();
-            if (status.error() != null) {
-                listener.failed(status.error()
-                        + (status.isAbsent() ? ". EndpointSlices require Kubernetes 1.21 or newer." : ""));
+            String hint = status.isAbsent() ? ". EndpointSlices require Kubernetes 1.21 or newer." : "";
+            error = status.error() == null ? "" : status.error() + hint;
+            if (!error.isEmpty()) {
+                listener.failed(error);
             }
             publish();
         }
 
         private void publish() {
+            String problem = error.isEmpty() && isComplete ? slices.problem(serviceName) : error;
+            if (!problem.equals(publishedProblem)) {
+                publishedProblem = problem;
+                listener.problemChanged(problem);
+            }
             if (!isComplete) {
                 return;
             }

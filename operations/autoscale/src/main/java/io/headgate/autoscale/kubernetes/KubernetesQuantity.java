@@ -1,6 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -31,6 +32,9 @@ public final class KubernetesQuantity {
             unit("Pi", 2, 50),
             unit("Ei", 2, 60));
 
+    /** Fewer digits than a double has, which removes the error of 3 * 0.1 = 0.30000000000000004. */
+    private static final MathContext SIGNIFICANT = new MathContext(12);
+
     private KubernetesQuantity() {}
 
     private static Map.Entry<String, BigDecimal> unit(String name, int base, int power) {
@@ -42,9 +46,9 @@ public final class KubernetesQuantity {
     }
 
     /**
-     * Reads one.
+     * Parses a quantity.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not a quantity
      */
     public static BigDecimal parse(String text) {
         Matcher form = FORM.matcher(text);
@@ -63,12 +67,17 @@ public final class KubernetesQuantity {
         throw new IllegalArgumentException("\"" + text + "\" (expected: a quantity such as 250m, 1.5Gi or 1e3)");
     }
 
-    /** Cores, up to the next thousandth: Kubernetes knows no smaller part. */
+    /** Formats cores, rounded up to a millicore, which is the resolution of Kubernetes. */
     public static String ofCores(double cores) {
-        return BigDecimal.valueOf(cores).movePointRight(3).setScale(0, RoundingMode.CEILING) + "m";
+        return new BigDecimal(cores, SIGNIFICANT).movePointRight(3).setScale(0, RoundingMode.CEILING) + "m";
     }
 
-    /** Bytes, up to the next whole one. */
+    /** Divides two amounts, such that 2.1 cores in units of 0.3 are 7 and not 7.000000000000001. */
+    public static double ratio(double amount, double unit) {
+        return new BigDecimal(amount / unit, SIGNIFICANT).doubleValue();
+    }
+
+    /** Formats bytes, rounded up to a whole number. */
     public static String ofBytes(double bytes) {
         return BigDecimal.valueOf(bytes).setScale(0, RoundingMode.CEILING).toPlainString();
     }

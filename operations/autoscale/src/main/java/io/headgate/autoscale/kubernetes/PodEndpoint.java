@@ -3,16 +3,15 @@ package io.headgate.autoscale.kubernetes;
 /**
  * The address, port and readiness of one pod behind a Kubernetes Service.
  *
- * @param address of IPv4 or IPv6
- * @param pod its name; nothing if it is no pod
- * @param state as Kubernetes sees it
+ * @param address an IPv4 or IPv6 address
+ * @param pod the pod's name; empty if the endpoint does not refer to a pod
  */
 public record PodEndpoint(String address, int port, String pod, State state) {
-    /** From which clients are sent there to those that are not, in this order. */
+    /** The readiness of an endpoint, from best to worst. */
     public enum State {
-        /** It takes clients. */
+        /** It accepts new clients. */
         READY,
-        /** It ends soon, and still serves those that it has. */
+        /** It is terminating, and still serves its existing clients. */
         DRAINING,
         /** It does not serve. */
         NOT_READY

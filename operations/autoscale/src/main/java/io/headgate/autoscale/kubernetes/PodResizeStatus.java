@@ -3,20 +3,22 @@ package io.headgate.autoscale.kubernetes;
 /**
  * The progress of one pod's in-place resize.
  *
- * @param why in the cluster's words; nothing if there is nothing to say
+ * @param why the cluster's explanation; may be empty
  */
 public record PodResizeStatus(String pod, State state, String why) {
-    /** From what is done to what never will be. */
+    /** The states, from best to worst. */
     public enum State {
-        /** Its containers have what was ordered. */
+        /** The container has the requested size. */
         DONE,
-        /** Its node is at it. */
+        /** The container has the requested CPU, and keeps more memory because the cluster cannot lower its limit. */
+        MEMORY_KEPT,
+        /** The kubelet is applying the size. */
         IN_PROGRESS,
-        /** Its node has no room for it at present, and will try again. */
+        /** The pod's node has no room at present, and will try again. */
         DEFERRED,
-        /** Its node will never have that much; another one may. */
+        /** The pod's node will never have enough room. */
         INFEASIBLE,
-        /** The cluster did not accept the order. */
+        /** The API server has rejected the size. */
         REFUSED
     }
 }

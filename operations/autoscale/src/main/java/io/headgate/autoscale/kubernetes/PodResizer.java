@@ -1,7 +1,7 @@
 package io.headgate.autoscale.kubernetes;
 
+import io.headgate.apiclient.JsonApiClient;
 import io.headgate.apiclient.RemoteApiException;
-import io.headgate.apiclient.RemoteApiException.Outcome;
 import io.headgate.autoscale.kubernetes.PodResizeStatus.State;
 import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.kubernetes.client.KubernetesClient;
@@ -9,72 +9,113 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Resizes the running pods of a workload in place, through their {@code resize} subresource. Pods created later have
- * the size in the workload's template. Thread-safe.
+ * the size in the workload's template. Confined to one thread.
  */
 public final class PodResizer {
+    /** The statuses with which the API server rejects a resize for good. After any other, a retry may succeed. */
+    private static final Set<Integer> REJECTIONS = Set.of(400, 403, 405, 415, 422);
+
+    /** Part of the 422 of Kubernetes 1.33, which lowers a memory limit only if the container may restart. */
+    private static final String FIXED_MEMORY_LIMIT = "memory limits cannot be decreased";
+
     private final KubernetesClient cluster;
+
+    /** The IDs of the running pods whose memory limit could not be lowered. They are not asked again. */
+    private final Set<String> fixedMemory = new HashSet<>();
 
     public PodResizer(KubernetesClient cluster) {
         this.cluster = cluster;
     }
 
     /**
-     * Orders a size for each pod that does not have it, and says where each stands. To be called again until all are
-     * done, or nobody will be.
+     * Requests a size for each pod that does not have it, and returns the progress of each. Call it again until all
+     * are done or one has failed. Pods that are deleted meanwhile are omitted.
      *
-     * @param selector of the pods' labels
-     * @param container whose size it is
-     * @param size cores and bytes; a resource that is not there stays as it is
-     * @throws RemoteApiException if the pods are not known
+     * @param selector the label selector of the pods
+     * @param size cores and bytes; a missing resource stays as it is
+     * @throws RemoteApiException if a request should be retried. A 409 or 429 for one pod is thrown after the other
+     *     pods have been resized
      */
     public List<PodResizeStatus> resize(
             String namespace, String selector, String container, Map<ScalingResource, Double> size)
             throws InterruptedException {
-        Workload.checkName("namespace", namespace);
         Map<ScalingResource, String> wanted = wanted(size);
-        String pods = pods(namespace);
-        List<PodResizeStatus> all = new ArrayList<>();
-        for (JsonNode pod : running(pods, selector)) {
-            all.add(resize(pods, pod, container, wanted));
+        List<JsonNode> pods = running(namespace, selector);
+        fixedMemory.retainAll(pods.stream().map(PodResizer::id).collect(Collectors.toSet()));
+        List<PodResizeStatus> statuses = new ArrayList<>();
+        Set<String> notFound = new HashSet<>();
+        RemoteApiException postponed = null;
+        for (JsonNode pod : pods) {
+            try {
+                statuses.add(resizePod(namespace, pod, container, wanted));
+            } catch (RemoteApiException e) {
+                if (REJECTIONS.contains(e.status())) {
+                    statuses.add(new PodResizeStatus(name(pod), State.REFUSED, String.valueOf(e.getMessage())));
+                } else if (e.status() == 404) {
+                    notFound.add(id(pod));
+                } else if (e.status() != 409 && e.status() != 429) {
+                    throw e;
+                } else if (postponed == null || e.retryAfter().compareTo(postponed.retryAfter()) > 0) {
+                    postponed = e;
+                }
+            }
         }
-        return all;
+        if (postponed != null) {
+            throw postponed;
+        }
+        if (!notFound.isEmpty()) {
+            // If such a pod still exists, the 404 was for the subresource.
+            running(namespace, selector).stream()
+                    .filter(pod -> notFound.contains(id(pod)))
+                    .forEach(pod -> statuses.add(new PodResizeStatus(
+                            name(pod), State.REFUSED, "404. Resizing requires Kubernetes 1.33 or newer.")));
+        }
+        return statuses;
     }
 
-    /** The most that a running pod asks for, of each resource; nothing if none runs or asks. */
+    /** Returns the largest request of a running pod for each resource. It omits resources that no pod requests. */
     public Map<ScalingResource, Double> greatest(String namespace, String selector, String container)
             throws InterruptedException {
-        Workload.checkName("namespace", namespace);
         Map<ScalingResource, Double> greatest = new EnumMap<>(ScalingResource.class);
-        for (JsonNode pod : running(pods(namespace), selector)) {
+        for (JsonNode pod : running(namespace, selector)) {
             JsonNode requests = named(pod.path("spec").path("containers"), container)
                     .path("resources")
                     .path("requests");
             for (ScalingResource resource : List.of(ScalingResource.CPU, ScalingResource.MEMORY)) {
-                double its = amount(requests, resource).doubleValue();
-                if (its > 0) {
-                    greatest.merge(resource, its, Math::max);
+                double request = amount(requests, resource).doubleValue();
+                if (request > 0) {
+                    greatest.merge(resource, request, Math::max);
                 }
             }
         }
         return greatest;
     }
 
-    private static String pods(String namespace) {
-        return "/api/v1/namespaces/" + namespace + "/pods";
+    private List<JsonNode> running(String namespace, String selector) throws InterruptedException {
+        return cluster.list(Workload.podsPath(namespace), selector).stream()
+                .filter(pod -> pod.path("status").path("phase").asString("").equals("Running")
+                        && !pod.path("metadata").hasNonNull("deletionTimestamp"))
+                .toList();
     }
 
-    private List<JsonNode> running(String pods, String selector) throws InterruptedException {
-        return cluster.list(pods, selector).stream()
-                .filter(pod -> pod.path("status").path("phase").asString("").equals("Running"))
-                .toList();
+    private static String name(JsonNode object) {
+        return object.path("metadata").path("name").asString("");
+    }
+
+    /** A StatefulSet reuses the names of its pods. */
+    private static String id(JsonNode pod) {
+        return name(pod) + " " + pod.path("metadata").path("uid").asString("");
     }
 
     private static Map<ScalingResource, String> wanted(Map<ScalingResource, Double> size) {
@@ -89,29 +130,53 @@ public final class PodResizer {
         return wanted;
     }
 
-    private PodResizeStatus resize(String pods, JsonNode pod, String container, Map<ScalingResource, String> wanted)
+    private PodResizeStatus resizePod(
+            String namespace, JsonNode pod, String container, Map<ScalingResource, String> wanted)
             throws InterruptedException {
-        String name = pod.path("metadata").path("name").asString("");
+        JsonNode containers = pod.path("spec").path("containers");
+        JsonNode spec = named(containers, container);
+        if (spec.isMissingNode()) {
+            String names = containers
+                    .valueStream()
+                    .map(each -> each.path("name").asString(""))
+                    .collect(Collectors.joining(", "));
+            return new PodResizeStatus(
+                    name(pod),
+                    State.REFUSED,
+                    "it has no container " + container + " (expected: one of " + JsonApiClient.clipped(names) + ")");
+        }
+        String memory = wanted.get(ScalingResource.MEMORY);
+        BigDecimal currentMemory = amount(spec.path("resources").path("requests"), ScalingResource.MEMORY);
+        boolean lowersMemory =
+                memory != null && KubernetesQuantity.parse(memory).compareTo(currentMemory) < 0;
+        if (!lowersMemory || !fixedMemory.contains(id(pod))) {
+            try {
+                return apply(namespace, pod, container, wanted);
+            } catch (RemoteApiException e) {
+                if (!lowersMemory || !String.valueOf(e.getMessage()).contains(FIXED_MEMORY_LIMIT)) {
+                    throw e;
+                }
+                fixedMemory.add(id(pod));
+            }
+        }
+        // The request stays too. Lowering it alone would change the QoS class, or the ratio that later limits keep.
+        Map<ScalingResource, String> withoutMemory = new EnumMap<>(wanted);
+        withoutMemory.remove(ScalingResource.MEMORY);
+        PodResizeStatus status = apply(namespace, pod, container, withoutMemory);
+        return status.state() == State.DONE ? new PodResizeStatus(name(pod), State.MEMORY_KEPT, "") : status;
+    }
+
+    private PodResizeStatus apply(String namespace, JsonNode pod, String container, Map<ScalingResource, String> wanted)
+            throws InterruptedException {
         JsonNode resources =
                 named(pod.path("spec").path("containers"), container).path("resources");
-        if (has(resources, wanted)) {
-            return standing(name, pod, container, wanted);
-        }
-        try {
-            return standing(
-                    name,
-                    cluster.patch(
-                            pods + "/" + name + "/resize",
-                            "application/strategic-merge-patch+json",
-                            patch(container, resources, wanted)),
-                    container,
-                    wanted);
-        } catch (RemoteApiException e) {
-            if (e.outcome() != Outcome.REFUSED) {
-                throw e;
-            }
-            return new PodResizeStatus(name, State.REFUSED, String.valueOf(e.getMessage()));
-        }
+        JsonNode current = has(resources, wanted)
+                ? pod
+                : cluster.patch(
+                        Workload.podPath(namespace, name(pod)) + "/resize",
+                        "application/strategic-merge-patch+json",
+                        patch(container, resources, wanted));
+        return progress(name(pod), current, container, wanted);
     }
 
     private static JsonNode named(JsonNode containers, String name) {
@@ -125,12 +190,12 @@ public final class PodResizer {
 
     private static boolean has(JsonNode resources, Map<ScalingResource, String> wanted) {
         return wanted.entrySet().stream().allMatch(each -> {
-            BigDecimal its = amount(resources.path("requests"), each.getKey());
-            return its.compareTo(KubernetesQuantity.parse(each.getValue())) == 0;
+            BigDecimal request = amount(resources.path("requests"), each.getKey());
+            return request.compareTo(KubernetesQuantity.parse(each.getValue())) == 0;
         });
     }
 
-    /** 0 for none. */
+    /** Returns 0 if the resource is not set. */
     private static BigDecimal amount(JsonNode amounts, ScalingResource resource) {
         String text = amounts.path(key(resource)).asString("");
         return text.isEmpty() ? BigDecimal.ZERO : KubernetesQuantity.parse(text);
@@ -140,11 +205,11 @@ public final class PodResizer {
         return resource == ScalingResource.CPU ? "cpu" : "memory";
     }
 
-    /** A limit keeps its distance: the cluster refuses what would make a pod of another class. */
+    /** A limit keeps its ratio to the request, because the API server rejects a change of the QoS class. */
     private static ObjectNode patch(String container, JsonNode resources, Map<ScalingResource, String> wanted) {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        ObjectNode its = patch.putObject("spec").putArray("containers").addObject();
-        ObjectNode changed = its.put("name", container).putObject("resources");
+        ObjectNode entry = patch.putObject("spec").putArray("containers").addObject();
+        ObjectNode changed = entry.put("name", container).putObject("resources");
         ObjectNode requests = changed.putObject("requests");
         ObjectNode limits = JsonNodeFactory.instance.objectNode();
         wanted.forEach((resource, amount) -> {
@@ -152,8 +217,10 @@ public final class PodResizer {
             BigDecimal limit = amount(resources.path("limits"), resource);
             BigDecimal request = amount(resources.path("requests"), resource);
             if (limit.signum() > 0) {
-                BigDecimal ratio = request.signum() > 0 ? limit.divide(request, MathContext.DECIMAL64) : BigDecimal.ONE;
-                double next = KubernetesQuantity.parse(amount).multiply(ratio).doubleValue();
+                double next = KubernetesQuantity.parse(amount)
+                        .multiply(limit)
+                        .divide(request.signum() > 0 ? request : limit, MathContext.DECIMAL64)
+                        .doubleValue();
                 limits.put(
                         key(resource),
                         resource == ScalingResource.CPU
@@ -167,26 +234,29 @@ public final class PodResizer {
         return patch;
     }
 
-    private static PodResizeStatus standing(
+    private static PodResizeStatus progress(
             String name, JsonNode pod, String container, Map<ScalingResource, String> wanted) {
-        for (JsonNode condition : pod.path("status").path("conditions")) {
-            if (!condition.path("status").asString("").equals("True")) {
-                continue;
-            }
-            String why = condition.path("message").asString("");
-            switch (condition.path("type").asString("")) {
-                case "PodResizePending" -> {
-                    boolean isNever = condition.path("reason").asString("").equals("Infeasible");
-                    return new PodResizeStatus(name, isNever ? State.INFEASIBLE : State.DEFERRED, why);
-                }
-                case "PodResizeInProgress" -> {
-                    return new PodResizeStatus(name, State.IN_PROGRESS, why);
-                }
-                default -> {}
-            }
+        JsonNode pending = WorkloadPod.condition(pod, "PodResizePending");
+        long generation = pod.path("metadata").path("generation").asLong(0);
+        // Until the kubelet has seen a new size, the condition describes the previous one.
+        if (isTrue(pending) && pending.path("observedGeneration").asLong(generation) >= generation) {
+            boolean isInfeasible = pending.path("reason").asString("").equals("Infeasible");
+            return new PodResizeStatus(name, isInfeasible ? State.INFEASIBLE : State.DEFERRED, message(pending));
         }
-        JsonNode real =
+        JsonNode inProgress = WorkloadPod.condition(pod, "PodResizeInProgress");
+        if (isTrue(inProgress)) {
+            return new PodResizeStatus(name, State.IN_PROGRESS, message(inProgress));
+        }
+        JsonNode actual =
                 named(pod.path("status").path("containerStatuses"), container).path("resources");
-        return new PodResizeStatus(name, has(real, wanted) ? State.DONE : State.IN_PROGRESS, "");
+        return new PodResizeStatus(name, has(actual, wanted) ? State.DONE : State.IN_PROGRESS, "");
+    }
+
+    private static boolean isTrue(JsonNode condition) {
+        return condition.path("status").asString("").equals("True");
+    }
+
+    private static String message(JsonNode condition) {
+        return JsonApiClient.clipped(condition.path("message").asString(""));
     }
 }

@@ -18,6 +18,8 @@
  *
  * <ul>
  *   <li>{@code WorkloadScaler} reads and sets replica counts, and finds competing autoscalers.
+ *   <li>{@code WorkloadPods} tells which pods are ready, why others are not, and which to remove.
+ *   <li>{@code PodDeletionMarker} makes a ReplicaSet delete the chosen pods.
  *   <li>{@code PodResizer} resizes running pods in place.
  *   <li>{@code PodUsageSource} reads the pods' usage and their out-of-memory kills.
  *   <li>{@code EndpointWatch} follows the endpoints of a Service.

@@ -50,7 +50,7 @@ class KubernetesActuatorTest {
         });
         Kubernetes config = (Kubernetes) plan.config().actuator();
         actuator = new KubernetesActuator(
-                plan, config, clusters, new ReplicaCountAdjuster(config, clusters, _ -> true), news::release);
+                plan, config, clusters, new ReplicaCountAdjuster(config, clusters), news::release);
     }
 
     private void await(BooleanSupplier isSo) throws InterruptedException {
@@ -78,7 +78,7 @@ class KubernetesActuatorTest {
         cluster.replicas.set(3);
         ScalingDecision other = order.next(7, ScalingDecision.Stage.GROWING, new RequiredSize(7, "load"), 0);
         order = other;
-        await(() -> actuator.follow(other) instanceof ActuationStatus.Contested);
+        await(() -> actuator.follow(other) instanceof ActuationStatus.ScaledExternally);
         assertThat(actuator.follow(other).toString())
                 .contains("Deployment shop/api was scaled externally to 3 replicas (expected: 5 or 7)");
         follow(7);
@@ -93,6 +93,15 @@ class KubernetesActuatorTest {
         follow(5);
         assertThat(order.problem()).isEqualTo("HorizontalPodAutoscaler old already manages Deployment shop/api");
         assertThat(cluster.patches).hasValue(0);
+    }
+
+    @Test
+    void aFinishedDrainDoesNotCountAsAFinishedShrink() throws Exception {
+        ScalingDecision draining = order.next(1, ScalingDecision.Stage.DRAINING, new RequiredSize(1, "load"), 0);
+        await(() -> actuator.follow(draining).equals(ActuationStatus.DONE));
+        cluster.isAway = true;
+        assertThat(actuator.follow(draining.at(ScalingDecision.Stage.SHRINKING, 0)))
+                .isInstanceOf(ActuationStatus.Working.class);
     }
 
     /** The order that has the pods stopped is late, and so are the next ones. */

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -165,6 +166,44 @@ final class EndpointWatchTest {
             cluster.endWatches();
             assertThat(followed.thread.join(Duration.ofMinutes(1))).isTrue();
         }
+    }
+
+    private static EndpointSlices slices(@Nullable String port, String... json) {
+        var slices = new EndpointSlices(port);
+        for (String slice : json) {
+            slices.put(new JsonMapper().readTree(slice));
+        }
+        return slices;
+    }
+
+    @Test
+    void aDualStackPodIsOneEndpoint() {
+        String slice = """
+                {"metadata": {"name": "%s"}, "addressType": "%s", "ports": [{"port": 80}],
+                 "endpoints": [{"addresses": ["%s"], "targetRef": {"name": "api-1"}}]}""";
+        String ipv6 = slice.formatted("a", "IPv6", "fd00::1");
+        assertThat(slices(
+                                null,
+                                ipv6,
+                                slice.formatted("b", "IPv4", "10.0.0.1"),
+                                slice.formatted("c", "IPv4", "10.0.0.1"))
+                        .endpoints())
+                .containsExactly(new PodEndpoint("10.0.0.1", 80, "api-1", State.READY));
+        assertThat(slices(null, ipv6).endpoints()).hasSize(1);
+    }
+
+    @Test
+    void aMissingServiceOrPortIsNamed() {
+        String twoPorts = """
+                {"metadata": {"name": "a"}, "ports": [{"name": "metrics", "port": 9}, {"name": "http", "port": 80}]}""";
+        assertThat(slices(null).problem("shop/api")).startsWith("Service shop/api does not exist");
+        assertThat(slices(null, twoPorts).problem("shop/api"))
+                .isEqualTo("Service shop/api has several ports: http, metrics. Set port to one of them.");
+        assertThat(slices("web", twoPorts).problem("shop/api"))
+                .isEqualTo("Service shop/api has no port named web. It has: http, metrics.");
+        assertThat(slices("http", twoPorts).problem("shop/api")).isEmpty();
+        String placeholder = "{\"metadata\": {\"name\": \"a\"}, \"ports\": null, \"endpoints\": null}";
+        assertThat(slices("http", placeholder).problem("shop/api")).isEmpty();
     }
 
     @Test

@@ -12,11 +12,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -26,13 +29,12 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * A fake of the part of the Kubernetes API that Headgate uses, as Kubernetes documents it: resource versions and
  * conflicts, paginated lists, the scale and resize subresources, and watches with bookmarks and a history that expires.
- * {@code operations/autoscale/real-kubernetes} runs the same requests against a real cluster, except for resize and
- * metrics.
+ * {@code AutoscalingSystemTest} runs the same requests against a real API server, except for metrics.
  *
  * <p>fabric8's server for tests is none for this: it speaks watches by WebSocket only, and answers for {@code scale}
  * with the workload itself.
  */
-final class FakeKubernetesApi implements AutoCloseable {
+public final class FakeKubernetesApi implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Fewer than are asked for, as a cluster may: so a few objects are a list in parts. */
@@ -41,7 +43,12 @@ final class FakeKubernetesApi implements AutoCloseable {
     /** An event that whoever watches gets; null ends the watch. */
     private record Event(long version, String path, ObjectNode document) {}
 
+    /** @param request a regular expression for the method, the path and the body, separated by spaces */
+    private record Failure(String request, int status, String message) {}
+
     private final HttpServer server;
+    private final List<Failure> failures = new CopyOnWriteArrayList<>();
+    private final List<String> failedRequests = new CopyOnWriteArrayList<>();
 
     // Guarded by this.
     private final Map<String, ObjectNode> objects = new TreeMap<>();
@@ -66,7 +73,7 @@ final class FakeKubernetesApi implements AutoCloseable {
     /** Everything that was patched, as paths, types and bodies. */
     private final List<String> patches = new ArrayList<>();
 
-    FakeKubernetesApi() throws IOException {
+    public FakeKubernetesApi() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/", this::serve);
@@ -81,8 +88,31 @@ final class FakeKubernetesApi implements AutoCloseable {
                 "shop"));
     }
 
+    /** Writes a kubeconfig for this server and the namespace {@code shop}. */
+    public Path kubeconfig(Path directory) throws IOException {
+        return Files.writeString(directory.resolve("cluster.yaml"), """
+                current-context: test
+                contexts: [{ name: test, context: { cluster: test, namespace: shop } }]
+                clusters: [{ name: test, cluster: { server: "http://127.0.0.1:%d" } }]
+                """.formatted(
+                        server.getAddress().getPort()));
+    }
+
+    /** Fails the requests that match until {@link #recover}. A 429 has {@code Retry-After: 50}. */
+    public void fail(String request, int status, String message) {
+        failures.add(new Failure(request, status, message));
+    }
+
+    public void recover() {
+        failures.clear();
+    }
+
+    public List<String> failedRequests() {
+        return List.copyOf(failedRequests);
+    }
+
     /** Makes an object, or puts another in its place. */
-    synchronized void put(String path, String json) {
+    public synchronized void put(String path, String json) {
         ObjectNode object = (ObjectNode) JSON.readTree(json);
         ObjectNode metadata = object.withObject("metadata");
         metadata.put("name", path.substring(path.lastIndexOf('/') + 1));
@@ -95,7 +125,7 @@ final class FakeKubernetesApi implements AutoCloseable {
         tell(path, before == null ? "ADDED" : "MODIFIED", object);
     }
 
-    synchronized void remove(String path) {
+    public synchronized void remove(String path) {
         ObjectNode gone = objects.remove(path);
         if (gone != null) {
             ObjectNode last = gone.deepCopy();
@@ -150,11 +180,11 @@ final class FakeKubernetesApi implements AutoCloseable {
         beforePart = action;
     }
 
-    synchronized List<String> patches() {
+    public synchronized List<String> patches() {
         return List.copyOf(patches);
     }
 
-    synchronized JsonNode object(String path) {
+    public synchronized JsonNode object(String path) {
         return objects.getOrDefault(path, JSON.createObjectNode());
     }
 
@@ -163,7 +193,18 @@ final class FakeKubernetesApi implements AutoCloseable {
             String path = exchange.getRequestURI().getPath();
             Map<String, String> query = query(exchange.getRequestURI().getRawQuery());
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            if (isRefused()) {
+            String request = exchange.getRequestMethod() + " " + path + " " + body;
+            Failure failure = failures.stream()
+                    .filter(each -> request.matches(each.request()))
+                    .findFirst()
+                    .orElse(null);
+            if (failure != null) {
+                failedRequests.add(request);
+                if (failure.status() == 429) {
+                    exchange.getResponseHeaders().add("Retry-After", "50");
+                }
+                answer(exchange, failure.status(), status(failure.status(), failure.message()));
+            } else if (isRefused()) {
                 answer(exchange, 503, status(503, "the server is currently unable to handle the request"));
             } else if (query.containsKey("watch")) {
                 watch(exchange, path, query);
@@ -298,7 +339,7 @@ final class FakeKubernetesApi implements AutoCloseable {
     private synchronized void patch(HttpExchange exchange, String path, String body) throws IOException {
         String type = exchange.getRequestHeaders().getFirst("Content-Type");
         patches.add(path + " " + type + " " + body);
-        String owner = path.substring(0, path.lastIndexOf('/'));
+        String owner = path.replaceFirst("/(scale|resize)$", "");
         ObjectNode object = objects.get(owner);
         if (object == null) {
             answer(exchange, 404, notFound(path));
@@ -317,6 +358,10 @@ final class FakeKubernetesApi implements AutoCloseable {
             next.withObject("spec").set("replicas", patch.path("spec").path("replicas"));
         } else if (path.endsWith("/resize") && "application/strategic-merge-patch+json".equals(type)) {
             resize(next, patch);
+        } else if (path.equals(owner) && "application/merge-patch+json".equals(type)) {
+            ObjectNode annotations = next.withObject("metadata").withObject("annotations");
+            annotations.setAll((ObjectNode) patch.path("metadata").path("annotations"));
+            annotations.removeNulls();
         } else {
             answer(exchange, 415, status(415, "the body of the request was in an unknown format"));
             return;

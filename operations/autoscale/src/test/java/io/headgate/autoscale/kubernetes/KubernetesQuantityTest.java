@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,11 +47,23 @@ final class KubernetesQuantityTest {
                 .withMessage("\"" + text + "\" (expected: a quantity such as 250m, 1.5Gi or 1e3)");
     }
 
+    @Test
+    void multiplesOfMillicoresAreExact() {
+        for (int millicores = 1; millicores <= 1_000; millicores++) {
+            for (int size = 1; size <= 16; size++) {
+                double unit = millicores / 1_000.0;
+                assertThat(KubernetesQuantity.ofCores(unit * size)).isEqualTo(millicores * size + "m");
+                assertThat(KubernetesQuantity.ratio(millicores * size / 1_000.0, unit))
+                        .isEqualTo(size);
+            }
+        }
+    }
+
     @HegelTest
     void whatIsWrittenIsNeverLessThanWhatIsNeededAndHardlyMore(TestCase tc) {
         double cores = tc.draw(doubles(0, 10_000), "cores");
         assertThat(KubernetesQuantity.parse(KubernetesQuantity.ofCores(cores)).doubleValue())
-                .isBetween(cores, cores + 0.001001);
+                .isBetween(cores * (1 - 1e-11), cores + 0.001001);
         double bytes = tc.draw(doubles(0, 1e14), "bytes");
         assertThat(KubernetesQuantity.parse(KubernetesQuantity.ofBytes(bytes)).doubleValue())
                 .isBetween(bytes, bytes + 1);

@@ -1,8 +1,10 @@
 package io.headgate.autoscale.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.kubernetes.PodResizeStatus.State;
 import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.kubernetes.client.KubernetesClient;
@@ -83,14 +85,58 @@ final class PodResizerTest {
         assertThat(cluster.patches()).isEmpty();
     }
 
-    /** As those do that are older than the subresource. */
     @Test
-    void aPodThatIsNotResizedDoesNotKeepTheOthersFromIt() throws InterruptedException {
+    void aPodThatIsDeletedMeanwhileIsOmitted() throws InterruptedException {
         pod("a", "\"cpu\":\"1\"", "", "", "");
         pod("b", "\"cpu\":\"1\"", "", "", "");
         cluster.beforePatch(() -> cluster.remove("/api/v1/namespaces/shop/pods/a"));
+        assertThat(resize()).containsExactly(new PodResizeStatus("b", State.IN_PROGRESS, ""));
+    }
+
+    @Test
+    void aMissingSubresourceOrContainerIsNamed() throws InterruptedException {
+        pod("a", "\"cpu\":\"1\"", "", "", "");
+        cluster.fail("PATCH .*", 404, "the server could not find the requested resource");
+        assertThat(resize())
+                .containsExactly(
+                        new PodResizeStatus("a", State.REFUSED, "404. Resizing requires Kubernetes 1.33 or newer."));
+        assertThat(sizes.resize("shop", "app=api", "ap", SIZE))
+                .extracting(PodResizeStatus::why)
+                .containsExactly("it has no container ap (expected: one of proxy, app)");
+    }
+
+    @Test
+    void aThrottledPodIsRetriedLaterAndTheOthersAreResized() throws InterruptedException {
+        pod("a", "\"cpu\":\"1\"", "", "", "");
+        pod("b", "\"cpu\":\"1\"", "", "", "");
+        cluster.fail("PATCH .*/a/resize .*", 429, "too many requests");
+        assertThatExceptionOfType(RemoteApiException.class)
+                .isThrownBy(this::resize)
+                .matches(e -> e.retryAfter().toSeconds() == 50);
+        assertThat(cluster.patches()).singleElement().asString().contains("/b/resize");
+        cluster.recover();
         assertThat(resize())
                 .extracting(PodResizeStatus::pod, PodResizeStatus::state)
-                .containsExactly(tuple("a", State.REFUSED), tuple("b", State.IN_PROGRESS));
+                .containsExactly(tuple("a", State.IN_PROGRESS), tuple("b", State.IN_PROGRESS));
+    }
+
+    @Test
+    void onlyCpuShrinksIfTheClusterCannotLowerAMemoryLimit() throws InterruptedException {
+        String large = "\"cpu\":\"3\",\"memory\":\"4k\"";
+        pod("a", large, large, "\"cpu\":\"1.5\",\"memory\":\"4k\"", "");
+        cluster.fail(
+                "PATCH .*\"memory\":\"2000\".*",
+                422,
+                "Forbidden: memory limits cannot be decreased unless resizePolicy is RestartContainer");
+        assertThat(resize()).containsExactly(new PodResizeStatus("a", State.MEMORY_KEPT, ""));
+        assertThat(resize()).containsExactly(new PodResizeStatus("a", State.MEMORY_KEPT, ""));
+        assertThat(cluster.failedRequests()).hasSize(1);
+        assertThat(cluster.patches())
+                .singleElement()
+                .asString()
+                .contains("\"requests\":{\"cpu\":\"1500m\"},\"limits\":{\"cpu\":\"1500m\"}");
+
+        sizes.resize("shop", "app=api", "app", Map.of(ScalingResource.MEMORY, 8000.0));
+        assertThat(cluster.patches().getLast()).contains("\"limits\":{\"memory\":\"8000\"}");
     }
 }

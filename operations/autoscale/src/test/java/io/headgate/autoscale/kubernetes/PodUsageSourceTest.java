@@ -87,6 +87,29 @@ final class PodUsageSourceTest {
     }
 
     @Test
+    void aSidecarDoesNotCountAsTheResizedContainer() throws InterruptedException {
+        var resized = new PodUsageSource(client, "shop", "app=api", "c", () -> NOW);
+        pod("api-1", "Running", "");
+        measured("api-1", NOW, container("1", "5"), container("2", "7").replace("\"c\"", "\"proxy\""));
+        assertThat(resized.read(NOW.minusSeconds(60), NOW).samples())
+                .containsExactly(
+                        new Usage("api-1", ScalingResource.CPU, 1, NOW.toEpochMilli() - 1),
+                        new Usage("api-1", ScalingResource.MEMORY, 5, NOW.toEpochMilli() - 1));
+        String killed = "{\"name\": \"%s\", \"state\": {\"terminated\": {\"reason\": \"OOMKilled\"}}}";
+        pod("api-1", "Running", killed.formatted("proxy"));
+        pod("api-2", "Running", killed.formatted("c"));
+        resized.read(NOW.minusSeconds(60), NOW);
+        assertThat(resized.kills()).containsExactly(new Kill("api-2"));
+    }
+
+    @Test
+    void noRequestIsSentBeforeRetryAfter() throws InterruptedException {
+        cluster.fail(".*", 429, "too many requests");
+        assertThat(read().problems()).isNotEmpty().isEqualTo(read().problems());
+        assertThat(cluster.failedRequests()).hasSize(1);
+    }
+
+    @Test
     void whoRanOutOfMemoryIsToldOnce() throws InterruptedException {
         String killed = """
                 {"name": "c", "%s": {"terminated": {"reason": "OOMKilled", "finishedAt": "%s"}}}""";

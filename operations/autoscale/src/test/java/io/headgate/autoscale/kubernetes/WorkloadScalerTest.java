@@ -2,6 +2,7 @@ package io.headgate.autoscale.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.headgate.apiclient.RemoteApiException;
@@ -112,6 +113,46 @@ final class WorkloadScalerTest {
                         new CompetingAutoscaler("HorizontalPodAutoscaler", "by-cpu", What.REPLICAS),
                         new CompetingAutoscaler("ScaledObject", "by-queue", What.REPLICAS),
                         new CompetingAutoscaler("VerticalPodAutoscaler", "sizes", What.POD_SIZE));
+    }
+
+    @Test
+    void aCustomResourceIsDiscoveredScaledAndCheckedForAutoscalers() throws Exception {
+        String group = "argoproj.io/v1alpha1";
+        assertThatIOException()
+                .isThrownBy(() -> workloads.discover("shop", group, "Rollout", "api"))
+                .withMessageStartingWith("the cluster does not serve argoproj.io/v1alpha1.");
+        cluster.put("/apis/" + group, """
+                {"resources": [
+                  {"name": "experiments", "kind": "Experiment", "namespaced": true},
+                  {"name": "rollouts/status", "kind": "Rollout", "namespaced": true},
+                  {"name": "rollouts/scale", "kind": "Scale", "namespaced": true},
+                  {"name": "rollouts", "kind": "Rollout", "namespaced": true}]}""");
+        assertThatIOException()
+                .isThrownBy(() -> workloads.discover("shop", group, "Experiment", "api"))
+                .withMessageEndingWith("kind Experiment with a scale subresource (expected: one of Rollout)");
+
+        Workload rollout = workloads.discover("shop", group, "Rollout", "api");
+        put(group + "/rollouts", "api", "{\"replicas\": 1}");
+        assertThat(workloads.scale(rollout, Set.of(1), 2))
+                .isEqualTo(new WorkloadScale.Outcome.Ordered(new WorkloadScale(2, 0, "app=api")));
+
+        String target = """
+                {"scaleTargetRef": {"apiVersion": "argoproj.io/v1", "kind": "Rollout", "name": "api"}}""";
+        put("autoscaling/v1/horizontalpodautoscalers", "by-cpu", target);
+        put("keda.sh/v1alpha1/scaledobjects", "by-queue", target);
+        put("keda.sh/v1alpha1/scaledobjects", "of-a-deployment", "{\"scaleTargetRef\":{\"name\":\"api\"}}");
+        assertThat(workloads.steerers(rollout))
+                .extracting(CompetingAutoscaler::name)
+                .containsExactly("by-cpu", "by-queue");
+    }
+
+    @Test
+    void anApiVersionCannotAddressAnotherPath() {
+        for (String api : new String[] {"../v1", "./v1", "apps/..", "apps/v1/x", "apps/v1?x", "a%2fb/v1", "/v1", ""}) {
+            assertThatIllegalArgumentException().isThrownBy(() -> workloads.discover("shop", api, "X", "api"));
+        }
+        assertThat(new Workload("shop", "v1", "replicationcontrollers", "ReplicationController", "api").scalePath())
+                .isEqualTo("/api/v1/namespaces/shop/replicationcontrollers/api/scale");
     }
 
     @Test

@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the namespace of the pod or of the kubeconfig's context
  * @param source the kubeconfig that these settings come from; null if they cannot change
  */
-public record KubernetesAccess(String address, ApiCredentials credentials, RemoteApiTls tls, String namespace, @Nullable Source source) {
+public record KubernetesAccess(
+        String address,
+        ApiCredentials credentials,
+        RemoteApiTls tls,
+        String namespace,
+        @Nullable Source source) {
     /** The directory at which the kubelet mounts a pod's service account. */
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 

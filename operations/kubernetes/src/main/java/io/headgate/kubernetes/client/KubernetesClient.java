@@ -152,9 +152,10 @@ public final class KubernetesClient implements AutoCloseable {
         ListPage page = page(query.path(), selectors(query), limit, continueToken);
         if (page.resourceVersion().isEmpty()) {
             // Some other JSON document would otherwise count as an empty list, and delete every object.
-            throw api.current().unexpected(
-                    "the response has no resourceVersion",
-                    "a list of " + query.resource().plural());
+            throw api.current()
+                    .unexpected(
+                            "the response has no resourceVersion",
+                            "a list of " + query.resource().plural());
         }
         return page;
     }

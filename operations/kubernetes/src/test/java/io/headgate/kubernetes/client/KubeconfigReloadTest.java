@@ -95,7 +95,8 @@ final class KubeconfigReloadTest {
     void thePolicyAppliesToTheFileAtEachReload() throws IOException {
         var isAllowed = new AtomicBoolean(true);
         var policy = new KubeconfigPolicy.Restricted(_ -> false, _ -> isAllowed.get());
-        KubernetesAccess.Source source = Objects.requireNonNull(Kubeconfig.read(file, null, policy).source());
+        KubernetesAccess.Source source =
+                Objects.requireNonNull(Kubeconfig.read(file, null, policy).source());
         assertThat(source.reread()).isEmpty();
         isAllowed.set(false);
         assertThatIOException().isThrownBy(source::reread).withMessageContaining("node.files");
