@@ -87,8 +87,9 @@ class ArchitectureTest {
             handover          | libc                            | ''
             nftables          | balance pki                     | ''
             dns               | handover libc                   | javax.crypto io.netty org.slf4j
-            proxy             | http preamble handover balance pki libc dns | javax.net javax.security io.netty org.slf4j
-            autoscale.recommend | ''                            | ''
+            proxy             | http preamble handover balance pki libc dns subprocess | javax.net javax.security io.netty org.slf4j
+            autoscale.forecast | ''                             | ''
+            autoscale.recommend | autoscale.forecast            | ''
             sandbox           | telemetry pki preamble dns      | javax.net io.netty
             """)
     void aPackageUsesOnlyWhatItMay(String name, String ours, String libraries) {

@@ -1,16 +1,28 @@
 package io.headgate.autoscale.forecast;
 
 /**
- * Chooses a size from a {@link LoadForecast}.
+ * Sizes a target by the rule that has been the best for a loss budget. Stateless.
  *
- * @param lossBudget the fraction of the load that may find no capacity
+ * @param lossBudget the fraction of the load that may find no capacity; between 0 and 1
  */
 public record ForecastPolicy(double lossBudget) {
-    /** @param latestLoad the greatest load of the minutes that the forecast has not been given yet; 0 if unknown */
+    public ForecastPolicy {
+        if (!(lossBudget > 0 && lossBudget < 1)) {
+            throw new IllegalArgumentException("loss budget: " + lossBudget + " (expected: between 0 and 1)");
+        }
+    }
+
+    /**
+     * Proposes a size. Constant time, except for the first call in each quarter of an hour.
+     *
+     * @param forecast one that {@linkplain LoadForecast#isReady is ready}
+     * @param latestLoad the greatest load of the minutes that the forecast has not been given yet; 0 if unknown
+     */
     public ForecastProposal propose(LoadForecast forecast, long minute, double latestLoad, CurrentSize current) {
-        double load = Math.max(latestLoad, forecast.peak());
-        double size = load * (1 - Math.log10(lossBudget) / 10);
-        boolean fits = size <= current.size() && size > 0.8 * current.size();
-        return new ForecastProposal(fits ? current.size() : size, load);
+        boolean isHeld = current.wasIncrease()
+                && Math.abs(minute - current.changedAtMinute()) <= SizingRule.HOLD_MINUTES
+                && !forecast.hasDroppedSince(current.changedAtMinute());
+        double load = Math.max(latestLoad, forecast.currentPeak());
+        return new ForecastProposal(forecast.best(this), forecast.outlook(), load, current.size(), isHeld);
     }
 }

@@ -1,15 +1,63 @@
 package io.headgate.autoscale.forecast;
 
-import java.util.Locale;
+import java.math.BigDecimal;
+import java.math.MathContext;
 
-/**
- * The size that a {@link ForecastPolicy} proposes.
- *
- * @param size the current one for no change; otherwise the caller rounds it up to an allowed size
- */
-public record ForecastProposal(double size, double expectedLoad) {
-    /** Returns the reason as one sentence, without a full stop. */
+/** The size that a {@link ForecastPolicy} proposes, and its reason. Immutable. */
+public final class ForecastProposal {
+    private static final MathContext SHOWN_DIGITS = new MathContext(3);
+
+    private final RuleChoice choice;
+    private final LoadOutlook outlook;
+    private final double load;
+    private final double before;
+    private final double size;
+
+    ForecastProposal(RuleChoice choice, LoadOutlook outlook, double load, double before, boolean isHeld) {
+        this.choice = choice;
+        this.outlook = outlook;
+        this.load = load;
+        this.before = before;
+        size = choice.rule().next(outlook, load, before, /* mayDecrease= */ !isHeld);
+    }
+
+    /** Returns the current size for no change. The caller rounds any other size up to one that is allowed. */
+    public double size() {
+        return size;
+    }
+
+    /** Returns the reason as one sentence, without a full stop. Loads in it are in units of size. */
     public String explanation() {
-        return String.format(Locale.ROOT, "a load of %.2f is expected", expectedLoad);
+        SizingRule rule = choice.rule();
+        return decidingFact(rule) + ", and the best rule for a loss budget of " + percent(choice.lossBudget()) + " is "
+                + rule.estimator().description() + " plus " + percent(rule.headroom() - 1)
+                + ", which would have lost " + percent(choice.loss());
+    }
+
+    private String decidingFact(SizingRule rule) {
+        if (size == before && rule.next(outlook, load, before, /* mayDecrease= */ true) < before) {
+            return "the last increase was less than " + SizingRule.HOLD_MINUTES / 60 + " hours ago";
+        }
+        double required = rule.required(outlook, load);
+        if (size <= before && outlook.lastPeak() > Math.max(required, outlook.comingPeak())) {
+            return "the load reached " + shown(outlook.lastPeak()) + " in the last two hours";
+        }
+        if (outlook.comingPeak() > required) {
+            return "the load usually reaches " + shown(outlook.comingPeak()) + " in the next hours";
+        }
+        double estimate = outlook.estimate(rule.estimator(), load);
+        return required > rule.headroom() * estimate
+                ? "the load is " + shown(load)
+                : "the estimated load is " + shown(estimate);
+    }
+
+    private static String percent(double fraction) {
+        return shown(100 * fraction) + "%";
+    }
+
+    /** Returns three significant digits, and no digits beyond the fourth decimal place. */
+    private static String shown(double value) {
+        BigDecimal rounded = BigDecimal.valueOf(Math.rint(value * 1e4) / 1e4).round(SHOWN_DIGITS);
+        return rounded.stripTrailingZeros().toPlainString();
     }
 }

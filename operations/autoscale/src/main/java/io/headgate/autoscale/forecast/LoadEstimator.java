@@ -1,0 +1,28 @@
+package io.headgate.autoscale.forecast;
+
+/** A way to estimate the coming load from the history. {@link LoadOutlook} computes the estimates. */
+enum LoadEstimator {
+    /** Suits a load that changes smoothly. */
+    RECENT_PEAK("the peak of the last half hour"),
+
+    /** Suits short random bursts, because one burst hardly changes it. */
+    DAY_MEAN("the mean of the last day"),
+
+    /** Suits scheduled jobs and steep mornings. */
+    DAILY_PATTERN("the usual peak at this time of day"),
+
+    /** Suits bursts at varying times, and a long start-up time. */
+    DAY_PEAK("the peak of the last day"),
+
+    WEEK_PEAK("the peak of the last week");
+
+    private final String description;
+
+    LoadEstimator(String description) {
+        this.description = description;
+    }
+
+    String description() {
+        return description;
+    }
+}

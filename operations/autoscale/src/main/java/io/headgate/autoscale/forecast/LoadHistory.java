@@ -1,0 +1,108 @@
+package io.headgate.autoscale.forecast;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The peak and the mean load of each slot of the last eight days. Slots are quarters of an hour, numbered from 1970.
+ * Ranges include {@code from} and exclude {@code to}, and slots outside the history are unknown. Confined to its owner.
+ */
+final class LoadHistory {
+    static final int SLOT_MINUTES = 15;
+    static final int HOUR = 60 / SLOT_MINUTES;
+    static final int DAY = 24 * HOUR;
+    static final int WEEK = 7 * DAY;
+
+    private static final int SLOTS = WEEK + DAY;
+
+    static final int BYTES = Long.BYTES + SLOTS * (2 * Float.BYTES + Byte.BYTES);
+
+    private final float[] peaks = new float[SLOTS];
+    private final float[] sums = new float[SLOTS];
+    private final byte[] knownMinutes = new byte[SLOTS];
+
+    /** The slot after the last one in the arrays. Never decreases. */
+    private long end;
+
+    /** Returns the slot that contains a minute. */
+    static long slotOf(long minute) {
+        return Math.floorDiv(minute, SLOT_MINUTES);
+    }
+
+    /** Shifts the history so that it ends before {@code slot}. The slots that are added are unknown. */
+    void advanceTo(long slot) {
+        int added = Math.clamp(slot - end, 0, SLOTS);
+        int kept = SLOTS - added;
+        System.arraycopy(peaks, added, peaks, 0, kept);
+        System.arraycopy(sums, added, sums, 0, kept);
+        System.arraycopy(knownMinutes, added, knownMinutes, 0, kept);
+        Arrays.fill(peaks, kept, SLOTS, 0);
+        Arrays.fill(sums, kept, SLOTS, 0);
+        Arrays.fill(knownMinutes, kept, SLOTS, (byte) 0);
+        end = Math.max(end, slot);
+    }
+
+    /** Records the load of one more minute of a slot that is in the history. */
+    void add(long slot, double load) {
+        int index = index(slot);
+        peaks[index] = Math.max(peaks[index], (float) load);
+        sums[index] += (float) load;
+        knownMinutes[index]++;
+    }
+
+    private int index(long slot) {
+        return Math.clamp(slot - end + SLOTS, 0, SLOTS);
+    }
+
+    int knownMinutes(long from, long to) {
+        int known = 0;
+        for (int i = index(from), last = index(to); i < last; i++) {
+            known += knownMinutes[i];
+        }
+        return known;
+    }
+
+    /** Returns the greatest load, or 0 if none is known. */
+    double peak(long from, long to) {
+        float peak = 0;
+        for (int i = index(from), last = index(to); i < last; i++) {
+            if (peaks[i] > peak) {
+                peak = peaks[i];
+            }
+        }
+        return peak;
+    }
+
+    /** Returns the mean of the known minutes, or 0 if there are none. */
+    double mean(long from, long to) {
+        double sum = 0;
+        for (int i = index(from), last = index(to); i < last; i++) {
+            sum += sums[i];
+        }
+        return sum / Math.max(1, knownMinutes(from, to));
+    }
+
+    /** Multiplies the loads of all slots before {@code to}. */
+    void scale(long to, double factor) {
+        for (int i = 0, last = index(to); i < last; i++) {
+            peaks[i] *= (float) factor;
+            sums[i] *= (float) factor;
+        }
+    }
+
+    void write(ByteBuffer out) {
+        out.putLong(end);
+        for (int i = 0; i < SLOTS; i++) {
+            out.putFloat(peaks[i]).putFloat(sums[i]).put(knownMinutes[i]);
+        }
+    }
+
+    void read(ByteBuffer in) {
+        end = in.getLong();
+        for (int i = 0; i < SLOTS; i++) {
+            peaks[i] = in.getFloat();
+            sums[i] = in.getFloat();
+            knownMinutes[i] = in.get();
+        }
+    }
+}

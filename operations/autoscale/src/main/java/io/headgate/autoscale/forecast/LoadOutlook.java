@@ -1,0 +1,79 @@
+package io.headgate.autoscale.forecast;
+
+import static io.headgate.autoscale.forecast.LoadHistory.DAY;
+import static io.headgate.autoscale.forecast.LoadHistory.HOUR;
+import static io.headgate.autoscale.forecast.LoadHistory.SLOT_MINUTES;
+import static io.headgate.autoscale.forecast.LoadHistory.WEEK;
+
+import java.util.Arrays;
+
+/**
+ * The loads that the history suggests for one slot. The first five are those of the {@link LoadEstimator}s.
+ *
+ * @param comingPeak the peak of the next six hours on a median day
+ * @param lastPeak the peak of the last two hours
+ * @param knownMinutes of the last week
+ */
+record LoadOutlook(
+        double recentPeak,
+        double dayMean,
+        double dailyPattern,
+        double dayPeak,
+        double weekPeak,
+        double comingPeak,
+        double lastPeak,
+        int knownMinutes) {
+    private static final int DAYS = WEEK / DAY;
+    private static final int HALF_HOUR = HOUR / 2;
+
+    /** Keeps yesterday's peak in view if today's comes later. */
+    private static final int LATE_PEAK = 2 * HOUR;
+
+    /** Computes the outlook for {@code slot} from the slots before it. */
+    static LoadOutlook of(LoadHistory history, long slot, int startUpMinutes) {
+        // Half an hour on both sides allows for jobs that start early or late.
+        long servingSlot = slot + Math.ceilDiv(startUpMinutes, SLOT_MINUTES);
+        double[] sameTime = sortedDailyPeaks(history, slot - HALF_HOUR, servingSlot + HALF_HOUR);
+        double[] coming = sortedDailyPeaks(history, slot, servingSlot + 6 * HOUR);
+        // The second highest day, so that a single incident is not expected again.
+        double usualPeak = sameTime[Math.max(sameTime.length / 2, sameTime.length - 2)];
+        return new LoadOutlook(
+                history.peak(slot - HALF_HOUR, slot),
+                history.mean(slot - DAY, slot),
+                Math.max(usualPeak, history.mean(slot - HOUR, slot)),
+                history.peak(slot - DAY - LATE_PEAK, slot),
+                history.peak(slot - WEEK - LATE_PEAK, slot),
+                coming[coming.length / 2],
+                history.peak(slot - 2 * HOUR, slot),
+                history.knownMinutes(slot - WEEK, slot));
+    }
+
+    /** Returns the peaks of the same hours on each earlier day that has data, or a single 0. */
+    private static double[] sortedDailyPeaks(LoadHistory history, long from, long to) {
+        double[] peaks = new double[DAYS];
+        int count = 0;
+        for (int back = DAY; back <= WEEK; back += DAY) {
+            if (history.knownMinutes(from - back, to - back) > 0) {
+                peaks[count++] = history.peak(from - back, to - back);
+            }
+        }
+        Arrays.sort(peaks, 0, count);
+        return Arrays.copyOf(peaks, Math.max(1, count));
+    }
+
+    /** @param load the peak since the start of the slot */
+    double estimate(LoadEstimator estimator, double load) {
+        return switch (estimator) {
+            case RECENT_PEAK -> Math.max(recentPeak, load);
+            case DAY_MEAN -> dayMean;
+            case DAILY_PATTERN -> dailyPattern;
+            case DAY_PEAK -> Math.max(dayPeak, load);
+            case WEEK_PEAK -> Math.max(weekPeak, load);
+        };
+    }
+
+    /** Returns the load below which no rule scales down, because it would soon have to scale up again. */
+    double floor() {
+        return Math.max(comingPeak, lastPeak);
+    }
+}
