@@ -3,7 +3,6 @@ package io.headgate.server.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.testkit.Counterparts;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -58,6 +57,24 @@ final class AutoscalingSystemTest implements ClusterSandbox.RunsConcurrently {
             app.prometheus().setUsage(usageOf(3));
             try (var _ = app.startTraffic()) {
                 app.awaitReplicas(3);
+            }
+        }
+    }
+
+    @Test
+    void kubernetesDeletesThePodsThatWereDrained() throws Exception {
+        try (var app = new ScaledApplication(cluster, "drain", usageOf(2))) {
+            app.deploy("Deployment", 7);
+            app.startNode(BOUNDS, DEPLOYMENT, "drain: 90s, ready: 10m");
+            app.await(
+                    "a drain",
+                    () -> app.isInState("draining")
+                            && app.status().path("serving").asInt() == 2);
+            try (var _ = app.startTraffic()) {
+                Set<String> undrained = app.respondingPods(50);
+                app.awaitSize(2);
+                assertThat(app.awaitServing(2)).isEqualTo(undrained);
+                app.await("the other pods to stop", () -> app.pods().size() == 2);
             }
         }
     }
@@ -118,7 +135,7 @@ final class AutoscalingSystemTest implements ClusterSandbox.RunsConcurrently {
                     "team-pods",
                     quota -> quota.path("status").has("used"));
             app.deploy("Deployment", 1);
-            app.startNode(BOUNDS, DEPLOYMENT, /* ready= */ Duration.ofSeconds(30));
+            app.startNode(BOUNDS, DEPLOYMENT, "drain: 1s, ready: 30s");
             try (var _ = app.startTraffic()) {
                 app.prometheus().setUsage(usageOf(5));
                 Set<String> serving = app.awaitServing(3);
@@ -200,7 +217,9 @@ final class AutoscalingSystemTest implements ClusterSandbox.RunsConcurrently {
                     apiVersion: rbac.authorization.k8s.io/v1
                     kind: Role
                     metadata: {name: rollouts}
-                    rules: [{apiGroups: [argoproj.io], resources: [rollouts/scale], verbs: [get, patch]}]
+                    rules:
+                      - {apiGroups: [argoproj.io], resources: [rollouts/scale], verbs: [get, patch]}
+                      - {apiGroups: [argoproj.io], resources: [rollouts], verbs: [get]}
                     """);
             app.startNode(BOUNDS, "resource: {api-version: argoproj.io/v1, kind: Rollout, name: web}");
             try (var _ = app.startTraffic()) {

@@ -121,9 +121,9 @@ final class ScaledApplication implements AutoCloseable {
      *
      * @param size keys of {@code scaling.web} that bound the size, in flow style
      * @param workload keys of the actuator that name the workload, in flow style
-     * @param ready the value of {@code behavior.ready}
+     * @param timing the keys {@code drain} and {@code ready} of {@code behavior}, in flow style
      */
-    void startNode(String size, String workload, Duration ready) throws Exception {
+    void startNode(String size, String workload, String timing) throws Exception {
         String hash =
                 HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(ADMIN_TOKEN.getBytes(UTF_8)));
         Files.writeString(directory.resolve("admin.token"), ADMIN_TOKEN);
@@ -137,7 +137,7 @@ final class ScaledApplication implements AutoCloseable {
                     pool: web, %s,
                     replica: {cpu: 100m},
                     metrics: {prometheus: "http://%s", cpu: "sum(%s)"},
-                    behavior: {small-window: 1m, large-window: 1m, evaluate: 2s, cool-down: 0s, drain: 1s, ready: %ds},
+                    behavior: {small-window: 1m, large-window: 1m, evaluate: 2s, cool-down: 0s, %s},
                     actuator: {kubernetes: {%s, service: web, kubeconfig: kubeconfig}}}
                 """.formatted(
                         adminAddress,
@@ -146,7 +146,7 @@ final class ScaledApplication implements AutoCloseable {
                         size,
                         prometheus.authority(),
                         UsagePrometheus.GAUGE,
-                        ready.toSeconds(),
+                        timing,
                         workload));
         String data = directory.resolve("data").toString();
         var started =
@@ -158,7 +158,7 @@ final class ScaledApplication implements AutoCloseable {
 
     /** Starts the node with time enough for every change. */
     void startNode(String size, String workload) throws Exception {
-        startNode(size, workload, TIMEOUT.multipliedBy(2));
+        startNode(size, workload, "drain: 1s, ready: 10m");
     }
 
     /** Runs {@code headgate scale} against the node. */
@@ -224,12 +224,21 @@ final class ScaledApplication implements AutoCloseable {
             }
             ready.clear();
             ready.addAll(readyPods());
-            for (int i = 0; i < count; i++) {
-                responded.add(PlainResponse.get(web, "web.test", "/").body().replaceFirst(".* ", ""));
-            }
+            responded.addAll(respondingPods(count));
             return ready.size() == count && responded.containsAll(ready);
         });
         return ready;
+    }
+
+    /** Sends requests through the node, and returns the names of the pods that have responded. */
+    Set<String> respondingPods(int requests) throws InterruptedException {
+        Set<String> names = new HashSet<>();
+        for (int i = 0; i < requests; i++) {
+            PlainResponse response = PlainResponse.post(web, "web.test", "/");
+            assertThat(response.status()).as(response.body()).isEqualTo(200);
+            names.add(response.body().replaceFirst(".* ", ""));
+        }
+        return names;
     }
 
     /** Returns all pods, including those that are pending or terminating. */

@@ -27,7 +27,7 @@ final class UsagePrometheus implements AutoCloseable {
     private final StoreMemberProcess process;
     private volatile double cores;
 
-    /** Starts with ten minutes of history at this usage, so that a test need not wait for a window to fill. */
+    /** Starts with ten minutes of history at this usage, so that the first query of a node has a result. */
     UsagePrometheus(Path directory, double initialCores) throws Exception {
         cores = initialCores;
         exporter = HttpServer.create(
