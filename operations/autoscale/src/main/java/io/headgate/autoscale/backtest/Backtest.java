@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Replays recorded load traces against several autoscaling policies, and reports the cost and the unserved load of
  * each.
  *
- * <p>Everybody sees the whole load, that for which there was no capacity included, as a front door does that counts
- * whom it refuses. Memory grows with the number of services, not with the length of their traces. Confined to one
+ * <p>Every policy sees the whole load, including the part that found no capacity, as a proxy does that counts rejected
+ * requests. Memory grows with the number of services, not with the length of their traces. Confined to one
  * thread, but for {@link #minutes}.
  */
 public final class Backtest {
@@ -69,7 +69,7 @@ public final class Backtest {
 
     private void judge(ServiceReplay player) {
         PolicyComparison contest = player.contest;
-        services.add(contest.service(player.service.name(), player.service.everyMinutes()));
+        services.add(contest.service(player.service));
         if (contest.problem() != null) {
             return;
         }
@@ -88,9 +88,9 @@ public final class Backtest {
     }
 
     /**
-     * How everybody has done.
+     * Returns the results of all policies.
      *
-     * @throws IllegalArgumentException if no trace is long enough to tell
+     * @throws IllegalArgumentException if no trace is long enough to be scored
      */
     public BacktestReport report() {
         if (standings.isEmpty()) {
@@ -101,30 +101,42 @@ public final class Backtest {
                                     + services.getFirst().problem()));
         }
         var all = new ArrayList<Outcome>();
-        var best = new ArrayList<Outcome>();
+        var best = new EnumMap<PolicyKind, Outcome>(PolicyKind.class);
         var bestSettings = new EnumMap<PolicyKind, Integer>(PolicyKind.class);
         double mostLostPercent = 100 * options.mostLost();
         settings.forEach((way, names) -> {
             var its = new ArrayList<Outcome>();
             PolicyScore[] reached = Objects.requireNonNull(standings.get(way));
             for (int i = 0; i < names.size(); i++) {
-                its.add(reached[i].outcome(way, names.get(i)));
+                its.add(reached[i].outcome(way, names.get(i), mostLostPercent));
             }
             all.addAll(its);
-            BacktestReport.best(its, mostLostPercent).ifPresent(outcome -> {
-                best.add(outcome);
-                bestSettings.put(way, its.indexOf(outcome));
-            });
+            Outcome outcome = BacktestReport.bestOf(its);
+            best.put(way, outcome);
+            bestSettings.put(way, its.indexOf(outcome));
         });
         return new BacktestReport(
                 mostLostPercent,
                 Minutes.in(options.startUp()),
+                Minutes.in(options.warmUp()),
                 List.copyOf(services),
-                best,
+                List.copyOf(best.values()),
                 all,
                 recordings.stream()
                         .map(recording -> recording.plot(options, bestSettings))
-                        .toList());
+                        .toList(),
+                configuration(best, bestSettings));
+    }
+
+    /** Returns the YAML for the better of Headgate's two policies. */
+    private String configuration(Map<PolicyKind, Outcome> best, Map<PolicyKind, Integer> bestSettings) {
+        Outcome windows = Objects.requireNonNull(best.get(PolicyKind.TWO_WINDOWS));
+        Outcome forecast = Objects.requireNonNull(best.get(PolicyKind.FORECAST));
+        PolicyKind policy = BacktestReport.bestOf(List.of(forecast, windows)).equals(windows)
+                ? PolicyKind.TWO_WINDOWS
+                : PolicyKind.FORECAST;
+        int setting = Objects.requireNonNull(bestSettings.get(policy));
+        return ConfigurationBlock.of(SettingsGrid.of(policy, options).get(setting));
     }
 
     /** A service while its trace is read. */

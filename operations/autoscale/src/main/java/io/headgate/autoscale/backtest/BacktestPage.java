@@ -19,8 +19,15 @@ import java.util.stream.Stream;
 /** Renders a {@link BacktestReport} as one self-contained HTML page that can be sent by email. Stateless. */
 public final class BacktestPage {
     /** In the order of {@link PolicyKind}. */
-    private static final List<String> COLORS =
-            List.of(Chart.BLUE, Chart.ORANGE, Chart.YELLOW, Chart.VERMILION, Chart.GREEN, Chart.SKY_BLUE, Chart.PURPLE);
+    private static final List<String> COLORS = List.of(
+            "#444444",
+            Chart.BLUE,
+            Chart.ORANGE,
+            Chart.YELLOW,
+            Chart.VERMILION,
+            Chart.GREEN,
+            Chart.SKY_BLUE,
+            Chart.PURPLE);
 
     private static final int HEIGHT = 220;
 

@@ -2,7 +2,6 @@ package io.headgate.autoscale.backtest;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +26,6 @@ public record BacktestReport(
         List<Outcome> all,
         List<Plot> plots,
         String configuration) {
-    BacktestReport(
-            double mostLostPercent,
-            int startUpMinutes,
-            List<Service> services,
-            List<Outcome> best,
-            List<Outcome> all,
-            List<Plot> plots) {
-        this(mostLostPercent, startUpMinutes, 0, services, best, all, plots, "");
-    }
-
     /**
      * A service of a trace.
      *
@@ -54,17 +43,7 @@ public record BacktestReport(
             double knownPercent,
             double step,
             @Nullable String problem,
-            String unit) {
-        Service(
-                String name,
-                int everyMinutes,
-                double days,
-                double knownPercent,
-                double step,
-                @Nullable String problem) {
-            this(name, everyMinutes, days, knownPercent, step, problem, "");
-        }
-    }
+            String unit) {}
 
     /**
      * The result of one setting of a policy on all services. Except in {@code capacity}, the services are weighted as
@@ -89,29 +68,7 @@ public record BacktestReport(
             double oscillationsPerDay,
             double returnedAfterHours,
             double capacity,
-            boolean withinBudget) {
-        Outcome(
-                String way,
-                String setting,
-                double cost,
-                double lostPercent,
-                double shortPercent,
-                double changesPerDay,
-                double oscillationsPerDay,
-                double returnedAfterHours) {
-            this(
-                    way,
-                    setting,
-                    cost,
-                    lostPercent,
-                    shortPercent,
-                    changesPerDay,
-                    oscillationsPerDay,
-                    returnedAfterHours,
-                    0,
-                    true);
-        }
-    }
+            boolean withinBudget) {}
 
     /**
      * The load and the sizes of one service over time, in steps of size.
@@ -143,12 +100,5 @@ public record BacktestReport(
         return outcomes.stream()
                 .min(byExcessLoss.thenComparingDouble(Outcome::cost))
                 .orElseThrow();
-    }
-
-    /** Returns the cheapest outcome that loses at most this percentage of the load. */
-    static Optional<Outcome> best(List<Outcome> outcomes, double mostLostPercent) {
-        return outcomes.stream()
-                .filter(outcome -> outcome.lostPercent <= mostLostPercent)
-                .min(Comparator.comparingDouble(Outcome::cost));
     }
 }

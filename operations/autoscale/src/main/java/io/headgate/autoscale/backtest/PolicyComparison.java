@@ -6,6 +6,7 @@ import io.headgate.autoscale.recommend.Minutes;
 import io.headgate.autoscale.recommend.MonotonicQueue;
 import io.headgate.autoscale.recommend.RecommenderSettings;
 import io.headgate.autoscale.trace.MinuteSink;
+import io.headgate.autoscale.trace.TraceService;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -18,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * grow with the length of the trace. Confined to its owner.
  */
 final class PolicyComparison implements MinuteSink {
-    /** As many steps has the greatest demand of the warm-up, if nobody says how large a step is. */
+    /** The peak demand of the warm-up in steps, unless the options set the size of a step. */
     private static final double STEPS = 20;
 
     private final BacktestOptions options;
     private final int warmUp;
-    private final WindowPeaks windows;
+    private final RecommenderReplay recommenders;
 
-    /** Of the demand, not smoothed. */
+    /** The peaks of the unsmoothed demand. */
     private final MonotonicQueue peaks = MonotonicQueue.greatest();
 
     private final Map<PolicyKind, PolicyRuns> players = new EnumMap<>(PolicyKind.class);
@@ -47,15 +48,16 @@ final class PolicyComparison implements MinuteSink {
     /** The greatest demand of these minutes. */
     private double peak;
 
-    /** A way to choose sizes, and what each of its settings has come to. */
+    /** The runs of one policy, one for each setting. */
     private static final class PolicyRuns {
-        private final SimulatedPolicy rival;
+        /** Null if the {@link RecommenderReplay} drives the runs. */
+        private final @Nullable SimulatedPolicy baseline;
+
         private final PolicyRun[] runs;
 
-        PolicyRuns(SimulatedPolicy rival, int startUp, long judgedFrom) {
-            this.rival = rival;
-            runs = new PolicyRun[rival.settings().size()];
-            Arrays.setAll(runs, _ -> new PolicyRun(startUp, judgedFrom));
+        PolicyRuns(@Nullable SimulatedPolicy baseline, PolicyRun[] runs) {
+            this.baseline = baseline;
+            this.runs = runs;
         }
     }
 
@@ -63,10 +65,10 @@ final class PolicyComparison implements MinuteSink {
         this.options = options;
         warmUp = Minutes.in(options.warmUp());
         early = new double[warmUp];
-        windows = new WindowPeaks(options.settings());
+        recommenders = new RecommenderReplay(options);
     }
 
-    /** The steps that bear this; none has less than one. */
+    /** Rounds up to a whole number of steps, at least 1. */
     static double whole(double steps) {
         return Math.max(1, Math.ceil(steps - AllowedSizes.ROUNDING));
     }
@@ -95,10 +97,37 @@ final class PolicyComparison implements MinuteSink {
         double most = Arrays.stream(amounts).filter(amount -> amount >= 0).max().orElse(0);
         step = given != null ? given : most > 0 ? most / STEPS : 1;
         for (PolicyKind way : PolicyKind.values()) {
-            SimulatedPolicy rival = way.rival(windows, options.settings(), first + warmUp);
-            players.put(way, new PolicyRuns(rival, Minutes.in(options.startUp()), first + warmUp));
+            players.put(way, start(way));
         }
         play(first, amounts, 0, amounts.length);
+    }
+
+    private PolicyRuns start(PolicyKind policy) {
+        return switch (policy) {
+            case FORECAST, TWO_WINDOWS, ONE_WINDOW, LONG_WINDOW -> startRecommenders(SettingsGrid.of(policy, options));
+            case HPA -> startBaseline(new HpaPolicy());
+            case VPA -> startBaseline(new VpaPolicy());
+            case AUTOPILOT -> startBaseline(new AutopilotPolicy());
+            case STATIC -> startBaseline(new StaticSizePolicy(first + warmUp));
+        };
+    }
+
+    private PolicyRuns startRecommenders(List<RecommenderSettings> grid) {
+        PolicyRun[] runs = newRuns(grid.size());
+        for (int i = 0; i < runs.length; i++) {
+            recommenders.add(grid.get(i), runs[i]);
+        }
+        return new PolicyRuns(/* baseline= */ null, runs);
+    }
+
+    private PolicyRuns startBaseline(SimulatedPolicy baseline) {
+        return new PolicyRuns(baseline, newRuns(baseline.settings().size()));
+    }
+
+    private PolicyRun[] newRuns(int count) {
+        var runs = new PolicyRun[count];
+        Arrays.setAll(runs, _ -> new PolicyRun(Minutes.in(options.startUp()), first + warmUp));
+        return runs;
     }
 
     /** Those from {@code from} to before {@code to}, of which {@code amounts[0]} is of the minute {@code at}. */
@@ -111,9 +140,11 @@ final class PolicyComparison implements MinuteSink {
 
     private void play(DemandChunk chunk) {
         judge(chunk);
-        windows.read(chunk);
+        recommenders.play(chunk);
         for (PolicyRuns player : players.values()) {
-            player.rival.play(chunk, player.runs);
+            if (player.baseline != null) {
+                player.baseline.play(chunk, player.runs);
+            }
             for (PolicyRun run : player.runs) {
                 run.count(chunk, chunk.end());
             }
@@ -135,14 +166,20 @@ final class PolicyComparison implements MinuteSink {
         }
     }
 
-    /** What there is to say of the trace; when it has ended. */
-    Service service(String name, int everyMinutes) {
+    /** Describes the service, after its trace has ended. */
+    Service service(TraceService service) {
         long all = early == null ? minutes : earlyCount;
         return new Service(
-                name, everyMinutes, all / (24 * 60.0), all == 0 ? 0 : 100.0 * demandKnown / all, step, problem());
+                service.name(),
+                service.everyMinutes(),
+                all / (24 * 60.0),
+                all == 0 ? 0 : 100.0 * demandKnown / all,
+                step,
+                problem(),
+                service.unit());
     }
 
-    /** Why nobody can be judged; null if they can. */
+    /** Returns why the service cannot be scored; null if it can. */
     @Nullable
     String problem() {
         if (early != null || judgedMinutes == 0) {
@@ -158,22 +195,25 @@ final class PolicyComparison implements MinuteSink {
     }
 
     List<String> settings(PolicyKind way) {
-        return player(way).rival.settings();
+        SimulatedPolicy baseline = player(way).baseline;
+        return baseline == null
+                ? SettingsGrid.of(way, options).stream().map(SettingsGrid::name).toList()
+                : baseline.settings();
     }
 
     void addTo(PolicyKind way, PolicyScore[] standings) {
         PolicyRun[] its = player(way).runs;
         for (int i = 0; i < its.length; i++) {
-            standings[i].add(its[i].tally(), used, peak, judgedMinutes);
+            standings[i].add(its[i].tally(), used, peak, judgedMinutes, step);
         }
     }
 
-    /** What a setting has ordered, in steps; 0 during the warm-up. */
+    /** Returns the size that a setting has requested, in steps; 0 during the warm-up. */
     double size(PolicyKind way, int setting) {
         return early == null ? player(way).runs[setting].size() : 0;
     }
 
-    /** The part of the load that a step bears; 0 during the warm-up. */
+    /** Returns the load that one step can serve; 0 during the warm-up. */
     double step() {
         return step;
     }

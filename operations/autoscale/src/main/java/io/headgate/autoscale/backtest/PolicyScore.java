@@ -17,13 +17,15 @@ final class PolicyScore {
     private long oscillations;
     private double returned;
     private double returnedLate;
+    private double capacity;
 
     /**
-     * @param load of the service, in steps of size times minutes
-     * @param peak its greatest, in steps; more than 0
-     * @param known minutes of which it is known
+     * @param load the service's total load, in steps of size times minutes
+     * @param peak its peak load, in steps; more than 0
+     * @param known the scored minutes that have data
+     * @param step the load that one step can serve, in the trace's unit
      */
-    void add(PolicyTally tally, double load, double peak, long known) {
+    void add(PolicyTally tally, double load, double peak, long known, double step) {
         used += load / peak;
         paid += tally.paid / peak;
         lost += tally.lost / peak;
@@ -33,18 +35,22 @@ final class PolicyScore {
         oscillations += tally.oscillations;
         returned += tally.returned / peak;
         returnedLate += tally.returnedLate / peak;
+        capacity += tally.paid * step / known;
     }
 
-    Outcome outcome(PolicyKind way, String setting) {
+    Outcome outcome(PolicyKind way, String setting, double mostLostPercent) {
+        double lostPercent = 100 * lost / used;
         double days = minutes / (24 * 60.0);
         return new Outcome(
                 way.toString(),
                 setting,
                 paid / used,
-                100 * lost / used,
+                lostPercent,
                 100.0 * shortMinutes / minutes,
                 changes / days,
                 oscillations / days,
-                returned == 0 ? 0 : returnedLate / returned / 60);
+                returned == 0 ? 0 : returnedLate / returned / 60,
+                capacity,
+                lostPercent <= mostLostPercent);
     }
 }

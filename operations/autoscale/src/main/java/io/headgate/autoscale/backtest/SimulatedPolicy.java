@@ -3,7 +3,7 @@ package io.headgate.autoscale.backtest;
 import java.util.List;
 
 /**
- * An autoscaling policy as a backtest simulates it for one service. It runs several settings at once, because they
+ * A baseline policy as a backtest simulates it for one service. It runs several settings at once, because they
  * share the same load history. Sizes and demand are measured in size steps; a size is a whole number of steps, at least
  * 1. Confined to its owner.
  */

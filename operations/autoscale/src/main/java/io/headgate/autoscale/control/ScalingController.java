@@ -1,10 +1,8 @@
 package io.headgate.autoscale.control;
 
 import io.headgate.autoscale.control.ScalingDecision.Stage;
-import io.headgate.autoscale.control.ScalingKeys.SavedRecommender;
 import io.headgate.autoscale.control.ScalingKeys.StartupProblem;
 import io.headgate.autoscale.metrics.UsageSource;
-import io.headgate.autoscale.recommend.RecommenderState;
 import io.headgate.fleet.leader.ControllerContext;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.leader.SingletonController;
@@ -39,9 +37,6 @@ public final class ScalingController implements SingletonController<ControllerCo
     /** How often at least a recommender's state is stored: nodes keep ten minutes of what it has not seen. */
     private static final Duration KEPT = Duration.ofMinutes(5);
 
-    /** What a store takes as one value, with some room. */
-    private static final int MOST_STATE_BYTES = 1 << 20;
-
     /** Whoever has written so many unreadable values goes on. */
     private static final int MOST_UNREADABLE = 100;
 
@@ -53,6 +48,7 @@ public final class ScalingController implements SingletonController<ControllerCo
     private final String name;
     private final Node node;
     private final NodeReportPublisher news;
+    private final RecommenderStore histories = new RecommenderStore(this::unreadable);
     private final Map<String, ControlledTarget> handled = new TreeMap<>();
     private final Map<String, Actuator> actuators = new TreeMap<>();
 
@@ -295,14 +291,14 @@ public final class ScalingController implements SingletonController<ControllerCo
                 .toList();
     }
 
-    private static void forget(String target, Store store, LeaderLease turn) {
+    private void forget(String target, Store store, LeaderLease turn) {
         boolean _ = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
             turn.check(transaction);
             transaction.delete(ScalingKeys.order(target));
             transaction.delete(ScalingKeys.wish(target));
             transaction.delete(ScalingKeys.resume(target));
             transaction.delete(ScalingKeys.problem(target));
-            transaction.delete(ScalingKeys.target(target));
+            histories.delete(target, transaction);
             return true;
         });
     }
@@ -400,24 +396,13 @@ public final class ScalingController implements SingletonController<ControllerCo
         if (before != null && isSameTurn && before.demand().plan().equals(plan)) {
             return before;
         }
-        RecommenderState known;
-        if (before != null && isSameTurn) {
-            // Another configuration: what is known of the load stays known, if it is looked at in the same way.
-            boolean isAlike = before.demand().plan().measure().equals(plan.measure());
-            known = isAlike ? before.demand().state() : null;
-        } else {
-            known = sight.store()
-                    .get(ScalingKeys.target(plan.name()))
-                    .flatMap(found -> ScalingKeys.read(found, SavedRecommender.class, this::unreadable))
-                    .filter(found -> found.measure().equals(plan.measure()))
-                    .map(SavedRecommender::state)
-                    .orElse(null);
-        }
         if (before != null) {
             before.end();
         }
         long nowMillis = sight.now().toEpochMilli();
-        var its = new ControlledTarget(turn.token(), new TargetSizer(plan, known, order.size(), nowMillis), nowMillis);
+        TargetSizer previous = before != null && isSameTurn ? before.demand() : null;
+        TargetSizer sizer = histories.restore(plan, previous, order.size(), sight.store(), nowMillis);
+        var its = new ControlledTarget(turn.token(), sizer, nowMillis);
         handled.put(plan.name(), its);
         return its;
     }
@@ -440,13 +425,8 @@ public final class ScalingController implements SingletonController<ControllerCo
         return nodes;
     }
 
-    private static void keep(ControlledTarget its, Store store, LeaderLease turn, long nowMillis) {
-        ScalingPlan plan = its.demand().plan();
-        Bytes value = ScalingKeys.value(
-                new SavedRecommender(plan.measure(), its.demand().state()));
-        if (value.size() <= MOST_STATE_BYTES) {
-            write(store, turn, ScalingKeys.target(plan.name()), value);
-        }
+    private void keep(ControlledTarget its, Store store, LeaderLease turn, long nowMillis) {
+        histories.save(its.demand(), store, turn);
         its.kept(nowMillis);
     }
 

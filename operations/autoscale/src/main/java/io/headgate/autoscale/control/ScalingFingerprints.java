@@ -33,6 +33,11 @@ final class ScalingFingerprints {
         return hash(text + " " + replica(config.replica()) + metrics(config.metrics()) + config.sizes());
     }
 
+    /** Hashes the settings that determine what a unit of load is. A forecast does not depend on the windows. */
+    static String ofLoadUnit(ScalingConfig config) {
+        return hash(replica(config.replica()) + " " + metrics(config.metrics()) + " " + config.isResized());
+    }
+
     /** Hashes all settings. */
     static String ofSettings(ScalingConfig config) {
         return hash(new Fields("ScalingConfig")

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
  *   <li>{@code /headgate/scaling/sizes/calls/NODE}: since when requests wait there for a pool to wake, under its lease.
  *   <li>{@code /headgate/scaling/demand/nodes/NODE}: a {@link NodeLoad}, under the node's lease.
  *   <li>{@code /headgate/scaling/demand/targets/TARGET}: what the recommender knows, written by whoever has the turn.
+ *   <li>{@code /headgate/scaling/demand/forecasts/TARGET}: a snapshot of the forecast, written by the leader.
  * </ul>
  */
 public final class ScalingKeys {
@@ -39,6 +40,7 @@ public final class ScalingKeys {
     private static final String CALLS_ROOT = SIZES_ROOT + "calls/";
     private static final String NODES_ROOT = ROOT + "demand/nodes/";
     private static final String TARGETS_ROOT = ROOT + "demand/targets/";
+    private static final String FORECASTS_ROOT = ROOT + "demand/forecasts/";
 
     public static final KeyRange ALL = KeyRange.prefix(Bytes.of(ROOT));
 
@@ -79,6 +81,10 @@ public final class ScalingKeys {
 
     static Bytes target(String target) {
         return Bytes.of(TARGETS_ROOT + target);
+    }
+
+    static Bytes forecast(String target) {
+        return Bytes.of(FORECASTS_ROOT + target);
     }
 
     static Bytes value(Object record) {

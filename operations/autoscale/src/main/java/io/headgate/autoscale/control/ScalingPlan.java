@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of one scaling target: its scaling settings, its pool, and whether its size is currently held.
  *
- * @param pool as it is written down
+ * @param pool the pool as it is configured
  * @param isOnly whether no other target scales that pool
- * @param held why the size is to stay as it is; null if it is not
+ * @param held why the size is held; null if it is not
  */
 public record ScalingPlan(
         ScalingConfig config,
         PoolConfig pool,
         boolean isOnly,
         @Nullable String held) {
-    /** Later samples are of no use with windows that are shorter. */
+    /** How late a sample may arrive, unless the small window is shorter. */
     private static final Duration LATENESS = Duration.ofMinutes(5);
 
     /** All targets of a configuration, in its order. */
@@ -50,7 +50,7 @@ public record ScalingPlan(
                 .toList();
     }
 
-    /** A site that is being emptied, or is lost, has to bear its own again at any moment. */
+    /** A drained site must be able to take its own load back at any moment. */
     private static @Nullable String held(Configuration frontDoor, @Nullable String site) {
         return frontDoor.sites().stream()
                 .filter(each -> each.name().equals(site))
@@ -60,7 +60,7 @@ public record ScalingPlan(
                 .orElse(null);
     }
 
-    /** The same while something that no configuration says keeps its size; null: nothing does. */
+    /** Returns this plan with a hold that does not come from the configuration; null for none. */
     ScalingPlan held(@Nullable String why) {
         return held != null || why == null ? this : new ScalingPlan(config, pool, isOnly, why);
     }
@@ -74,12 +74,12 @@ public record ScalingPlan(
         return Math.max(1, config.least());
     }
 
-    /** Whether the node that has the turn runs the replicas itself. */
+    /** Whether the scaling leader runs the replicas itself. */
     public boolean isLocal() {
         return config.actuator() instanceof Actuator.Local;
     }
 
-    /** Whether nobody changes the size. */
+    /** Whether decisions are only reported. */
     public boolean isAdvice() {
         return config.actuator() instanceof Actuator.Advise;
     }
@@ -89,7 +89,7 @@ public record ScalingPlan(
         return !(config.actuator() instanceof Actuator.Exec);
     }
 
-    /** How many endpoints the pool has at the target's site, as it is written down. Backups are not replicas. */
+    /** How many endpoints the pool has at the target's site, as configured. Backups are not replicas. */
     public int listed() {
         return (int) pool.endpoints().stream()
                 .filter(endpoint -> Objects.equals(endpoint.site(), config.site()) && !endpoint.isBackup())
@@ -118,7 +118,7 @@ public record ScalingPlan(
                 config.most());
     }
 
-    /** What a size of 1 has of each resource. */
+    /** Returns the capacity of size 1, by resource. */
     public static Map<ScalingResource, Double> units(ScalingConfig.Replica replica) {
         var units = new EnumMap<ScalingResource, Double>(ScalingResource.class);
         if (replica.requests() != null) {
@@ -133,7 +133,7 @@ public record ScalingPlan(
         return units;
     }
 
-    /** Whether anything else than requests decides, which the front door does not know. */
+    /** Whether sizing needs CPU or memory usage, which the proxy cannot measure itself. */
     boolean isMeasured() {
         return config.replica().cores() != null || config.replica().bytes() != null;
     }
@@ -150,7 +150,10 @@ public record ScalingPlan(
                 new Watermarks(
                         behavior.watermarks().low(), behavior.watermarks().high()),
                 RecommenderSettings.DEFAULT.memory(),
-                new RecommenderSettings.Pace(behavior.evaluate(), behavior.coolDown(), Double.POSITIVE_INFINITY));
+                new RecommenderSettings.Pace(behavior.evaluate(), behavior.coolDown(), Double.POSITIVE_INFINITY),
+                config.policy() == ScalingConfig.Policy.FORECAST
+                        ? new RecommenderSettings.Forecast(behavior.lossBudget(), behavior.startUp())
+                        : null);
     }
 
     /** A hash that is unchanged for as long as the stored history of the load stays valid. */

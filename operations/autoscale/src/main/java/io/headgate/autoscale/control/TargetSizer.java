@@ -3,6 +3,7 @@ package io.headgate.autoscale.control;
 import io.headgate.autoscale.control.PoolLoad.Minute;
 import io.headgate.autoscale.metrics.UsageReading;
 import io.headgate.autoscale.recommend.FailoverReserve;
+import io.headgate.autoscale.recommend.ForecastSnapshot;
 import io.headgate.autoscale.recommend.Recommendation;
 import io.headgate.autoscale.recommend.Recommender;
 import io.headgate.autoscale.recommend.RecommenderInput;
@@ -12,6 +13,7 @@ import io.headgate.autoscale.recommend.ScalingResource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class TargetSizer {
     private static final long MINUTE_MILLIS = 60_000;
 
-    /** Whoever measures tells twice a minute, and nodes every two seconds: who is silent for so long is missed. */
+    /** Usage arrives twice a minute and node reports every two seconds; after this long, a source is missing. */
     private static final long SILENCE_MILLIS = 3 * MINUTE_MILLIS;
 
     private final ScalingPlan plan;
@@ -31,48 +33,60 @@ final class TargetSizer {
     /** The last minute whose samples the recommender has, as minutes since 1970. */
     private long heardMinute;
 
-    /** What nodes had counted when they were last looked at. */
+    /** The nodes' counters at the previous check. */
     private final Map<String, NodeLoad> before = new HashMap<>();
 
     private ReportedLoad heard = new ReportedLoad(Map.of(), Map.of(), /* allTell= */ false);
 
     private @Nullable Recommendation latest;
 
-    /** What is missing of what was measured last; null: nothing. */
+    /** The problem with the last usage reading; null if it was complete. */
     private @Nullable String doubt;
 
-    /** When replicas were measured last, well or not. */
+    /** When the last usage reading arrived, complete or not. */
     private long measuredMillis;
 
-    /** When all nodes have told last. */
+    /** When all nodes last reported. */
     private long toldMillis;
 
-    /** What a person wants at the moment; null: the load decides. */
+    /** The active manual override; null if the load decides. */
     private @Nullable ManualOverride wish;
 
-    /** Whether the recommender knows of a wish. */
+    /** Whether the recommender has a manual override. */
     private boolean isWished;
 
-    /** What has to be there for another site; 0 for nothing. */
+    /** The size reserved for the load of another site; 0 for none. */
     private double reserved;
 
-    /** Looks in a row at which more requests were in progress than the replicas can bear. */
+    /** Consecutive checks at which more requests were in flight than the replicas can serve. */
     private int crowded;
 
     /**
-     * What nodes have said last.
+     * The nodes' latest reports.
      *
-     * @param pool of it what is about the target
-     * @param allTell whether none is missing
+     * @param pool the load of the target's pool, by node
+     * @param allTell whether every node has reported
      */
     private record ReportedLoad(Map<String, NodeLoad> uses, Map<String, PoolLoad> pool, boolean allTell) {}
 
-    /** @param known null: nothing is known of it, or by other settings */
+    /** Creates a sizer without a stored forecast. */
     TargetSizer(ScalingPlan plan, @Nullable RecommenderState known, int size, long nowMillis) {
+        this(plan, known, /* forecast= */ null, size, nowMillis);
+    }
+
+    /**
+     * @param known the stored state; null if there is none that is valid under this plan
+     * @throws IllegalArgumentException if the forecast is damaged
+     */
+    TargetSizer(
+            ScalingPlan plan,
+            @Nullable RecommenderState known,
+            @Nullable ForecastSnapshot forecast,
+            int size,
+            long nowMillis) {
         this.plan = plan;
-        recommender = known == null
-                ? new Recommender(plan.target(), plan.settings(), Math.max(plan.leastAwake(), size))
-                : new Recommender(plan.target(), plan.settings(), known);
+        recommender =
+                new Recommender(plan.target(), plan.settings(), Math.max(plan.leastAwake(), size), known, forecast);
         String held = plan.held();
         recommender.step(held == null ? new RecommenderInput.HoldEnd() : new RecommenderInput.Hold(held), nowMillis);
         isWished = known != null && known.manual() != null;
@@ -86,16 +100,21 @@ final class TargetSizer {
         return plan;
     }
 
-    /** What another one can go on with. */
+    /** Returns the state that a successor needs. */
     RecommenderState state() {
         return recommender.state();
     }
 
-    /** Hears what replicas use, and who of them has died of it. */
+    /** See {@link Recommender#forecastSnapshot}. */
+    Optional<ForecastSnapshot> forecastSnapshot(long storedMinute) {
+        return recommender.forecastSnapshot(storedMinute);
+    }
+
+    /** Records the replicas' usage and out-of-memory kills. */
     void measured(UsageReading reading, List<RecommenderInput.Kill> kills, long nowMillis) {
         measuredMillis = nowMillis;
         String next = reading.problems().isEmpty() ? null : reading.problems().getFirst();
-        // Another time in the same words is no news.
+        // A message that differs only in its timestamps is the same problem.
         boolean isSame = next != null && doubt != null && withoutDigits(next).equals(withoutDigits(doubt));
         doubt = isSame ? doubt : next;
         reading.samples().forEach(sample -> recommender.step(sample, nowMillis));
@@ -106,7 +125,7 @@ final class TargetSizer {
         return text.replaceAll("[0-9]+", "");
     }
 
-    /** A person wants a size, or nobody does any more. */
+    /** Sets the manual override; null ends it. */
     void want(@Nullable ManualOverride next, long nowMillis) {
         ManualOverride now = next == null || next.isOver(nowMillis) ? null : next;
         if (now == null && isWished) {
@@ -124,17 +143,17 @@ final class TargetSizer {
                 .orElse(null));
     }
 
-    /** The greatest load of late, by resource. */
+    /** Returns the peak load of the large window, by resource. */
     Map<ScalingResource, Double> peaks(long nowMillis) {
         return recommender.peaks(nowMillis);
     }
 
-    /** What one replica can do. */
+    /** Returns the capacity of one replica. */
     double unit(ScalingResource resource) {
         return plan.target().unit().getOrDefault(resource, 1.0);
     }
 
-    /** @param load that it may have to bear when another site is lost, in replicas that are full */
+    /** @param load the load if another site is lost, in fully used replicas */
     void reserve(double load, long nowMillis) {
         double next = FailoverReserve.floor(load, reserved);
         if (next != reserved) {
@@ -144,10 +163,10 @@ final class TargetSizer {
     }
 
     /**
-     * Hears what clients want. Only when this is known of all targets anybody knows how much is to be kept at each.
+     * Records the nodes' request load. The failover reserves can be computed once this is done for all targets.
      *
-     * @param uses of the nodes that tell
-     * @param nodes that are there, of the target's site
+     * @param uses the reports, by node
+     * @param nodes the live nodes whose clients the target serves
      */
     void hear(ScalingDecision order, Map<String, NodeLoad> uses, Set<String> nodes, long nowMillis) {
         if (order.stage() == ScalingDecision.Stage.SETTLED && order.size() > 0) {
@@ -167,9 +186,9 @@ final class TargetSizer {
     }
 
     /**
-     * Says what follows from what was heard.
+     * Returns the size that the recorded load requires.
      *
-     * @param restMillis by how much nodes may be wrong about when they were last used
+     * @param restMillis how stale a node's time of the last request may be
      */
     RequiredSize need(ScalingDecision order, long restMillis, long nowMillis) {
         take(recommender.step(new RecommenderInput.Tick(), nowMillis).orElse(null));
@@ -182,17 +201,19 @@ final class TargetSizer {
             return recommended(order, nowMillis);
         }
         if (order.size() == 0 && latest != null && latest.isChange()) {
-            // Nobody is there to be stopped: so many will start when the pool wakes.
+            // No replica runs, so the change only sets how many start when the pool wakes.
             resized((int) Math.round(latest.size()), nowMillis);
         }
-        // Nobody wakes a pool because its site is drained, and none falls asleep then.
+        // A hold neither wakes a pool nor lets it scale to zero.
         return plan.config().maySleep() && (plan.held() == null || order.size() == 0)
                 ? asleepOrNot(order, heard.pool(), heard.allTell(), restMillis, nowMillis)
                 : recommended(order, nowMillis);
     }
 
     private void resized(int size, long nowMillis) {
-        if (latest != null && latest.before() != size) {
+        // After a partial scale-up, the rest is still needed.
+        boolean isPartial = latest != null && latest.before() < size && size < latest.size();
+        if (latest != null && latest.before() != size && !isPartial) {
             latest = null;
         }
         recommender.step(new RecommenderInput.Resized(size), nowMillis);
@@ -202,7 +223,7 @@ final class TargetSizer {
         latest = next == null ? latest : next;
     }
 
-    /** Only whole minutes, of which all nodes tell: a part of the load would look like little of it. */
+    /** Records the minutes that all nodes have reported: a part of the load would look like a low load. */
     private void hearMinutes(Map<String, PoolLoad> pool, boolean allTell, long nowMillis) {
         long now = Math.floorDiv(nowMillis, MINUTE_MILLIS);
         while (heardMinute < now - 1) {
@@ -226,13 +247,13 @@ final class TargetSizer {
                         new RecommenderInput.Usage(node, ScalingResource.REQUESTS, requests, minute * MINUTE_MILLIS),
                         nowMillis));
             } else if (minute >= now - 2) {
-                return; // somebody may tell a little later
+                return; // a report may still arrive
             }
             heardMinute = minute;
         }
     }
 
-    /** Refusals, and more requests in progress than replicas can bear, ask for more at once. */
+    /** Scales up at once if requests are rejected, or more are in flight than the replicas can serve. */
     private void hearShortage(
             ScalingDecision order, Map<String, PoolLoad> pool, Map<String, NodeLoad> uses, long nowMillis) {
         long admitted = 0;
@@ -286,12 +307,23 @@ final class TargetSizer {
         int within = Math.clamp(known, plan.leastAwake(), plan.config().most());
         String why = last == null ? "required by the configured bounds" : last.why();
         return wish == null
-                ? new RequiredSize(within, why, unknown, plan.held())
+                ? new RequiredSize(within, why, unknown, plan.held(), last == null ? null : limit(last))
                 : new RequiredSize(
-                        within, why + "; set by " + wish.by() + " until " + wish.until(), unknown, /* held= */ null);
+                        within,
+                        why + "; set by " + wish.by() + " until " + wish.until(),
+                        unknown,
+                        /* held= */ null,
+                        RequiredSize.Limit.OVERRIDE);
     }
 
-    /** Why nobody can be sure of the load; null if everything is known. */
+    private static RequiredSize.@Nullable Limit limit(Recommendation recommendation) {
+        if (recommendation.limits().contains(Recommendation.Limit.MOST)) {
+            return RequiredSize.Limit.MAXIMUM;
+        }
+        return recommendation.limits().contains(Recommendation.Limit.COOL_DOWN) ? RequiredSize.Limit.COOL_DOWN : null;
+    }
+
+    /** Returns why the load is uncertain; null if all data is present. */
     private @Nullable String unknown(ScalingDecision order, long nowMillis) {
         if (order.size() == 0) {
             return null;
@@ -329,8 +361,8 @@ final class TargetSizer {
                 : recommended(order, nowMillis);
     }
 
-    /** How many there are to be after sleeping. */
+    /** Returns the number of replicas to start when the pool wakes. */
     private int awake() {
-        return (int) Math.round(recommender.state().size());
+        return (int) Math.round(recommender.size());
     }
 }

@@ -1,156 +1,248 @@
 package io.headgate.autoscale.recommend;
 
-import io.headgate.autoscale.recommend.Recommendation.WindowProposal;
+import io.headgate.autoscale.forecast.LoadForecast;
 import io.headgate.autoscale.recommend.RecommenderInput.Usage;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The demand history of one scaling target: a {@link ResourceDemand} per resource, and the demand implied by shortages
- * and out-of-memory kills. Confined to its owner.
+ * The demand history of one scaling target: the demand per minute and resource, the peaks of both windows and, if the
+ * settings have one, the forecast. None of it depends on watermarks, loss budgets or sizes, so any number of
+ * {@link SizeDecider}s can share it. Confined to its owner.
  */
-final class DemandHistory {
-    private final RecommenderSettings settings;
-    private final Map<ScalingResource, ResourceDemand> resources = new EnumMap<>(ScalingResource.class);
+public final class DemandHistory {
+    private final ScalingTarget target;
+    private final int latenessMinutes;
+    private final List<ResourceDemand> resources = new ArrayList<>();
 
-    /** Demand that found no capacity. */
-    private final MonotonicQueue shortages = MonotonicQueue.greatest();
+    /** The resources other than memory. */
+    private final List<ResourceDemand> loads = new ArrayList<>();
 
-    /** Sizes whose memory was not enough: all of it was in use. */
-    private final MonotonicQueue kills = MonotonicQueue.greatest();
+    private final DemandWindow small;
+    private final DemandWindow large;
+    private final @Nullable ForecastLearner learner;
 
-    DemandHistory(ScalingTarget target, RecommenderSettings settings) {
-        this.settings = settings;
-        for (ScalingResource resource : target.unit().keySet()) {
-            resources.put(resource, new ResourceDemand(resource, target, settings.windows()));
-        }
+    private long minute = Long.MIN_VALUE;
+    private boolean isForecastReady;
+
+    /** NaN until it is computed for the current samples. */
+    private double latestLoad = Double.NaN;
+
+    /** Null if the size is not held. */
+    private @Nullable String holdReason;
+
+    /** When the last hold ended, since samples from during it may arrive later; null if there has been none. */
+    private @Nullable Long heldUntilMillis;
+
+    /** Creates an empty history. Of the settings, only the windows and the forecast's start-up time matter. */
+    public DemandHistory(ScalingTarget target, RecommenderSettings settings) {
+        this(target, settings, /* snapshot= */ null);
     }
 
-    /** Settles what is too old for samples to come. */
-    void settle(long nowMinute) {
-        long last = nowMinute - Minutes.in(settings.windows().lateness()) - 1;
-        resources.values().forEach(demand -> demand.close(last));
-        long oldest = nowMinute - Minutes.in(settings.windows().large());
-        shortages.forgetBefore(oldest);
-        kills.forgetBefore(oldest);
-    }
-
-    void add(Usage usage) {
-        ResourceDemand demand = resources.get(usage.resource());
-        if (demand != null) {
-            demand.add(usage);
-        }
-    }
-
-    void addShortage(double units, long minute) {
-        shortages.add(minute, units);
-    }
-
-    void addKill(double size, long minute) {
-        kills.add(minute, size);
-    }
-
-    /** The load of the last minutes, in units of size, not smoothed. */
-    double latestLoad(long minute) {
-        double most = 0;
-        for (Map.Entry<ScalingResource, ResourceDemand> each : resources.entrySet()) {
-            if (each.getKey() != ScalingResource.MEMORY) {
-                most = Math.max(most, each.getValue().latest(minute));
+    /** @throws IllegalArgumentException if the snapshot is damaged */
+    DemandHistory(ScalingTarget target, RecommenderSettings settings, @Nullable ForecastSnapshot snapshot) {
+        this.target = target;
+        latenessMinutes = Minutes.in(settings.windows().lateness());
+        for (ScalingResource resource : ScalingResource.values()) {
+            if (target.unit().containsKey(resource)) {
+                var demand = new ResourceDemand(resource, target, settings.windows());
+                resources.add(demand);
+                if (resource != ScalingResource.MEMORY) {
+                    loads.add(demand);
+                }
             }
         }
-        return most;
+        small = new DemandWindow(resources, Minutes.in(settings.windows().small()));
+        large = new DemandWindow(resources, Minutes.in(settings.windows().large()));
+        RecommenderSettings.Forecast forecast = settings.forecast();
+        learner = forecast == null ? null : new ForecastLearner(Minutes.in(forecast.startUp()), snapshot);
+    }
+
+    /** Sets the current minute, and settles the minutes for which no more samples can arrive. */
+    public void advanceTo(long currentMinute) {
+        if (currentMinute == minute) {
+            return;
+        }
+        minute = currentMinute;
+        long lastSettled = minute - latenessMinutes - 1;
+        if (learner != null) {
+            teach(learner, lastSettled);
+            isForecastReady = learner.forecast().isReady(minute);
+        }
+        for (ResourceDemand demand : resources) {
+            demand.close(lastSettled);
+        }
+        dropCaches();
+    }
+
+    /** Gives the forecast the minutes that are about to be settled. All resources have the same open minutes. */
+    private void teach(ForecastLearner to, long lastSettled) {
+        ResourceDemand any = resources.getFirst();
+        for (long open = any.firstOpen(); open <= Math.min(lastSettled, any.lastOpen()); open++) {
+            double load = completeLoad(open);
+            if (load >= 0) {
+                to.add(open, load);
+            }
+        }
     }
 
     /**
-     * What a window asks for: the most that any resource does. Null if nothing is known.
-     *
-     * @param from the window's first minute
-     * @param size that the target has
+     * Returns the greater of CPU and requests in an open minute. It is NaN if a resource that usually has data is
+     * missing, since the other may understate the load, except in an idle minute: a pool at zero reports no CPU usage.
      */
-    @Nullable
-    WindowProposal wish(long from, long minute, double size) {
-        boolean wasKilled = kills.since(minute - Minutes.in(settings.windows().large())) >= 0;
-        Watermarks memory = settings.memory().watermarks(wasKilled);
-        WindowProposal most = null;
-        for (Map.Entry<ScalingResource, ResourceDemand> each : resources.entrySet()) {
-            Watermarks watermarks = each.getKey() == ScalingResource.MEMORY ? memory : settings.load();
-            most = greater(most, each.getKey(), watermarks, each.getValue().since(from, minute), size);
-        }
-        most = greater(most, ScalingResource.REQUESTS, settings.load(), shortages.peak(from), size);
-        return greater(most, ScalingResource.MEMORY, memory, kills.peak(from), size);
-    }
-
-    private static @Nullable WindowProposal greater(
-            @Nullable WindowProposal most,
-            ScalingResource resource,
-            Watermarks watermarks,
-            @Nullable DemandPeak peak,
-            double size) {
-        if (peak == null) {
-            return most;
-        }
-        double wanted = watermarks.wanted(peak.units(), size);
-        double need = peak.units() / watermarks.aim();
-        if (most == null) {
-            return new WindowProposal(wanted, need, resource, peak);
-        }
-        return wanted > most.size() || (wanted == most.size() && need > most.need())
-                ? new WindowProposal(wanted, Math.max(need, most.need()), resource, peak)
-                : new WindowProposal(most.size(), Math.max(need, most.need()), most.resource(), most.peak());
-    }
-
-    /** The greatest load of a time, in cores and requests; memory stays where it is when clients go elsewhere. */
-    Map<ScalingResource, Double> peaks(long from, long minute, Map<ScalingResource, Double> unit) {
-        var peaks = new EnumMap<ScalingResource, Double>(ScalingResource.class);
-        resources.forEach((resource, demand) -> {
-            DemandPeak peak = resource == ScalingResource.MEMORY ? null : demand.since(from, minute);
-            if (peak != null) {
-                peaks.put(resource, peak.units() * unit.getOrDefault(resource, 1.0));
+    private double completeLoad(long open) {
+        double load = Double.NaN;
+        boolean isComplete = true;
+        for (ResourceDemand demand : loads) {
+            double its = demand.raw(open);
+            if (its >= 0) {
+                load = load >= its ? load : its;
+            } else {
+                isComplete &= !demand.isKnown();
             }
-        });
+        }
+        return isComplete || load == 0 ? load : Double.NaN;
+    }
+
+    /** Adds a sample, unless it is too late, in the future, or from a time when the size was held. */
+    public void add(Usage usage) {
+        if (holdReason != null || (heldUntilMillis != null && usage.atMillis() < heldUntilMillis)) {
+            return;
+        }
+        for (ResourceDemand demand : resources) {
+            if (demand.resource() == usage.resource()) {
+                demand.add(usage);
+                dropCaches();
+            }
+        }
+    }
+
+    private void dropCaches() {
+        small.reset(minute);
+        large.reset(minute);
+        latestLoad = Double.NaN;
+    }
+
+    void hold(String reason) {
+        holdReason = reason;
+    }
+
+    void endHold(long nowMillis) {
+        if (holdReason != null) {
+            heldUntilMillis = nowMillis;
+            holdReason = null;
+        }
+    }
+
+    boolean isHeld() {
+        return holdReason != null;
+    }
+
+    ScalingTarget target() {
+        return target;
+    }
+
+    long minute() {
+        return minute;
+    }
+
+    boolean measuresMemory() {
+        return loads.size() < resources.size();
+    }
+
+    /** @throws IllegalArgumentException if neither the small nor the large window has this length */
+    DemandWindow window(Duration length) {
+        if (Minutes.in(length) == small.minutes()) {
+            return small;
+        }
+        if (Minutes.in(length) == large.minutes()) {
+            return large;
+        }
+        throw new IllegalArgumentException(
+                "window: " + length + " (expected: " + small.minutes() + " or " + large.minutes() + " minutes)");
+    }
+
+    /** Returns the greatest unsmoothed load of the minutes that are not settled, in units of size; 0 without data. */
+    double latestLoad() {
+        if (Double.isNaN(latestLoad)) {
+            double most = 0;
+            for (ResourceDemand demand : loads) {
+                most = Math.max(most, demand.latest(minute));
+            }
+            latestLoad = most;
+        }
+        return latestLoad;
+    }
+
+    /** Returns the peaks of the large window that ends at this minute, in cores and requests. */
+    Map<ScalingResource, Double> loadPeaks(long endMinute) {
+        var peaks = new EnumMap<ScalingResource, Double>(ScalingResource.class);
+        for (ResourceDemand demand : loads) {
+            DemandPeak peak = demand.since(endMinute - large.minutes(), endMinute);
+            if (peak != null) {
+                peaks.put(demand.resource(), peak.units() * target.unit().getOrDefault(demand.resource(), 1.0));
+            }
+        }
         return peaks;
     }
 
-    /** Of how much of a window something is known, by the resource of which least is; 0 if nothing is. */
-    double known(long from, long minute) {
-        return resources.values().stream()
-                .filter(ResourceDemand::isKnown)
-                .mapToDouble(demand -> demand.known(from, minute))
-                .min()
-                .orElse(0);
+    boolean isForecastReady() {
+        return isForecastReady;
     }
 
-    List<Usage> recent() {
+    @Nullable
+    LoadForecast forecast() {
+        return learner == null ? null : learner.forecast();
+    }
+
+    Optional<ForecastSnapshot> forecastSnapshot(long storedMinute) {
+        return learner == null ? Optional.empty() : learner.snapshotIfDue(storedMinute);
+    }
+
+    List<DemandPeak> learnedLoads() {
+        return learner == null ? List.of() : learner.journal();
+    }
+
+    @Nullable
+    String holdReason() {
+        return holdReason;
+    }
+
+    @Nullable
+    Long heldUntilMillis() {
+        return heldUntilMillis;
+    }
+
+    List<Usage> recentSamples() {
         var all = new ArrayList<Usage>();
-        resources.values().forEach(demand -> all.addAll(demand.recent()));
+        resources.forEach(demand -> all.addAll(demand.recent()));
         return all;
     }
 
     Map<ScalingResource, RecommenderState.Seen> seen() {
         var seen = new EnumMap<ScalingResource, RecommenderState.Seen>(ScalingResource.class);
-        resources.forEach((resource, demand) -> seen.put(resource, demand.seen()));
+        resources.forEach(demand -> seen.put(demand.resource(), demand.seen()));
         return seen;
     }
 
-    List<DemandPeak> shortages() {
-        return shortages.list();
-    }
-
-    List<DemandPeak> kills() {
-        return kills.list();
-    }
-
+    /** Restores a history that has not been advanced yet. */
     void restore(RecommenderState state) {
-        shortages.restore(state.shortages());
-        kills.restore(state.kills());
-        resources.forEach((resource, demand) -> {
-            RecommenderState.Seen seen = state.seen().get(resource);
+        holdReason = state.held();
+        heldUntilMillis = state.heldUntilMillis();
+        for (ResourceDemand demand : resources) {
+            RecommenderState.Seen seen = state.seen().get(demand.resource());
             if (seen != null) {
                 demand.restore(seen, state.recent());
             }
-        });
+        }
+        RecommenderState.Learned learned = state.learned();
+        if (learner != null && learned != null) {
+            learner.replay(learned.loads());
+        }
     }
 }

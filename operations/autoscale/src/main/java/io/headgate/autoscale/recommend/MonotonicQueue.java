@@ -17,10 +17,10 @@ public final class MonotonicQueue {
     /** 1 for the greatest, -1 for the least. */
     private final int sign;
 
-    private long[] minutes = new long[8];
+    private long[] minutes = new long[2];
 
     /** Times the sign, so that they fall. */
-    private double[] values = new double[8];
+    private double[] values = new double[2];
 
     /** The oldest that is kept. */
     private int first;
@@ -65,6 +65,10 @@ public final class MonotonicQueue {
         end = kept;
     }
 
+    boolean isEmpty() {
+        return first == end;
+    }
+
     public void forgetBefore(long minute) {
         while (first < end && minutes[first] < minute) {
             first++;
@@ -73,6 +77,9 @@ public final class MonotonicQueue {
 
     /** Where the one since this minute is; -1 if there is none. */
     public int since(long minute) {
+        if (first < end && minutes[first] >= minute) {
+            return first;
+        }
         int low = first;
         int high = end;
         while (low < high) {

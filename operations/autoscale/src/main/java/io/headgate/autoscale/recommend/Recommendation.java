@@ -9,14 +9,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The size that the {@link Recommender} proposes for a target, with the reasons.
  *
- * @param size that it should have
- * @param before that it has
- * @param cause what decided
- * @param small what the small window asks for; null if it has nothing to say
- * @param large likewise
- * @param row of the merge table; null unless the windows decided
- * @param isRising whether the small window's recommendation rises
- * @param limits what kept the size from being another, in the order in which it did
+ * @param size the size that the target should have
+ * @param before the size that it has
+ * @param cause what determined the size
+ * @param small the small window's proposal; null unless the windows decided and it has data
+ * @param large the large window's proposal; null unless the windows decided
+ * @param row the row of the merge table; null unless the windows decided
+ * @param isRising whether the small window's proposal is rising
+ * @param limits the rules that changed the proposed size, in the order in which they applied
+ * @param forecast the forecast's reason, or that it is not ready; null if the forecast was not consulted
  */
 public record Recommendation(
         double size,
@@ -26,11 +27,12 @@ public record Recommendation(
         @Nullable WindowProposal large,
         @Nullable WindowMergeRule row,
         boolean isRising,
-        List<Limit> limits) {
-    /** What decides about a size. */
+        List<Limit> limits,
+        @Nullable String forecast) {
+    /** The rule that determined a size. */
     public enum Cause {
         WINDOWS("based on peak usage"),
-        /** Nothing is known of the load. */
+        FORECAST("based on the forecast"),
         NOTHING_KNOWN("no load data"),
         SHORTAGE("requests exceeded capacity"),
         KILL("a replica ran out of memory"),
@@ -44,7 +46,7 @@ public record Recommendation(
         }
     }
 
-    /** What may keep a size from being what was asked for. */
+    /** A rule that can change a proposed size. */
     public enum Limit {
         TOO_LITTLE_KNOWN("no scale-down: too little data in the small window"),
         COOL_DOWN("no scale-down during the cool-down"),
@@ -61,12 +63,12 @@ public record Recommendation(
     }
 
     /**
-     * What a window asks for.
+     * The proposal of one window.
      *
-     * @param size to have; the current one if that fits
-     * @param need the size by the peak alone, as if there were none yet
-     * @param resource that asks for most
-     * @param peak its greatest use
+     * @param size the proposed size; the current one if its utilisation is between the watermarks
+     * @param need the size for the peak alone, regardless of the current size
+     * @param resource the resource that needs the largest size
+     * @param peak that resource's peak
      */
     public record WindowProposal(double size, double need, ScalingResource resource, DemandPeak peak) {
         @Override
@@ -85,22 +87,21 @@ public record Recommendation(
         limits = List.copyOf(limits);
     }
 
-    /** One that the windows have not decided about. */
-    static Recommendation of(Cause cause, double size, double before, List<Limit> limits) {
-        return new Recommendation(size, before, cause, null, null, null, /* isRising= */ false, limits);
+    /** Creates a recommendation without the windows' proposals. */
+    static Recommendation of(Cause cause, double size, double before, List<Limit> limits, @Nullable String forecast) {
+        return new Recommendation(size, before, cause, null, null, null, /* isRising= */ false, limits, forecast);
     }
 
-    /** The same, with what the windows asked for. */
-    Recommendation by(
-            WindowProposal largeWish, @Nullable WindowProposal smallWish, WindowMergeRule itsRow, boolean rising) {
-        return new Recommendation(size, before, cause, smallWish, largeWish, itsRow, rising, limits);
+    Recommendation withWindows(
+            @Nullable WindowProposal ofLarge, @Nullable WindowProposal ofSmall, WindowMergeRule rule, boolean rising) {
+        return new Recommendation(size, before, cause, ofSmall, ofLarge, rule, rising, limits, forecast);
     }
 
     public boolean isChange() {
         return size != before;
     }
 
-    /** One line for people: {@code 100 to 151, based on peak usage: ...}. */
+    /** Returns the reason as one line: {@code 100 to 151, based on peak usage: ...}. */
     public String why() {
         var parts = new ArrayList<String>();
         if (large != null) {
@@ -111,6 +112,9 @@ public record Recommendation(
         }
         if (row != null) {
             parts.add("rule " + row.name().toLowerCase(Locale.ROOT).replace('_', '/'));
+        }
+        if (forecast != null) {
+            parts.add(forecast);
         }
         limits.forEach(limit -> parts.add(limit.words));
         return (isChange() ? shown(before) + " to " + shown(size) : "stays at " + shown(size)) + ", " + cause.words

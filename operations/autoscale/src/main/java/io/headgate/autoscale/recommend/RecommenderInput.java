@@ -58,7 +58,7 @@ public sealed interface RecommenderInput {
     /** A person wants this size until then, within the target's bounds. */
     record Manual(double size, long untilMillis) implements Trigger {
         public Manual {
-            Recommender.checkSize(size);
+            SizeDecider.checkSize(size);
         }
     }
 

@@ -1,32 +1,72 @@
 package io.headgate.autoscale.recommend;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tuning of a {@link Recommender}: window lengths, utilization watermarks, memory headroom and the pace of changes.
  *
- * @param windows how far it looks back
+ * @param windows the lengths of the windows
  * @param load watermarks of {@link ScalingResource#CPU} and {@link ScalingResource#REQUESTS}
  * @param memory headroom of {@link ScalingResource#MEMORY}
  * @param pace how often and how far sizes change
+ * @param forecast the tuning of the forecast policy; null if the two windows decide alone
  */
-public record RecommenderSettings(Windows windows, Watermarks load, Headroom memory, Pace pace) {
+public record RecommenderSettings(
+        Windows windows,
+        Watermarks load,
+        Headroom memory,
+        Pace pace,
+        @Nullable Forecast forecast) {
     public static final RecommenderSettings DEFAULT = new RecommenderSettings(
             new Windows(Duration.ofHours(3), Duration.ofHours(30), Duration.ofMinutes(10), Duration.ofMinutes(5)),
             new Watermarks(0.375, 0.75),
             new Headroom(1.25, 1.5),
             new Pace(Duration.ofMinutes(5), Duration.ofMinutes(5), Double.POSITIVE_INFINITY));
 
-    /** The same with other windows. */
+    /** Creates settings for the two windows alone. */
+    public RecommenderSettings(Windows windows, Watermarks load, Headroom memory, Pace pace) {
+        this(windows, load, memory, pace, /* forecast= */ null);
+    }
+
+    /** Returns these settings with other windows. */
     public RecommenderSettings with(Duration small, Duration large) {
         return new RecommenderSettings(
-                new Windows(small, large, windows.median(), windows.lateness()), load, memory, pace);
+                new Windows(small, large, windows.median(), windows.lateness()), load, memory, pace, forecast);
+    }
+
+    /** Returns these settings with other watermarks for CPU and requests. */
+    public RecommenderSettings with(Watermarks watermarks) {
+        return new RecommenderSettings(windows, watermarks, memory, pace, forecast);
+    }
+
+    /** Returns these settings with the forecast policy, and its default of one evaluation per minute. */
+    public RecommenderSettings with(Forecast policy) {
+        var everyMinute = new Pace(Duration.ofMinutes(1), pace.coolDown(), pace.greatestStep());
+        return new RecommenderSettings(windows, load, memory, everyMinute, policy);
     }
 
     /**
-     * Whole minutes, all of them.
+     * The tuning of the forecast policy.
      *
-     * @param small says when less is enough
+     * @param lossBudget the fraction of the load that may find no capacity, from 0.00001 to 0.1
+     * @param startUp the time from a decision until new capacity serves; rounded up to whole minutes
+     */
+    public record Forecast(double lossBudget, Duration startUp) {
+        public static final Duration LONGEST_START_UP = Duration.ofHours(6);
+
+        public Forecast {
+            if (!(lossBudget >= 0.00001 && lossBudget <= 0.1)) {
+                throw new IllegalArgumentException("loss budget: " + 100 * lossBudget + "% (expected: 0.001% to 10%)");
+            }
+            check("start-up time", startUp, Duration.ZERO, LONGEST_START_UP);
+        }
+    }
+
+    /**
+     * The lengths of the windows, each rounded up to whole minutes.
+     *
+     * @param small decides when to scale down
      * @param large longer than a day, so that yesterday's peak is still seen when today's load begins to rise
      * @param median over which a replica's usage is smoothed
      * @param lateness how much later than others a sample may arrive and still count
@@ -47,7 +87,7 @@ public record RecommenderSettings(Windows windows, Watermarks load, Headroom mem
      * Memory for each byte in use.
      *
      * @param normal more than 1
-     * @param afterKill as long as the large window remembers that somebody ran out of it; at least {@code normal}
+     * @param afterKill while the large window contains an out-of-memory kill; at least {@code normal}
      */
     public record Headroom(double normal, double afterKill) {
         public Headroom {
@@ -67,9 +107,9 @@ public record RecommenderSettings(Windows windows, Watermarks load, Headroom mem
     /**
      * How often and how far sizes change.
      *
-     * @param evaluation how long from one look at the windows to the next; triggers do not wait for it
-     * @param coolDown after a change, how long nothing gets smaller and refusals ask for no further step: new capacity
-     *     needs that long until it helps
+     * @param evaluation the interval between evaluations; triggers do not wait for it
+     * @param coolDown the time after a change without a scale-down, and without a further step for rejected
+     *     requests: new capacity needs that long to help
      * @param greatestStep the factor by which one change may enlarge or shrink; more than 1, or infinity
      */
     public record Pace(Duration evaluation, Duration coolDown, double greatestStep) {

@@ -33,7 +33,16 @@ final class ResourceDemand {
     private final MonotonicQueue peaks = MonotonicQueue.greatest();
     private final SampleCoverage presence;
 
+    /** The minutes that a replica's ring must hold: those of the median, and the open ones. */
     private final int ringLength;
+
+    /** The length of the rings' arrays minus 1. The length is a power of two, which spares a division per sample. */
+    private final int ringMask;
+
+    /** A ring of the smoothed demand of the open minutes, valid up to {@link #smoothedUntil}. */
+    private final double[] smoothedCache;
+
+    private long smoothedUntil = Long.MIN_VALUE;
 
     /** The last minute whose peak is settled; grows. */
     private long closed = Long.MIN_VALUE;
@@ -47,30 +56,43 @@ final class ResourceDemand {
         presence = new SampleCoverage(window);
         sorted = new double[median];
         ringLength = median + Minutes.in(windows.lateness()) + 2;
+        ringMask = 2 * Integer.highestOneBit(ringLength - 1) - 1;
+        smoothedCache = emptyRing();
     }
 
-    /** A sample that is too late, or of a minute to come, is left out. */
+    ScalingResource resource() {
+        return resource;
+    }
+
+    long firstOpen() {
+        return closed + 1;
+    }
+
+    /** Returns the last minute for which samples are accepted. */
+    long lastOpen() {
+        return closed + ringLength - median;
+    }
+
+    /** Adds a sample, unless it is too late or in the future. */
     void add(Usage usage) {
-        add(usage.replica(), usage.amount(), Minutes.at(usage.atMillis()));
-    }
-
-    void add(String replica, double amount, long minute) {
-        if (minute <= closed || minute > closed + ringLength - median) {
+        long minute = Minutes.at(usage.atMillis());
+        if (minute <= closed || minute > lastOpen()) {
             return;
         }
-        double[] ring = replicas.computeIfAbsent(replica, _ -> emptyRing());
+        double[] ring = replicas.computeIfAbsent(usage.replica(), _ -> emptyRing());
         int index = index(minute);
-        ring[index] = ring[index] >= amount ? ring[index] : amount;
+        ring[index] = ring[index] >= usage.amount() ? ring[index] : usage.amount();
+        smoothedUntil = Math.min(smoothedUntil, minute - 1);
     }
 
     private double[] emptyRing() {
-        double[] ring = new double[ringLength];
+        double[] ring = new double[ringMask + 1];
         Arrays.fill(ring, Double.NaN);
         return ring;
     }
 
     private int index(long minute) {
-        return (int) Math.floorMod(minute, (long) ringLength);
+        return (int) minute & ringMask;
     }
 
     /** Settles the minutes up to this one. To be called before samples of later ones are added. */
@@ -81,8 +103,8 @@ final class ResourceDemand {
         }
         long last = Math.min(until, closed + ringLength);
         while (closed < last) {
+            double smoothed = smoothed(closed + 1);
             closed++;
-            double smoothed = smoothed(closed);
             if (smoothed >= 0) {
                 peaks.add(closed, smoothed);
                 presence.add(closed);
@@ -158,8 +180,20 @@ final class ResourceDemand {
         return most;
     }
 
-    /** NaN if nothing is known of the minutes of its median. */
+    /** Returns the smoothed demand of a minute that is not settled; NaN if no minute of its median has data. */
     private double smoothed(long minute) {
+        if (minute > lastOpen()) {
+            return median(minute);
+        }
+        smoothedUntil = Math.max(smoothedUntil, closed);
+        while (smoothedUntil < minute) {
+            smoothedUntil++;
+            smoothedCache[index(smoothedUntil)] = median(smoothedUntil);
+        }
+        return smoothedCache[index(minute)];
+    }
+
+    private double median(long minute) {
         if (isShared) {
             int known = 0;
             for (long each = minute - median + 1; each <= minute; each++) {
@@ -228,8 +262,8 @@ final class ResourceDemand {
         }
     }
 
-    /** Of all replicas in one minute, not smoothed; NaN if nothing is known. */
-    private double raw(long minute) {
+    /** Returns the unsmoothed demand of all replicas in a minute that is still in the rings; NaN without data. */
+    double raw(long minute) {
         int index = index(minute);
         double all = Double.NaN;
         for (double[] ring : replicas.values()) {

@@ -7,14 +7,14 @@ import java.util.List;
  * A bitmap of the minutes of a window that have samples. It distinguishes missing data from zero usage. Confined to its
  * owner.
  */
-public final class SampleCoverage {
+final class SampleCoverage {
     private final long[] words;
 
     /** The last minute that was told; those after it are not known. */
     private long last = Long.MIN_VALUE;
 
     /** @param window in minutes */
-    public SampleCoverage(int window) {
+    SampleCoverage(int window) {
         words = new long[window / Long.SIZE + 2];
     }
 
@@ -23,7 +23,7 @@ public final class SampleCoverage {
      *
      * @param minute later than that of the call before
      */
-    public void add(long minute) {
+    void add(long minute) {
         long word = Math.floorDiv(minute, Long.SIZE);
         long before = last == Long.MIN_VALUE ? word - words.length : Math.floorDiv(last, Long.SIZE);
         for (long empty = Math.max(before + 1, word - words.length + 1); empty <= word; empty++) {
@@ -38,7 +38,7 @@ public final class SampleCoverage {
     }
 
     /** How many of these minutes are known; the first is within the window. */
-    public int count(long from, long to) {
+    int count(long from, long to) {
         long end = Math.min(to, last);
         int count = 0;
         for (long word = Math.floorDiv(from, Long.SIZE); word * Long.SIZE <= end; word++) {

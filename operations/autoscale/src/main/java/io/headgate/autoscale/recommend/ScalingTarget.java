@@ -45,13 +45,14 @@ public record ScalingTarget(
         }
     }
 
-    /** Whether the size is within the bounds, with this much in reserve. */
-    boolean allows(double size, double reserved) {
-        return size >= Math.min(most, Math.max(least, reserved)) && size <= most;
-    }
-
-    /** The size that there is for these units, within the bounds, and no smaller than what is reserved. */
-    double fit(double units, double reserved) {
+    /**
+     * Returns the allowed size for these units: rounded up, within the bounds, and at least the reserve. The current
+     * size is not rounded if it is within the bounds.
+     */
+    double fit(double units, double current, double reserved) {
+        if (units == current && current <= most && (current == most || (current >= least && current >= reserved))) {
+            return current;
+        }
         double next = sizes.atLeast(Math.min(most, Math.max(units, Math.max(least, reserved))));
         return next > most ? sizes.atMost(most) : next;
     }

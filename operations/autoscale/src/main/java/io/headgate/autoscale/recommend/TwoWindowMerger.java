@@ -16,14 +16,14 @@ import java.util.List;
  *
  * <p>Confined to its owner.
  */
-public final class TwoWindowMerger {
+final class TwoWindowMerger {
     /** In minutes. */
     private final int memory;
 
     private final MonotonicQueue lows = MonotonicQueue.least();
 
     /** @param window the length of the small one, in minutes */
-    public TwoWindowMerger(int window) {
+    TwoWindowMerger(int window) {
         memory = 2 * window;
     }
 
@@ -32,7 +32,7 @@ public final class TwoWindowMerger {
      *
      * @param need the size by usage alone, whatever the target has: between the watermarks it moves as well
      */
-    public boolean isRising(double need, long minute) {
+    boolean isRising(double need, long minute) {
         lows.forgetBefore(minute - memory);
         int least = lows.since(minute - memory);
         boolean isRising = least >= 0 && need > lows.value(least);
@@ -41,7 +41,7 @@ public final class TwoWindowMerger {
     }
 
     /** The size that the row picks. */
-    public static double pick(WindowMergeRule row, boolean isRising, double large, double small, double size) {
+    static double pick(WindowMergeRule row, boolean isRising, double large, double small, double size) {
         return switch (row.pick()) {
             case LARGE -> large;
             case SMALL -> small;

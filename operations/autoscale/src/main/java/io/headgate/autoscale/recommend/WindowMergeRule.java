@@ -23,7 +23,7 @@ public enum WindowMergeRule {
     DOWN_DOWN(Pick.SMALL);
 
     /** Whose recommendation is taken. */
-    public enum Pick {
+    enum Pick {
         LARGE,
         SMALL,
         /** The large window's while the small one's rises, as before a daily peak; otherwise the small one's. */
@@ -40,7 +40,7 @@ public enum WindowMergeRule {
         this.pick = pick;
     }
 
-    public Pick pick() {
+    Pick pick() {
         return pick;
     }
 
@@ -49,7 +49,7 @@ public enum WindowMergeRule {
      *
      * @param large its recommendation, {@code small} likewise, both compared with the current size
      */
-    public static WindowMergeRule of(double large, double small, double size) {
+    static WindowMergeRule of(double large, double small, double size) {
         return ROWS[3 * column(large, size) + column(small, size)];
     }
 

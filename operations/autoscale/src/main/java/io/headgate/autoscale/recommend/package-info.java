@@ -17,14 +17,19 @@
  * <h2>The algorithm</h2>
  *
  * <ol>
- *   <li>{@code ResourceDemand} reduces the replicas' usage to one value per minute, smoothed by a median.
- *   <li>{@code DemandHistory} finds the peak of the small and of the large window, and {@code Watermarks} converts each
- *       peak to a size.
- *   <li>{@code WindowMergeRule} selects one of the two sizes; {@code TwoWindowMerger} determines whether the small
- *       window's size is rising.
- *   <li>{@code Recommender} applies the bounds, the failover reserve, the pace limits and manual overrides. Rejected
+ *   <li>{@code DemandHistory} holds what is the same for all settings. {@code ResourceDemand} reduces the replicas'
+ *       usage to one value per minute, {@code DemandWindow} finds the peaks after a median has smoothed them, and
+ *       {@code ForecastLearner} gives the unsmoothed values to the forecast.
+ *   <li>A policy proposes a size. {@code TwoWindowPolicy} converts the peak of each window to a size by
+ *       {@code Watermarks}, and selects one by {@code WindowMergeRule}. If the settings have a forecast and it has
+ *       enough history, the package {@code forecast} proposes the size for CPU and requests instead, and the windows
+ *       only size for memory.
+ *   <li>{@code SizeDecider} applies the bounds, the failover reserve, the pace limits and manual overrides. Rejected
  *       requests and out-of-memory kills take effect without waiting for the next evaluation.
  * </ol>
+ *
+ * <p>A {@code Recommender} is one history and one decider. A backtest shares one history among a decider per setting,
+ * and so measures the code that runs live.
  *
  * <h2>The caller's duties</h2>
  *
@@ -32,7 +37,7 @@
  *   <li>Report usage in absolute units, never as a fraction of capacity.
  *   <li>Send {@code RecommenderInput.Resized} when the target has reached a size, not when the size was requested.
  *   <li>Store {@code Recommender.state()} periodically. Without it, the large window takes a day to fill after a
- *       restart.
+ *       restart. Store {@code Recommender.forecastSnapshot} with it whenever there is one.
  * </ul>
  */
 @NullMarked

@@ -7,32 +7,41 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.headgate.autoscale.backtest.BacktestReport.Outcome;
-import io.headgate.autoscale.recommend.AllowedSizes;
+import io.headgate.autoscale.control.ConfiguredSettings;
 import io.headgate.autoscale.recommend.Minutes;
 import io.headgate.autoscale.recommend.MonotonicQueue;
 import io.headgate.autoscale.recommend.Recommendation;
 import io.headgate.autoscale.recommend.Recommender;
 import io.headgate.autoscale.recommend.RecommenderInput;
 import io.headgate.autoscale.recommend.RecommenderSettings;
+import io.headgate.autoscale.recommend.RequestCounts;
 import io.headgate.autoscale.recommend.ScalingResource;
-import io.headgate.autoscale.recommend.ScalingTarget;
-import io.headgate.autoscale.recommend.Watermarks;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntToDoubleFunction;
-import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BacktestTest {
     private static final int DAY = 24 * 60;
+
+    private static final BacktestOptions OTHER_WINDOWS = new BacktestOptions(
+            RecommenderSettings.DEFAULT.with(Duration.ofHours(2), Duration.ofHours(10)),
+            Duration.ofSeconds(90),
+            Duration.ofHours(30),
+            null,
+            0.001);
 
     @TempDir
     private Path folder;
@@ -115,75 +124,141 @@ final class BacktestTest {
                 .endsWith("</html>\n");
     }
 
-    /** What is measured is what runs. */
-    @HegelTest(testCases = 40)
-    void theBacktestChoosesAsTheRecommenderDoes(TestCase tc) {
-        List<Integer> quarters =
-                tc.draw(lists(integers(-9, 160)).minSize(1).maxSize(60), "quarters used in each half hour");
-        int setting = tc.draw(integers(0, 14), "setting");
-        int together = tc.draw(integers(1, 90), "minutes replayed at once");
-        RecommenderSettings base = RecommenderSettings.DEFAULT.with(Duration.ofHours(2), Duration.ofHours(10));
-        var watermarks = new Watermarks((6 + setting) / 40.0, (6 + setting) / 20.0);
-        var settings = new RecommenderSettings(base.windows(), watermarks, base.memory(), base.pace());
-        var target = new ScalingTarget(
-                "",
-                ScalingTarget.Shape.REPLICA_SIZE,
-                Map.of(ScalingResource.REQUESTS, 1.0),
-                new AllowedSizes.Steps(1),
-                1,
-                1_000_000);
-        var recommender = new Recommender(target, settings, 1);
-        var replay = new Replay(settings);
+    @Test
+    void aPolicyThatMissesTheBudgetIsListedWithItsLeastLoss() throws IOException {
+        BacktestReport report = replay(BacktestOptions.DEFAULT, 3, minute -> minute % 200 == 0 ? 1_000 : 10);
 
-        double size = 1;
-        var difference = new ArrayList<String>();
-        double[] loads = quarters.stream()
-                .flatMapToDouble(each -> DoubleStream.generate(() -> each < 0 ? Double.NaN : each / 4.0)
-                        .limit(30))
-                .toArray();
-        for (int minute = 0; minute < loads.length; minute++) {
-            long now = minute * Minutes.MILLIS;
-            if (loads[minute] >= 0) {
-                recommender.step(new RecommenderInput.Usage("", ScalingResource.REQUESTS, loads[minute], now), now);
-            }
-            if (minute % Minutes.in(settings.pace().evaluation()) == 0) {
-                size = recommender
-                        .step(new RecommenderInput.Tick(), now)
-                        .map(Recommendation::size)
-                        .orElse(size);
-                recommender.step(new RecommenderInput.Resized(size), now);
-            }
-            if ((minute + 1) % together == 0) {
-                double replayed = replay.size(minute + 1 - together, loads, together, setting);
-                if (size != replayed) {
-                    difference.add(minute + ": " + size + " and " + replayed);
-                }
-            }
-        }
-        assertThat(difference).isEmpty();
+        assertThat(report.best())
+                .extracting(Outcome::way)
+                .containsExactly(
+                        "forecast", "two windows", "one window", "long window", "HPA", "VPA", "Autopilot", "static");
+        Outcome hpa = of(report.best(), PolicyKind.HPA);
+        assertThat(hpa.withinBudget()).isFalse();
+        assertThat(report.all())
+                .filteredOn(outcome -> outcome.way().equals("HPA"))
+                .allSatisfy(outcome -> assertThat(outcome.lostPercent()).isGreaterThanOrEqualTo(hpa.lostPercent()));
+        Outcome fixed = of(report.best(), PolicyKind.STATIC);
+        assertThat(fixed.withinBudget()).isTrue();
+        assertThat(fixed.capacity()).isCloseTo(1_000, within(1e-6));
     }
 
-    /** The two windows alone. */
-    private static final class Replay {
-        private final WindowPeaks peaks;
-        private final SimulatedPolicy rival;
-        private final PolicyRun[] runs;
+    /** The median hides a burst of three minutes from the windows, but not from the trigger. */
+    @Test
+    void aShortageScalesUpWithoutWaitingForTheMedian() throws IOException {
+        var options =
+                new BacktestOptions(RecommenderSettings.DEFAULT, Duration.ofMinutes(1), Duration.ofHours(30), 1.0, 0.5);
+        BacktestReport report = replay(options, 2, minute -> minute >= 2_001 && minute < 2_004 ? 100 : 10);
 
-        Replay(RecommenderSettings settings) {
-            peaks = new WindowPeaks(settings);
-            rival = PolicyKind.TWO_WINDOWS.rival(peaks, settings, /* judgedFrom= */ 0);
-            runs = rival.settings().stream().map(_ -> new PolicyRun(0, 0)).toArray(PolicyRun[]::new);
+        assertThat(of(report.all(), PolicyKind.TWO_WINDOWS).shortPercent() / 100 * 18 * 60)
+                .isCloseTo(1, within(0.01));
+    }
+
+    @Test
+    void theConfigurationIsThatOfTheCheapestOwnSettingWithinTheBudget() throws IOException {
+        BacktestReport report = replay(OTHER_WINDOWS, 3, minute -> 20 + 10 * Math.sin(2 * Math.PI * minute / DAY));
+
+        Outcome cheapest = report.all().stream()
+                .filter(outcome -> outcome.withinBudget()
+                        && Set.of("forecast", "two windows").contains(outcome.way()))
+                .min(Comparator.comparingDouble(Outcome::cost))
+                .orElseThrow();
+        RecommenderSettings configured = ConfiguredSettings.of(report.configuration());
+        assertThat(SettingsGrid.name(configured)).isEqualTo(cheapest.setting());
+        assertThat(configured).isIn(settings(OTHER_WINDOWS, PolicyKind.FORECAST, PolicyKind.TWO_WINDOWS));
+    }
+
+    @Test
+    void theBlockOfEverySettingConfiguresExactlyThatSetting() {
+        for (BacktestOptions options : List.of(BacktestOptions.DEFAULT, OTHER_WINDOWS)) {
+            assertThat(settings(options, PolicyKind.FORECAST, PolicyKind.TWO_WINDOWS))
+                    .allSatisfy(settings -> assertThat(ConfiguredSettings.of(ConfigurationBlock.of(settings)))
+                            .isEqualTo(settings));
+        }
+    }
+
+    private static List<RecommenderSettings> settings(BacktestOptions options, PolicyKind... policies) {
+        return Stream.of(policies)
+                .flatMap(policy -> SettingsGrid.of(policy, options).stream())
+                .toList();
+    }
+
+    /** Sharing one history among all settings does not change what any of them decides. */
+    @HegelTest(testCases = 12)
+    void theBacktestChoosesAsARecommenderOfItsOwnDoes(TestCase tc) {
+        List<Integer> quarters =
+                tc.draw(lists(integers(-9, 160)).minSize(1).maxSize(60), "quarters used in each half hour");
+        int startUp = tc.draw(integers(1, 7), "start-up minutes");
+        int index = tc.draw(integers(0, 17), "setting");
+        var options = new BacktestOptions(
+                OTHER_WINDOWS.settings(), Duration.ofMinutes(startUp), Duration.ofHours(1), 1.0, 0.001);
+        double[] loads = new double[3 * DAY];
+        Arrays.setAll(loads, minute -> {
+            int used = quarters.get(minute / 30 % quarters.size());
+            return used < 0 ? Double.NaN : used / 4.0;
+        });
+        var replay = new RecommenderReplay(options);
+        var runs = new LinkedHashMap<LiveLoop, PolicyRun>();
+        for (PolicyKind policy : PolicyKind.values()) {
+            SettingsGrid.of(policy, options).stream().skip(index).findFirst().ifPresent(settings -> {
+                var run = new PolicyRun(startUp, 0);
+                replay.add(settings, run);
+                runs.put(new LiveLoop(settings, startUp), run);
+            });
         }
 
-        /** What a setting has ordered at the end of these minutes, which follow those of the call before. */
-        double size(int first, double[] loads, int count, int setting) {
-            DemandChunk chunk = DemandChunk.of(first, loads, first, first + count, 1, MonotonicQueue.greatest());
-            peaks.read(chunk);
-            rival.play(chunk, runs);
-            for (PolicyRun run : runs) {
-                run.count(chunk, chunk.end());
+        for (int minute = 0; minute < loads.length; minute++) {
+            DemandChunk chunk = DemandChunk.of(minute, loads, minute, minute + 1, 1, MonotonicQueue.greatest());
+            replay.play(chunk);
+            for (Map.Entry<LiveLoop, PolicyRun> each : runs.entrySet()) {
+                each.getValue().count(chunk, chunk.end());
+                assertThat(each.getValue().size()).isEqualTo(each.getKey().step(minute, loads[minute]));
             }
-            return runs[setting].size();
+        }
+        assertThat(runs).hasSize(4);
+    }
+
+    /** Drives a {@link Recommender} as the scaling controller does. */
+    private static final class LiveLoop {
+        /** So many admitted requests that the rejected one adds nothing to the measured load. */
+        private static final RequestCounts ONE_REJECTED = new RequestCounts(1L << 50, 1, 0, 0);
+
+        private final Recommender recommender;
+        private final int startUp;
+        private double ordered = 1;
+        private int readyMinute;
+
+        LiveLoop(RecommenderSettings settings, int startUp) {
+            recommender = new Recommender(RecommenderReplay.TARGET, settings, 1);
+            this.startUp = startUp;
+        }
+
+        /** Returns the size that is ordered at the end of the minute. */
+        double step(int minute, double load) {
+            long now = minute * Minutes.MILLIS;
+            if (minute >= readyMinute) {
+                recommender.step(new RecommenderInput.Resized(ordered), now);
+            }
+            if (load >= 0) {
+                recommender.step(new RecommenderInput.Usage("", ScalingResource.REQUESTS, load, now), now);
+            }
+            if (minute >= readyMinute && load > ordered) {
+                follow(new RecommenderInput.Shortage(ONE_REJECTED), minute);
+            }
+            follow(new RecommenderInput.Tick(), minute);
+            return ordered;
+        }
+
+        private void follow(RecommenderInput trigger, int minute) {
+            long now = minute * Minutes.MILLIS;
+            double size =
+                    recommender.step(trigger, now).map(Recommendation::size).orElse(ordered);
+            if (size > ordered) {
+                ordered = size;
+                readyMinute = minute + startUp;
+            } else if (minute >= readyMinute) {
+                ordered = size;
+                recommender.step(new RecommenderInput.Resized(size), now);
+            }
         }
     }
 }

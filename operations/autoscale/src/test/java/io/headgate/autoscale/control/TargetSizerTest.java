@@ -89,6 +89,51 @@ class TargetSizerTest {
     }
 
     @Test
+    void aForecastDoesNotKeepAPoolAwakeAndSetsTheSizeAtWhichItWakes() {
+        ScalingPlan plan = ScalingPlans.of("min-replicas: 0, max-replicas: 20, replica: { requests: 10 },"
+                + " policy: forecast, actuator: { local: { command: [serve] } }");
+        var told = new Told(plan, 1);
+        RequiredSize busy = told.next(50, 3 * 24 * 60);
+        assertThat(busy.why()).contains("based on the forecast");
+
+        long idleSince = told.nowMillis;
+        long now = idleSince + 11 * MINUTE;
+        told.demand.hear(told.order, reportWithLastRequestAt(idleSince), Set.of("n1"), now);
+        assertThat(told.demand.need(told.order, 0, now).size()).isZero();
+
+        ScalingDecision asleep = ScalingDecision.first(0, plan, now);
+        told.demand.hear(asleep, reportWithLastRequestAt(now + 1), Set.of("n1"), now + 1);
+        assertThat(told.demand.need(asleep, 0, now + 1).size()).isBetween(5, busy.size());
+    }
+
+    private static Map<String, NodeLoad> reportWithLastRequestAt(long millis) {
+        return Map.of("n1", new NodeLoad(1, Map.of("api", new PoolLoad(0, List.of(), 0, millis, 0, 0, 0, 0))));
+    }
+
+    @Test
+    void afterAPartialScaleUpTheRestIsStillRequired() {
+        var told = new Told(requests("actuator: { exec: { command: [resize] } }"), 4);
+        assertThat(told.next(39).size()).isEqualTo(8);
+
+        ScalingDecision partial = ScalingDecision.first(6, told.plan, told.nowMillis);
+        told.demand.hear(partial, Map.of(), Set.of("n1"), told.nowMillis);
+
+        assertThat(told.demand.need(partial, 0, told.nowMillis).size()).isEqualTo(8);
+    }
+
+    @Test
+    void theRuleThatKeepsTheSizeFromFollowingTheLoadIsNamed() {
+        ScalingPlan plan = ScalingPlans.of("max-replicas: 20, replica: { requests: 10 },"
+                + " behavior: { small-window: 5m, large-window: 5m, median: 1m, evaluate: 1s, cool-down: 1h }");
+        var told = new Told(plan, 4);
+        assertThat(told.next(20, 10).limit()).isNull();
+        assertThat(told.next(190, 3).limit()).isEqualTo(RequiredSize.Limit.MAXIMUM);
+        assertThat(told.next(20, 10).limit()).isEqualTo(RequiredSize.Limit.COOL_DOWN);
+        told.demand.want(new ManualOverride(9, told.nowMillis + 10 * MINUTE, "me"), told.nowMillis);
+        assertThat(told.next(20).limit()).isEqualTo(RequiredSize.Limit.OVERRIDE);
+    }
+
+    @Test
     void nobodyGetsSmallerWhoseNodesAreSilentAndPeopleAreTold() {
         var told = new Told(requests("actuator: { exec: { command: [resize] } }"), 10);
         told.next(53, 15);

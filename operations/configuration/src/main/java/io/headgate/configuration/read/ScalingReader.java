@@ -123,6 +123,9 @@ final class ScalingReader {
         for (String key : List.of("cpu", "memory")) {
             checkMeasured(section, key, actuator.measuresReplicas());
         }
+        if (policy == Policy.FORECAST && replica != null && replica.requests() == null && replica.cores() == null) {
+            section.conflict("policy", "forecast requires replica.requests or replica.cpu. Memory is not forecast.");
+        }
         checkResized(section, isResized, actuator);
         if (least > 0 || isResized) {
             section.conflict(

@@ -1,0 +1,335 @@
+package io.headgate.autoscale.recommend;
+
+import io.headgate.autoscale.forecast.CurrentSize;
+import io.headgate.autoscale.forecast.ForecastPolicy;
+import io.headgate.autoscale.forecast.ForecastProposal;
+import io.headgate.autoscale.forecast.LoadForecast;
+import io.headgate.autoscale.recommend.Recommendation.Cause;
+import io.headgate.autoscale.recommend.Recommendation.Limit;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the size of a target under one setting, from a {@link DemandHistory} that several deciders may share. It asks
+ * the policy for a size, and then applies holds, manual overrides, the cool-down, the failover reserve and the bounds.
+ *
+ * <p>The caller advances the history to the current minute before each decision. A decision returns only the size, and
+ * {@link #recommendation} builds the reasons on demand, because a backtest makes about 30 decisions for each minute of
+ * a trace. Confined to its owner.
+ */
+public final class SizeDecider {
+    /** The fraction of the small window that must have data for a scale-down: the peak may have been in the rest. */
+    private static final double MIN_COVERAGE = 0.8;
+
+    /** Limits the demand that the forecast infers from rejected requests, which retries inflate. */
+    private static final double MAX_ESTIMATE_FACTOR = 2;
+
+    /** Early enough for every cool-down to be over, and late enough not to overflow. */
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    private final DemandHistory history;
+    private final ScalingTarget target;
+    private final RecommenderSettings settings;
+    private final TwoWindowPolicy windows;
+    private final @Nullable ForecastPolicy forecastPolicy;
+    private final long evaluationMillis;
+    private final long coolDownMillis;
+
+    /** More than 0. */
+    private double size;
+
+    private long changedAtMillis = NEVER;
+    private long evaluatedAtMillis = NEVER;
+
+    /**
+     * Whether the last change was a scale-up for the load, which the forecast keeps for some hours. One for an
+     * override, the reserve, the minimum or memory may be undone as soon as its cause is gone.
+     */
+    private boolean wasRaisedForLoad;
+
+    /** The largest size that the load has asked for and the target has not reached yet; 0 for none. */
+    private double pendingForLoad;
+
+    /** The size that is needed if another site is lost; 0 for none. */
+    private double reserved;
+
+    private RecommenderInput.@Nullable Manual manual;
+
+    // The last decision.
+    private Cause cause = Cause.NOTHING_KNOWN;
+    private @Nullable Limit scaleDownBlock;
+    private double wanted;
+    private double decided;
+
+    /** The latest load that the forecast was asked about. */
+    private double forecastInput;
+
+    /**
+     * Creates a decider for the history's target.
+     *
+     * @param settings each of its windows must be one of the history's two, and a forecast needs a history that learns
+     *     one
+     * @param size the target's current size, more than 0
+     */
+    public SizeDecider(DemandHistory history, RecommenderSettings settings, double size) {
+        this.history = history;
+        this.settings = settings;
+        this.size = checkSize(size);
+        target = history.target();
+        windows = new TwoWindowPolicy(history, settings);
+        RecommenderSettings.Forecast forecast = settings.forecast();
+        forecastPolicy = forecast == null ? null : new ForecastPolicy(forecast.lossBudget());
+        evaluationMillis = settings.pace().evaluation().toMillis();
+        coolDownMillis = settings.pace().coolDown().toMillis();
+    }
+
+    /** @throws IllegalArgumentException if no target can have this size */
+    static double checkSize(double size) {
+        if (!(size > 0) || Double.isInfinite(size)) {
+            throw new IllegalArgumentException("size: " + size + " (expected: more than 0)");
+        }
+        return size;
+    }
+
+    /** Returns the size that was last reported. */
+    public double size() {
+        return size;
+    }
+
+    /** Records that the target has reached a size. */
+    public void resized(double next, long nowMillis) {
+        if (next != size) {
+            wasRaisedForLoad = checkSize(next) > size && next <= pendingForLoad;
+            pendingForLoad = wasRaisedForLoad && next < pendingForLoad ? pendingForLoad : 0;
+            size = next;
+            changedAtMillis = nowMillis;
+        }
+    }
+
+    void reserve(double floor) {
+        reserved = floor;
+    }
+
+    /** Sets or, with null, ends the manual override, and evaluates. */
+    void override(RecommenderInput.@Nullable Manual next, long nowMillis) {
+        manual = next;
+        evaluate(nowMillis);
+    }
+
+    /** Returns whether the next periodic evaluation is due. */
+    public boolean isDue(long nowMillis) {
+        return hasPassed(evaluationMillis, evaluatedAtMillis, nowMillis);
+    }
+
+    private boolean isCoolingDown(long nowMillis) {
+        return !hasPassed(coolDownMillis, changedAtMillis, nowMillis);
+    }
+
+    /** Also true if the clock has been set back by that much, so that scaling does not wait for it to catch up. */
+    private static boolean hasPassed(long millis, long sinceMillis, long nowMillis) {
+        return Math.abs(nowMillis - sinceMillis) >= millis;
+    }
+
+    /** Runs a periodic evaluation, and returns the size that the target should have. */
+    public double evaluate(long nowMillis) {
+        evaluatedAtMillis = nowMillis;
+        if (isImposed(nowMillis)) {
+            return imposed();
+        }
+        if (!usesForecast()) {
+            double proposed = windows.propose(size, reserved);
+            return Double.isNaN(proposed)
+                    ? decide(Cause.NOTHING_KNOWN, size, null)
+                    : decideUnlessBlocked(Cause.WINDOWS, proposed, nowMillis);
+        }
+        double forLoad = forecast(history.latestLoad()).size();
+        double forMemory = windows.proposeForMemory(size, reserved);
+        return forMemory > forLoad
+                ? decideUnlessBlocked(Cause.WINDOWS, forMemory, nowMillis)
+                : decideUnlessBlocked(Cause.FORECAST, forLoad, nowMillis);
+    }
+
+    /**
+     * Reacts to requests that found no capacity, and returns the size that the target should have. The measured load
+     * takes effect at once. The demand of the rejected requests is an estimate, which retries inflate, so its effect is
+     * limited, and it is ignored until the last change can have helped.
+     *
+     * @param demand the estimated load including those requests, in units of size; infinite if it cannot be estimated
+     */
+    public double onShortage(double demand, long nowMillis) {
+        if (isImposed(nowMillis)) {
+            return imposed();
+        }
+        double load = history.latestLoad();
+        boolean trustsEstimate = !isCoolingDown(nowMillis);
+        if (usesForecast()) {
+            double full = Math.max(load, size);
+            double estimate = Double.isInfinite(demand) ? full : Math.min(demand, MAX_ESTIMATE_FACTOR * full);
+            double proposed =
+                    forecast(trustsEstimate ? Math.max(load, estimate) : load).size();
+            return decide(Cause.SHORTAGE, Math.max(size, proposed), null);
+        }
+        double used = Math.max(size, fit(settings.load().wanted(load, size)));
+        boolean isStep = trustsEstimate && fit(settings.load().wanted(demand, size)) > used;
+        decide(Cause.SHORTAGE, isStep ? target.sizes().above(used) : used, null);
+        if (decided != size) {
+            windows.retainForLoad(decided);
+        }
+        return decided;
+    }
+
+    /** Reacts to a replica that ran out of memory. Where replicas share the load, one more relieves the others. */
+    void onKill(long nowMillis) {
+        if (isImposed(nowMillis)) {
+            imposed();
+        } else if (target.shape() == ScalingTarget.Shape.REPLICA_SIZE) {
+            windows.addKill(size);
+            decide(Cause.KILL, size * settings.memory().afterKill(), null);
+        } else if (decide(Cause.KILL, target.sizes().above(size), null) != size) {
+            // Under the forecast, only the windows' memory demand keeps the next evaluation from undoing the step.
+            if (usesForecast()) {
+                windows.addKill(decided / settings.memory().afterKill());
+            } else {
+                windows.retainForLoad(decided);
+            }
+        }
+    }
+
+    /** Returns whether a manual override or a hold determines the size. Drops an override that has expired. */
+    private boolean isImposed(long nowMillis) {
+        if (manual != null && nowMillis >= manual.untilMillis()) {
+            manual = null;
+        }
+        return manual != null || history.isHeld();
+    }
+
+    private double imposed() {
+        return manual == null ? decide(Cause.HOLD, size, null) : decide(Cause.MANUAL, manual.size(), null);
+    }
+
+    private boolean usesForecast() {
+        return forecastPolicy != null && history.isForecastReady();
+    }
+
+    private ForecastProposal forecast(double latestLoad) {
+        LoadForecast learned = history.forecast();
+        if (forecastPolicy == null || learned == null) {
+            throw new IllegalStateException("the policy has no forecast");
+        }
+        forecastInput = latestLoad;
+        var current = new CurrentSize(size, Minutes.at(changedAtMillis), wasRaisedForLoad);
+        return forecastPolicy.propose(learned, history.minute(), latestLoad, current);
+    }
+
+    private double decideUnlessBlocked(Cause by, double proposed, long nowMillis) {
+        if (fit(proposed) < size) {
+            if (windows.coverage() < MIN_COVERAGE) {
+                return decide(by, size, Limit.TOO_LITTLE_KNOWN);
+            }
+            if (isCoolingDown(nowMillis)) {
+                return decide(by, size, Limit.COOL_DOWN);
+            }
+        }
+        return decide(by, proposed, null);
+    }
+
+    /** Records a decision, and returns the allowed size for it. */
+    private double decide(Cause by, double units, @Nullable Limit block) {
+        cause = by;
+        scaleDownBlock = block;
+        wanted = units;
+        decided = by == Cause.HOLD ? size : fit(withinGreatestStep());
+        if (decided > size) {
+            boolean isForLoad = (by == Cause.FORECAST || by == Cause.SHORTAGE)
+                    && units > Math.max(reserved, target.least());
+            pendingForLoad = isForLoad ? Math.max(pendingForLoad, decided) : 0;
+        }
+        return decided;
+    }
+
+    private double withinGreatestStep() {
+        double step = settings.pace().greatestStep();
+        if (cause == Cause.MANUAL || Double.isInfinite(step)) {
+            return wanted;
+        }
+        double most = Math.max(size * step, target.sizes().above(size));
+        double least = Math.min(size / step, target.sizes().below(size));
+        return Math.clamp(wanted, least, most);
+    }
+
+    private double fit(double units) {
+        return target.fit(units, size, reserved);
+    }
+
+    /** Returns the last decision with its reasons. Must be called before this decider or the history changes. */
+    Recommendation recommendation() {
+        var recommendation = Recommendation.of(cause, decided, size, limits(), forecastSentence());
+        return cause == Cause.WINDOWS ? windows.explain(recommendation) : recommendation;
+    }
+
+    private List<Limit> limits() {
+        var limits = new ArrayList<Limit>();
+        if (cause == Cause.HOLD) {
+            return limits;
+        }
+        if (scaleDownBlock != null) {
+            limits.add(scaleDownBlock);
+        }
+        double stepped = withinGreatestStep();
+        if (stepped != wanted) {
+            limits.add(Limit.GREATEST_STEP);
+        }
+        if (stepped < Math.max(reserved, target.least())) {
+            limits.add(reserved > target.least() ? Limit.RESERVE : Limit.LEAST);
+        } else if (stepped > target.most()) {
+            limits.add(Limit.MOST);
+        }
+        return limits;
+    }
+
+    private @Nullable String forecastSentence() {
+        if (forecastPolicy == null) {
+            return null;
+        }
+        return switch (cause) {
+            case FORECAST, SHORTAGE, WINDOWS, NOTHING_KNOWN ->
+                usesForecast()
+                        ? forecast(forecastInput).explanation()
+                        : "the forecast has too little history, so the two windows decide";
+            case KILL, MANUAL, HOLD -> null;
+        };
+    }
+
+    /** Returns the state of this decider and of its history. */
+    RecommenderState state() {
+        return new RecommenderState(
+                size,
+                changedAtMillis,
+                evaluatedAtMillis,
+                history.recentSamples(),
+                history.seen(),
+                windows.lows(),
+                windows.shortages(),
+                windows.kills(),
+                reserved,
+                manual,
+                history.holdReason(),
+                history.heldUntilMillis(),
+                forecastPolicy == null ? null : new RecommenderState.Learned(wasRaisedForLoad, pendingForLoad, history.learnedLoads()));
+    }
+
+    void restore(RecommenderState state) {
+        size = state.size();
+        changedAtMillis = state.changedAtMillis();
+        evaluatedAtMillis = state.evaluatedAtMillis();
+        reserved = state.reserved();
+        manual = state.manual();
+        RecommenderState.Learned learned = state.learned();
+        if (learned != null) {
+            wasRaisedForLoad = learned.wasRaisedForLoad();
+            pendingForLoad = learned.pendingForLoad();
+        }
+        windows.restore(state);
+    }
+}
