@@ -5,6 +5,7 @@ import static io.headgate.telemetry.TextTable.Column.text;
 
 import io.headgate.autoscale.backtest.TraceRecommendation;
 import io.headgate.autoscale.recommend.AllowedSizes;
+import io.headgate.autoscale.recommend.RecommenderSettings;
 import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.autoscale.recommend.ScalingTarget;
 import io.headgate.cli.CommandError;
@@ -73,14 +74,18 @@ final class ScaleRecommendCommand implements Callable<Integer> {
     private List<Double> sizes = List.of();
 
     @Mixin
+    private SizingPolicyOptions policy = new SizingPolicyOptions();
+
+    @Mixin
     private OutputOption output = new OutputOption();
 
     @Override
     public Integer call() {
         ScalingTarget target = target();
+        RecommenderSettings settings = policy.applyTo(options.settings(), resource);
         try {
             List<TraceRecommendation> advice =
-                    TraceRecommendation.of(trace, target, resource, options.settings(), size, options.reader());
+                    TraceRecommendation.of(trace, target, resource, settings, size, options.reader());
             print(advice);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {

@@ -241,8 +241,8 @@ public final class SizeDecider {
         wanted = units;
         decided = by == Cause.HOLD ? size : fit(withinGreatestStep());
         if (decided > size) {
-            boolean isForLoad = (by == Cause.FORECAST || by == Cause.SHORTAGE)
-                    && units > Math.max(reserved, target.least());
+            boolean isForLoad =
+                    (by == Cause.FORECAST || by == Cause.SHORTAGE) && units > Math.max(reserved, target.least());
             pendingForLoad = isForLoad ? Math.max(pendingForLoad, decided) : 0;
         }
         return decided;
@@ -316,7 +316,9 @@ public final class SizeDecider {
                 manual,
                 history.holdReason(),
                 history.heldUntilMillis(),
-                forecastPolicy == null ? null : new RecommenderState.Learned(wasRaisedForLoad, pendingForLoad, history.learnedLoads()));
+                forecastPolicy == null
+                        ? null
+                        : new RecommenderState.Learned(wasRaisedForLoad, pendingForLoad, history.learnedLoads()));
     }
 
     void restore(RecommenderState state) {
