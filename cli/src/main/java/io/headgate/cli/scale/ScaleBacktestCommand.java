@@ -4,11 +4,13 @@ import static io.headgate.telemetry.TextTable.Column.number;
 import static io.headgate.telemetry.TextTable.Column.text;
 
 import io.headgate.autoscale.backtest.Backtest;
+import io.headgate.autoscale.backtest.BacktestConclusion;
 import io.headgate.autoscale.backtest.BacktestOptions;
 import io.headgate.autoscale.backtest.BacktestPage;
 import io.headgate.autoscale.backtest.BacktestReport;
 import io.headgate.autoscale.backtest.BacktestReport.Outcome;
 import io.headgate.autoscale.backtest.BacktestReport.Service;
+import io.headgate.autoscale.backtest.CapacityPrice;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.DurationConverter;
 import io.headgate.cli.OutputOption;
@@ -21,6 +23,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -40,16 +43,16 @@ import picocli.CommandLine.Spec;
         description = {
             "Replay recorded load and compare the cost of autoscaling policies.",
             "A trace is a CSV file with a time column and either one numeric column per service, or a text column"
-                    + " that names each row's service."
+                    + " that names each row's service. JSON from Prometheus or CloudWatch is accepted too."
         },
         mixinStandardHelpOptions = true)
 final class ScaleBacktestCommand implements Callable<Integer> {
-    private static final int MOST_ROWS = 20;
+    private static final int MAX_ROWS = 20;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(arity = "1..*", paramLabel = "TRACE", description = "CSV files with the services' resource usage.")
+    @Parameters(arity = "1..*", paramLabel = "TRACE", description = "Files with the services' resource usage.")
     private List<Path> traces = List.of();
 
     @Mixin
@@ -83,7 +86,20 @@ final class ScaleBacktestCommand implements Callable<Integer> {
                     + " within this bound (default: ${DEFAULT-VALUE}).")
     private double lostPercent = 0.1;
 
-    @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report with charts.")
+    @Option(
+            names = "--price",
+            paramLabel = "AMOUNT",
+            description = "Price of one unit of the traces, such as a core, for one hour. Adds monthly costs to the"
+                    + " table and the report. All traces must have the same unit.")
+    private @Nullable Double pricePerUnitHour;
+
+    @Option(names = "--currency", paramLabel = "LABEL", description = "Currency of --price, such as EUR or USD.")
+    private String currency = "";
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Write an HTML report with the conclusion, the configuration and charts.")
     private @Nullable Path report;
 
     @Option(
@@ -94,6 +110,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        CapacityPrice price = price();
         try (ProgressReporter work = ProgressReporter.on(spec)) {
             var backtest = new Backtest(backtestOptions());
             for (Path trace : traces) {
@@ -103,9 +120,9 @@ final class ScaleBacktestCommand implements Callable<Integer> {
             }
             BacktestReport found = backtest.report();
             if (report != null) {
-                TextFile.replace(report, BacktestPage.html(found));
+                TextFile.replace(report, BacktestPage.html(found, price));
             }
-            print(found);
+            print(found, price);
             return CommandLine.ExitCode.OK;
         } catch (IOException e) {
             return CommandError.say(spec, e);
@@ -122,19 +139,42 @@ final class ScaleBacktestCommand implements Callable<Integer> {
         }
     }
 
-    private void print(BacktestReport found) {
+    private @Nullable CapacityPrice price() {
+        if (pricePerUnitHour == null && !currency.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--currency needs --price");
+        }
+        try {
+            return pricePerUnitHour == null ? null : new CapacityPrice(pricePerUnitHour, currency);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void print(BacktestReport found, @Nullable CapacityPrice price) {
         PrintWriter out = spec.commandLine().getOut();
         switch (output) {
-            case TABLE -> out.print(services(found.services()) + "\n" + best(found));
+            case TABLE -> out.print(summary(found, price));
             case JSON -> out.print(new String(Json.page(found), StandardCharsets.UTF_8));
         }
         out.flush();
     }
 
+    /** Ends with the conclusion, because the last lines are the ones that remain on the screen. */
+    private static String summary(BacktestReport found, @Nullable CapacityPrice price) {
+        var conclusion = new BacktestConclusion(found, price);
+        return String.join(
+                "\n",
+                services(found.services()),
+                policies(found.best(), price),
+                conclusion.configurationCaption() + "\n",
+                found.configuration().strip() + "\n",
+                String.join("\n", conclusion.sentences()) + "\n");
+    }
+
     private static String services(List<Service> services) {
         var table = new TextTable(
                 text("SERVICE"), number("EVERY MIN"), number("DAYS"), number("KNOWN %"), text("NOT JUDGED"));
-        for (Service service : services.subList(0, Math.min(services.size(), MOST_ROWS))) {
+        for (Service service : services.subList(0, Math.min(services.size(), MAX_ROWS))) {
             String problem = service.problem();
             table.row(
                     service.name(),
@@ -143,12 +183,12 @@ final class ScaleBacktestCommand implements Callable<Integer> {
                     TextTable.decimal(service.knownPercent(), 1),
                     problem == null ? "" : problem);
         }
-        int more = services.size() - MOST_ROWS;
+        int more = services.size() - MAX_ROWS;
         return table.render() + (more > 0 ? "and " + more + " more (use -o json to list all)\n" : "");
     }
 
-    private static String best(BacktestReport found) {
-        var table = new TextTable(
+    private static String policies(List<Outcome> best, @Nullable CapacityPrice price) {
+        var columns = new ArrayList<>(List.of(
                 text("WAY"),
                 text("SETTING"),
                 number("COST"),
@@ -156,9 +196,15 @@ final class ScaleBacktestCommand implements Callable<Integer> {
                 number("SHORT %"),
                 number("CHANGES/DAY"),
                 number("TAKEN BACK/DAY"),
-                number("SMALLER AFTER H"));
-        for (Outcome outcome : found.best()) {
-            table.row(
+                number("SMALLER AFTER H")));
+        if (price != null) {
+            columns.add(number("PER MONTH"));
+        }
+        // Without a heading, this column is invisible unless a policy misses the budget.
+        columns.add(text(""));
+        var table = new TextTable(columns.toArray(TextTable.Column[]::new));
+        for (Outcome outcome : best) {
+            var cells = new ArrayList<>(List.of(
                     outcome.way(),
                     outcome.setting(),
                     TextTable.decimal(outcome.cost(), 2),
@@ -166,7 +212,12 @@ final class ScaleBacktestCommand implements Callable<Integer> {
                     TextTable.decimal(outcome.shortPercent(), 2),
                     TextTable.decimal(outcome.changesPerDay(), 1),
                     TextTable.decimal(outcome.oscillationsPerDay(), 2),
-                    TextTable.decimal(outcome.returnedAfterHours(), 1));
+                    TextTable.decimal(outcome.returnedAfterHours(), 1)));
+            if (price != null) {
+                cells.add(price.monthly(outcome));
+            }
+            cells.add(outcome.withinBudget() ? "" : "over budget");
+            table.row(cells.toArray(String[]::new));
         }
         return table.render();
     }

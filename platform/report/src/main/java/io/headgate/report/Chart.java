@@ -34,11 +34,11 @@ public final class Chart {
             return new Axis(0, max > 0 ? max : 1, /* isLogarithmic= */ false);
         }
 
-        private boolean contains(double value) {
+        boolean contains(double value) {
             return value >= min && value <= max;
         }
 
-        private double fraction(double value) {
+        double fraction(double value) {
             return isLogarithmic ? Math.log(value / min) / Math.log(max / min) : (value - min) / (max - min);
         }
     }

@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
  * A Mustache template for HTML or SVG that escapes the values it inserts. Thread-safe.
  *
  * <p>A value is safe in an element's text and in a double-quoted attribute, but not in a script or a style sheet, or as
- * a URL from an untrusted source. Triple braces skip the escaping; use them only for the result of {@link Chart#svg}. A
- * section is omitted if its value is null, false, an empty string or an empty list.
+ * a URL from an untrusted source. Triple braces skip the escaping; use them only for the results of {@link Chart#svg}
+ * and {@link ResponsiveChart#html}. A section is omitted if its value is null, false, an empty string or an empty list.
  */
 public final class PageTemplate {
     private static final Mustache.Compiler COMPILER = Mustache.compiler()

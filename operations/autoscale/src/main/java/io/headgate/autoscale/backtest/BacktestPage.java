@@ -2,146 +2,221 @@ package io.headgate.autoscale.backtest;
 
 import static java.util.Map.entry;
 
+import io.headgate.autoscale.backtest.BacktestCharts.Timeline;
 import io.headgate.autoscale.backtest.BacktestReport.Outcome;
 import io.headgate.autoscale.backtest.BacktestReport.Plot;
 import io.headgate.autoscale.backtest.BacktestReport.Service;
-import io.headgate.report.Chart;
-import io.headgate.report.Chart.Axis;
 import io.headgate.report.PageTemplate;
-import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Renders a {@link BacktestReport} as one self-contained HTML page that can be sent by email. Stateless. */
+/**
+ * Renders a {@link BacktestReport} as one self-contained HTML page that can be sent by email. It is written for a
+ * reader who decides on a budget: the conclusion comes first, then the configuration, then the evidence.
+ */
 public final class BacktestPage {
-    /** In the order of {@link PolicyKind}. */
-    private static final List<String> COLORS = List.of(
-            "#444444",
-            Chart.BLUE,
-            Chart.ORANGE,
-            Chart.YELLOW,
-            Chart.VERMILION,
-            Chart.GREEN,
-            Chart.SKY_BLUE,
-            Chart.PURPLE);
-
-    private static final int HEIGHT = 220;
-
     /** Limits the table of traces, so that a browser can still open the page. */
     private static final int MAX_ROWS = 500;
 
     // The model of backtest.html.
-    record OutcomeRow(Outcome outcome, String color, List<String> numbers) {}
+    record Card(String title, String value, String note, String style) {}
 
-    record ServicePlot(String service, String svg) {}
+    record PolicyRow(
+            PolicyLabel label,
+            String symbol,
+            String setting,
+            boolean isHeadgates,
+            boolean withinBudget,
+            String barPercent,
+            String cost,
+            String monthly,
+            String lost,
+            List<Cell> cells) {}
 
-    record TraceRow(Service service, List<String> numbers) {}
+    /** A number in a table. On a phone, the heading is shown beside it. */
+    record Cell(String heading, String text) {}
 
-    private BacktestPage() {}
+    record ServicePlot(String service, String period, String interval, List<Timeline> timelines) {}
 
+    record TraceRow(Service service, List<Cell> cells) {}
+
+    private final BacktestReport report;
+    private final @Nullable CapacityPrice price;
+    private final BacktestConclusion conclusion;
+
+    /** The cost that a bar of the full width represents. */
+    private final double fullBar;
+
+    private BacktestPage(BacktestReport report, @Nullable CapacityPrice price) {
+        this.report = report;
+        this.price = price;
+        conclusion = new BacktestConclusion(report, price);
+        fullBar = report.best().stream().mapToDouble(Outcome::cost).reduce(1, Math::max);
+    }
+
+    /** Renders a page without money. */
     public static String html(BacktestReport report) {
+        return html(report, null);
+    }
+
+    /**
+     * Renders a page with monthly amounts, unless {@code price} is null.
+     *
+     * @throws IllegalArgumentException if there is a price and the services have different units
+     */
+    public static String html(BacktestReport report, @Nullable CapacityPrice price) {
+        return PageTemplate.load("backtest.html").render(new BacktestPage(report, price).model());
+    }
+
+    private Map<String, Object> model() {
         List<Service> services = report.services();
-        Map<String, Object> page = Map.ofEntries(
-                entry("serviceCount", services.size()),
-                entry("startUpMinutes", report.startUpMinutes()),
-                entry("maxLostPercent", plain(report.mostLostPercent())),
-                entry("best", report.best().stream().map(BacktestPage::outcome).toList()),
-                entry("frontier", frontier(report)),
-                entry("plots", report.plots().stream().map(BacktestPage::plot).toList()),
+        return Map.ofEntries(
+                entry("scope", scope()),
+                entry("headline", conclusion.headline()),
+                entry("comparison", conclusion.comparison()),
+                entry("remarks", String.join(" ", conclusion.remarks())),
+                entry("cards", cards()),
+                entry("goal", conclusion.goal()),
+                entry("budget", ReportNumbers.plain(report.mostLostPercent()) + "%"),
+                entry("startUp", ReportNumbers.minutes(report.startUpMinutes())),
+                entry("warmUp", ReportNumbers.minutes(report.warmUpMinutes())),
+                entry("hasPrice", price != null),
+                entry("hasSeveralServices", conclusion.scored().size() > 1),
+                entry("hasMisses", report.best().stream().anyMatch(outcome -> !outcome.withinBudget())),
+                entry("policies", ranking().map(this::row).toList()),
+                entry("policyColumns", cells(conclusion.headgate())),
+                entry("traceColumns", trace(services.getFirst()).cells()),
+                entry("perfectFitPercent", barPercent(1)),
+                entry("configurationCaption", conclusion.configurationCaption()),
+                entry("configuration", report.configuration().strip()),
+                entry("tradeOff", BacktestCharts.tradeOff(report)),
+                entry("loadColor", BacktestCharts.LOAD_COLOR),
+                entry("capacityColor", BacktestCharts.CAPACITY_COLOR),
+                entry("plots", plots()),
+                entry(
+                        "unplotted",
+                        remainder(conclusion.scored().size() - report.plots().size())),
                 entry(
                         "traces",
                         services.stream()
                                 .limit(MAX_ROWS)
                                 .map(BacktestPage::trace)
                                 .toList()),
-                entry("omitted", services.size() > MAX_ROWS ? services.size() - MAX_ROWS : ""));
-        return PageTemplate.load("backtest.html").render(page);
+                entry("unlisted", remainder(services.size() - MAX_ROWS)));
     }
 
-    private static OutcomeRow outcome(Outcome outcome) {
-        List<String> numbers = DoubleStream.of(
-                        outcome.cost(),
-                        outcome.lostPercent(),
-                        outcome.shortPercent(),
-                        outcome.changesPerDay(),
-                        outcome.oscillationsPerDay(),
-                        outcome.returnedAfterHours())
-                .mapToObj(number -> format("%.3f", number))
+    /** Describes the input: "3 services, 14 to 30 days of recorded load". */
+    private String scope() {
+        List<Service> scored = conclusion.scored();
+        var days = scored.stream()
+                .mapToLong(service -> Math.max(1, Math.round(service.days())))
+                .summaryStatistics();
+        int skipped = report.services().size() - scored.size();
+        return ReportNumbers.count(scored.size(), "service")
+                + (skipped == 0 ? "" : " (" + skipped + " more could not be scored)") + ", "
+                + (days.getMin() == days.getMax() ? "" : days.getMin() + " to ")
+                + ReportNumbers.count(days.getMax(), "day") + " of recorded load";
+    }
+
+    private List<Card> cards() {
+        return conclusion.headgate().withinBudget()
+                ? conclusion.baselines().stream().map(this::card).toList()
+                : List.of();
+    }
+
+    private Card card(Outcome baseline) {
+        PolicyLabel label = PolicyLabel.of(baseline);
+        if (!baseline.withinBudget()) {
+            String loss = ReportNumbers.percent(baseline.lostPercent()) + " unserved at best";
+            return new Card(label.title(), "Misses the goal", loss, "");
+        }
+        long more = conclusion.percentMore(baseline);
+        return new Card(
+                "Against " + label.phrase(),
+                "Costs " + conclusion.difference(baseline),
+                baseline.equals(conclusion.alternative()) ? "The best alternative" : "",
+                more < 0 ? "less" : more > 0 ? "more" : "");
+    }
+
+    /** Returns the policies from the best to the worst. */
+    private Stream<Outcome> ranking() {
+        return report.best().stream()
+                .sorted(Comparator.comparingDouble(
+                                (Outcome outcome) -> outcome.withinBudget() ? 0 : outcome.lostPercent())
+                        .thenComparingDouble(Outcome::cost));
+    }
+
+    private PolicyRow row(Outcome outcome) {
+        PolicyLabel label = PolicyLabel.of(outcome);
+        return new PolicyRow(
+                label,
+                label.shape().path(),
+                PolicyLabel.setting(outcome),
+                PolicyLabel.isHeadgates(outcome),
+                outcome.withinBudget(),
+                barPercent(outcome.cost()),
+                ReportNumbers.multiple(outcome.cost()),
+                price == null ? "" : price.monthly(outcome),
+                ReportNumbers.percent(outcome.lostPercent()),
+                cells(outcome));
+    }
+
+    private static List<Cell> cells(Outcome outcome) {
+        double delayHours = outcome.returnedAfterHours();
+        return List.of(
+                new Cell("Cost", ReportNumbers.multiple(outcome.cost())),
+                new Cell("Load unserved", ReportNumbers.fixed(outcome.lostPercent(), 3) + "%"),
+                new Cell("Time in shortage", ReportNumbers.fixed(outcome.shortPercent(), 2) + "%"),
+                new Cell("Changes a day", ReportNumbers.fixed(outcome.changesPerDay(), 1)),
+                new Cell("Reversals a day", ReportNumbers.fixed(outcome.oscillationsPerDay(), 1)),
+                new Cell("Release delay", delayHours > 0 ? ReportNumbers.fixed(delayHours, 1) + " h" : "–"));
+    }
+
+    private String barPercent(double cost) {
+        return ReportNumbers.fixed(100 * cost / fullBar, 1);
+    }
+
+    private List<ServicePlot> plots() {
+        // Fixed provisioning is a flat line, so it gets a chart only as the best alternative.
+        List<Outcome> policies = Stream.concat(Stream.of(conclusion.headgate()), conclusion.baselines().stream())
+                .filter(outcome ->
+                        PolicyLabel.kind(outcome) != PolicyKind.STATIC || outcome.equals(conclusion.alternative()))
                 .toList();
-        return new OutcomeRow(outcome, color(outcome.way()), numbers);
+        var plots = new ArrayList<ServicePlot>();
+        // Two services may have the same name, but plots and services are in the same order.
+        Iterator<Service> services = conclusion.scored().iterator();
+        for (Plot plot : report.plots()) {
+            Service service = services.next();
+            while (!service.name().equals(plot.service())) {
+                service = services.next();
+            }
+            plots.add(new ServicePlot(
+                    service.name(),
+                    BacktestCharts.period(plot),
+                    ReportNumbers.minutes(plot.everyMinutes()),
+                    BacktestCharts.timelines(plot, service, policies, report.warmUpMinutes())));
+        }
+        return plots;
     }
 
     private static TraceRow trace(Service service) {
+        String step = service.step() > 0 ? ReportNumbers.compact(service.step()) + service.unit() : "–";
         return new TraceRow(
                 service,
                 List.of(
-                        format("%.1f", service.days()),
-                        format("%.1f", service.knownPercent()),
-                        format("%.3g", service.step())));
+                        new Cell("Days", ReportNumbers.fixed(service.days(), 1)),
+                        new Cell("Sample interval", service.everyMinutes() + " min"),
+                        new Cell("Data coverage", ReportNumbers.fixed(service.knownPercent(), 1) + "%"),
+                        new Cell("Replica size", step)));
     }
 
-    /** Plots cost against lost load. Both axes are logarithmic, because the policies differ by large factors. */
-    private static String frontier(BacktestReport report) {
-        List<Outcome> shown = report.all().stream()
-                .filter(outcome -> outcome.lostPercent() > 0 && outcome.cost() > 0)
-                .toList();
-        if (shown.isEmpty()) {
-            return "";
-        }
-        var chart = new Chart(2 * HEIGHT, axis(shown, Outcome::lostPercent), axis(shown, Outcome::cost));
-        for (double tick = 1e-6; tick <= 100; tick *= 10) {
-            chart.xTick(tick, plain(tick) + "%");
-        }
-        DoubleStream.of(1, 1.5, 2, 3, 4, 6, 8, 12, 16, 24, 32, 64).forEach(tick -> chart.yTick(tick, plain(tick)));
-        for (Outcome outcome : shown) {
-            String tooltip = outcome.way() + ", " + outcome.setting() + ": cost " + format("%.2f", outcome.cost())
-                    + ", " + format("%.4f", outcome.lostPercent()) + "% lost";
-            chart.point(outcome.lostPercent(), outcome.cost(), color(outcome.way()), tooltip);
-        }
-        return Chart.svg(chart);
-    }
-
-    private static Axis axis(List<Outcome> outcomes, ToDoubleFunction<Outcome> value) {
-        var range = outcomes.stream().mapToDouble(value).summaryStatistics();
-        return new Axis(range.getMin() / 1.1, range.getMax() * 1.1, /* isLogarithmic= */ true);
-    }
-
-    private static ServicePlot plot(Plot plot) {
-        // An unknown load is drawn as zero.
-        List<Double> load =
-                plot.load().stream().map(each -> each >= 0 ? each : 0).toList();
-        double top =
-                Math.ceil(Stream.concat(load.stream(), plot.lines().stream().flatMap(line -> line.sizes().stream()))
-                        .mapToDouble(Number::doubleValue)
-                        .reduce(1, Math::max));
-        var chart = new Chart(HEIGHT, Axis.UNIT, Axis.upTo(top))
-                .area(load)
-                .yTick(top, plain(top))
-                .xTick(1, Math.round(load.size() * plot.everyMinutes() / 1440.0) + " days");
-        plot.lines().forEach(line -> chart.line(line.sizes(), color(line.way()), line.way()));
-        return new ServicePlot(plot.service(), Chart.svg(chart));
-    }
-
-    private static String color(String way) {
-        PolicyKind[] ways = PolicyKind.values();
-        for (int i = 0; i < ways.length; i++) {
-            if (ways[i].toString().equals(way)) {
-                return COLORS.get(i);
-            }
-        }
-        throw new IllegalArgumentException(way + " is not a known policy");
-    }
-
-    /** Formats a number without an exponent or trailing zeros. */
-    private static String plain(double number) {
-        return new BigDecimal(format("%.6f", number)).stripTrailingZeros().toPlainString();
-    }
-
-    private static String format(String pattern, double number) {
-        return String.format(Locale.ROOT, pattern, number);
+    /** Returns "3 more services", or an empty string, which omits the template's section. */
+    private static String remainder(int services) {
+        return services > 0 ? ReportNumbers.count(services, "more service") : "";
     }
 }
