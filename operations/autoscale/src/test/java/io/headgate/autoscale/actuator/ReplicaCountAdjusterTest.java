@@ -161,7 +161,8 @@ final class ReplicaCountAdjusterTest {
         withoutService.apply(1, 4, Stage.GROWING);
         assertThat(withoutService.apply(1, 4, Stage.GROWING))
                 .isEqualTo(new Working(
-                        "2 of 4 pods are ready: the others have not been created. To see why, allow get on deployments.",
+                        "2 of 4 pods are ready: the others have not been created."
+                                + " To see why, allow get on deployments.",
                         2));
     }
 
