@@ -208,7 +208,7 @@ final class ResourceDemand {
                 known = insert(known, ring[index(each)] / unit);
             }
             double its = middle(known);
-            most = most >= its ? most : its;
+            most = its > most || Double.isNaN(most) ? its : most;
         }
         return most;
     }

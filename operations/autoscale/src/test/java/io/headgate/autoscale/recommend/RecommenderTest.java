@@ -236,6 +236,17 @@ final class RecommenderTest {
     }
 
     @Test
+    void aReplicaWithoutSamplesInAMinuteDoesNotHideTheUsageOfTheOthers() {
+        var recommender = new Recommender(SimulatedTarget.CORES, RecommenderSettings.DEFAULT, 100);
+        long now = 60 * Minutes.MILLIS;
+        recommender.step(new RecommenderInput.Usage("a", ScalingResource.CPU, 80, now), now);
+        recommender.step(new RecommenderInput.Usage("b", ScalingResource.CPU, 1, now + Minutes.MILLIS), now);
+
+        assertThat(recommender.step(new RecommenderInput.Tick(), now).map(Recommendation::size))
+                .contains(151.0);
+    }
+
+    @Test
     void replicasShareTheLoadAndOneThatTakesOverDoesNotCountTwice() {
         ScalingTarget replicas = new ScalingTarget(
                 "api",
