@@ -5,8 +5,8 @@ import io.headgate.autoscale.trace.TraceReader;
 import io.headgate.cli.DurationConverter;
 import io.headgate.configuration.yaml.DurationBounds;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -34,28 +34,13 @@ public final class ScaleCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "Missing required subcommand");
     }
 
-    /** The mark before the fraction of a trace's numbers. */
-    enum Decimal {
-        POINT('.'),
-        COMMA(',');
-
-        private final char mark;
-
-        Decimal(char mark) {
-            this.mark = mark;
-        }
-    }
-
-    /** What both commands have to know of a trace, and of the windows. */
+    /** The options of the commands that replay a trace: its format, and the windows. */
     static final class TraceOptions {
         @Spec(Spec.Target.MIXEE)
         private CommandSpec spec = CommandSpec.create();
 
-        @Option(
-                names = "--decimal",
-                paramLabel = "MARK",
-                description = "Decimal separator: point or comma. Needed only if the numbers are ambiguous.")
-        private @Nullable Decimal decimal;
+        @Mixin
+        private TraceFormatOptions format = new TraceFormatOptions();
 
         @Option(
                 names = "--small",
@@ -72,7 +57,7 @@ public final class ScaleCommand implements Runnable {
         private Duration large = RecommenderSettings.DEFAULT.windows().large();
 
         TraceReader reader() {
-            return new TraceReader(decimal == null ? null : decimal.mark);
+            return format.reader(spec);
         }
 
         RecommenderSettings settings() {

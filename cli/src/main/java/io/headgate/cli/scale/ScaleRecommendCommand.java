@@ -38,7 +38,7 @@ final class ScaleRecommendCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(paramLabel = "TRACE", description = "CSV file with the services' resource usage; see scale backtest.")
+    @Parameters(paramLabel = "TRACE", description = "CSV or JSON file with the usage; see scale backtest.")
     private Path trace = Path.of("");
 
     @Mixin

@@ -3,6 +3,7 @@ package io.headgate.autoscale.metrics;
 import io.headgate.apiclient.JsonApiClient;
 import io.headgate.apiclient.RemoteApiException;
 import io.headgate.autoscale.metrics.PrometheusMatrix.Series;
+import io.headgate.autoscale.trace.FormulaEscape;
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Instant;
@@ -70,7 +71,7 @@ public final class PrometheusTraceExporter {
 
     /** Minutes without a row are not known, and neither is what is no number. */
     private static void write(String name, Series series, Writer out) throws IOException {
-        String cell = ",\"" + JsonApiClient.clipped(name).replace("\"", "\"\"") + "\",";
+        String cell = ",\"" + FormulaEscape.escape(JsonApiClient.clipped(name)).replace("\"", "\"\"") + "\",";
         for (int i = 0; i < series.values().length; i++) {
             double value = series.values()[i];
             if (value >= 0 && value < Double.POSITIVE_INFINITY) {

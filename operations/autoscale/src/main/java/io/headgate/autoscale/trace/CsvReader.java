@@ -2,29 +2,27 @@ package io.headgate.autoscale.trace;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
-import java.io.Reader;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
- * Reads a CSV file row by row. Accepts RFC 4180 and its common variants: UTF-8 or UTF-16, comma, semicolon or tab
- * separators, any line ending, and optional quotes. Cells are parsed in place, because a month of per-minute data for a
- * thousand services has fifty million of them. Confined to its owner.
+ * Reads a CSV file row by row. Accepts RFC 4180 and its common variants: comma, semicolon or tab separators, any line
+ * ending, and optional quotes. Cells are parsed in place, because a month of per-minute data for a thousand services
+ * has fifty million of them. Confined to its owner.
  */
 final class CsvReader implements Closeable {
-    /** A row of all services that a backtest takes, with room for long numbers. */
+    /** Enough for a row with the maximum number of services and long numbers. */
     private static final int MOST_CHARACTERS = 1 << 22;
 
     private static final char REPLACEMENT = '\uFFFD';
 
-    private final String file;
-    private final Reader reader;
+    private final Path path;
+    private final TraceText reader;
+
+    /** Rows above this line are skipped. */
+    private final long firstLine;
 
     /** Holds the current row whole; {@code next..end} is what follows it. */
     private char[] text = new char[1 << 16];
@@ -43,39 +41,30 @@ final class CsvReader implements Closeable {
     private int[] ends = new int[16];
     private int cells;
 
-    private CsvReader(String file, Reader reader) {
-        this.file = file;
+    private CsvReader(Path path, TraceText reader, long firstLine) {
+        this.path = path;
         this.reader = reader;
+        this.firstLine = firstLine;
     }
 
-    /** Opens a file, and finds out how it is encoded and what separates its cells. */
-    static CsvReader open(Path path) throws IOException {
-        String file = path.toString();
-        var bytes = new PushbackInputStream(Files.newInputStream(path), 3);
+    /** Opens a file and detects its separator. The first call of {@link #next} moves to the row at this line. */
+    static CsvReader open(Path path, long firstLine) throws IOException {
+        var rows = new CsvReader(path, TraceText.open(path), firstLine);
         try {
-            var rows = new CsvReader(file, new InputStreamReader(bytes, charset(bytes)));
             rows.findSeparator();
             return rows;
         } catch (IOException e) {
-            bytes.close();
+            rows.close();
             throw e;
         }
     }
 
-    /** By the byte-order mark, which is skipped; UTF-8 without one. */
-    private static Charset charset(PushbackInputStream bytes) throws IOException {
-        byte[] first = bytes.readNBytes(3);
-        int mark = first.length < 2 ? 0 : (first[0] & 0xFF) << 8 | (first[1] & 0xFF);
-        boolean isUtf16 = mark == 0xFEFF || mark == 0xFFFE;
-        int length = isUtf16 ? 2 : first.length == 3 && mark == 0xEFBB && first[2] == (byte) 0xBF ? 3 : 0;
-        bytes.unread(first, length, first.length - length);
-        if (isUtf16) {
-            return mark == 0xFEFF ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
-        }
-        return StandardCharsets.UTF_8;
+    /** Opens another reader, to look ahead from the current row on. */
+    CsvReader reopen() throws IOException {
+        return open(path, line);
     }
 
-    /** What most of the first lines have; of several a tab or a semicolon, since a comma may be in every number. */
+    /** The one that most of the first lines have. A comma loses a tie, since it may be in every number. */
     private void findSeparator() throws IOException {
         fill();
         String start = new String(text, 0, Math.min(end, 1 << 12));
@@ -101,7 +90,11 @@ final class CsvReader implements Closeable {
         return separator;
     }
 
-    /** Goes to the next row that has something in it; false at the end. */
+    boolean hasWindows1252() {
+        return reader.hasWindows1252();
+    }
+
+    /** Moves to the next row that is not empty; false at the end. */
     boolean next() throws IOException {
         do {
             line += linesInRow;
@@ -111,7 +104,7 @@ final class CsvReader implements Closeable {
                 return false;
             }
             read();
-        } while (isEmpty());
+        } while (line < firstLine || isEmpty());
         return true;
     }
 
@@ -154,7 +147,7 @@ final class CsvReader implements Closeable {
         return endCell();
     }
 
-    /** The next character that is not surely a part of the cell. */
+    /** The position of the next character that may end the cell. */
     private static int endOfText(char[] text, int from, int to, char separator) {
         int at = from;
         while (at < to && text[at] != separator && text[at] > '\r' && text[at] != REPLACEMENT) {
@@ -165,11 +158,11 @@ final class CsvReader implements Closeable {
 
     private void checkDecoded(char c, int offset) throws TraceException {
         if (c == REPLACEMENT || c == 0) {
-            throw problem(offset, "invalid text encoding (expected: UTF-8, or UTF-16 with a byte-order mark)");
+            throw problem(offset, "invalid text encoding (expected: UTF-8, Windows-1252, or UTF-16 with a byte-order mark)");
         }
     }
 
-    /** Two quotes inside are one, and the cell is moved together; its column stays that of the first quote. */
+    /** Replaces each doubled quote with one, in place. */
     private boolean readQuoted() throws IOException {
         int opening = next - row;
         next++;
@@ -205,7 +198,7 @@ final class CsvReader implements Closeable {
         return separator == '\t' ? "a tab" : "'" + separator + "'";
     }
 
-    /** Goes behind what ends a cell; true if that ends the row. */
+    /** Skips the separator or the line end after a cell; true at the end of the row. */
     private boolean endCell() throws IOException {
         if (!has()) {
             return true;
@@ -230,7 +223,7 @@ final class CsvReader implements Closeable {
         }
     }
 
-    /** Spreadsheets write spaces that do not break a line. */
+    /** Spreadsheets write no-break spaces. */
     private static boolean isSpace(char c) {
         return c == ' ' || c == '\u00A0' || c == '\u202F' || c == '\t';
     }
@@ -239,7 +232,7 @@ final class CsvReader implements Closeable {
         return next < end || fill();
     }
 
-    /** Reads on, with the current row at the beginning; false at the end. */
+    /** Moves the current row to the start of the buffer and reads more text; false at the end. */
     private boolean fill() throws IOException {
         if (row > 0) {
             System.arraycopy(text, row, text, 0, end - row);
@@ -258,17 +251,17 @@ final class CsvReader implements Closeable {
         return read > 0;
     }
 
-    /** Where the current row begins, from 1. */
+    /** The line at which the current row starts, from 1. */
     long line() {
         return line;
     }
 
-    /** How many the current row has. */
+    /** The number of cells in the current row. */
     int cells() {
         return cells;
     }
 
-    /** What the positions of cells are in; another one after {@link #next}. */
+    /** The buffer that the positions of cells refer to; valid until {@link #next}. */
     char[] text() {
         return text;
     }
@@ -285,7 +278,16 @@ final class CsvReader implements Closeable {
         return new String(text, start(cell), end(cell) - start(cell));
     }
 
-    /** Whether a cell says this. */
+    List<String> allCells() {
+        return IntStream.range(0, cells).mapToObj(this::cell).toList();
+    }
+
+    /** A cell, shortened for a message. */
+    String excerpt(int cell) {
+        return TraceExcerpts.clipped(cell(cell));
+    }
+
+    /** Compares a cell without copying it. */
     boolean isCell(int cell, String words) {
         int start = start(cell);
         if (end(cell) - start != words.length()) {
@@ -299,13 +301,17 @@ final class CsvReader implements Closeable {
         return true;
     }
 
-    /** What is wrong with a cell of the current row. */
-    TraceException refusal(int cell, String problem) {
-        return problem(starts[cell], problem);
+    TracePlace place(int cell) {
+        return new TracePlace(path.toString(), line, starts[cell] + 1);
+    }
+
+    /** An error at a cell of the current row. */
+    TraceException error(int cell, String problem) {
+        return place(cell).error(problem);
     }
 
     private TraceException problem(int offset, String problem) {
-        return new TraceException(file, line, offset + 1, problem);
+        return new TracePlace(path.toString(), line, offset + 1).error(problem);
     }
 
     @Override

@@ -2,140 +2,172 @@ package io.headgate.autoscale.trace;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a CSV load trace row by row and passes each value to the {@link TraceResampler} of its service. It retains no
- * rows. Confined to its owner.
- */
-final class CsvSamples {
-    private final String file;
-    private final TraceFormat format;
-    private final Function<String, TraceResampler> timelines;
+/** Reads a CSV trace row by row, and passes each row to the sink of its service name. It retains no rows. */
+final class CsvSamples implements SampleSource {
+    private final Path path;
+    private final String traceName;
+    private final CsvLayout layout;
+    private final int columns;
+    private final int[] nameColumns;
+    private final CsvTimes times;
+    private final CsvValues values;
+    private boolean hasWindows1252;
 
-    private final Map<String, Service> byName = new HashMap<>();
-
-    /** Of the row before. */
-    private @Nullable Service last;
-
-    private final TraceTimeParser time = new TraceTimeParser();
-
-    private CsvSamples(String file, TraceFormat format, Function<String, TraceResampler> timelines) {
-        this.file = file;
-        this.format = format;
-        this.timelines = timelines;
+    /** @param traceName names the service if no column does */
+    CsvSamples(Path path, String traceName, TraceHints hints) throws IOException {
+        this.path = path;
+        this.traceName = traceName;
+        layout = CsvLayout.detect(path, hints);
+        columns = layout.preamble().headings().size();
+        nameColumns = layout.names().stream().mapToInt(ColumnProfile::index).toArray();
+        times = new CsvTimes(layout.times(), hints);
+        values = new CsvValues(layout, hints.decimal());
     }
 
-    /** What rows with the same names are of. */
-    private static final class Service {
-        private final List<String> names;
-
-        /** One for each value column. */
-        private final TraceResampler[] timelines;
-
-        /** Whose row came after one of this service last time, and mostly does again. */
-        private @Nullable Service next;
-
-        Service(List<String> names, TraceResampler[] timelines) {
-            this.names = names;
-            this.timelines = timelines;
-        }
-    }
-
-    /** @param timelines makes the one of a service that was not seen yet */
-    static void read(Path path, TraceFormat format, Function<String, TraceResampler> timelines) throws IOException {
-        String name = String.valueOf(path.getFileName()).replaceFirst("\\.[A-Za-z]{1,4}$", "");
-        var reader = new CsvSamples(name, format, timelines);
-        try (CsvReader rows = CsvReader.open(path)) {
+    @Override
+    public Optional<TracePlace> read(RowSink.Factory sinks) throws IOException {
+        var groups = new Groups(sinks);
+        try (CsvReader rows = CsvReader.open(path, layout.preamble().firstLine())) {
             while (rows.next()) {
-                if (rows.line() >= format.firstLine()) {
-                    reader.read(rows);
+                if (!read(rows, groups)) {
+                    return Optional.of(rows.place(layout.times().time().index()));
                 }
             }
+            hasWindows1252 = rows.hasWindows1252();
+            return Optional.empty();
         }
     }
 
-    private void read(CsvReader rows) throws TraceException {
-        int cells = rows.cells();
-        while (cells > format.columns() && rows.start(cells - 1) == rows.end(cells - 1)) {
+    private boolean read(CsvReader row, Groups groups) throws IOException {
+        int cells = row.cells();
+        while (cells > columns && row.start(cells - 1) == row.end(cells - 1)) {
             cells--;
         }
-        if (cells != format.columns()) {
-            throw rows.refusal(
-                    Math.min(cells - 1, format.columns()),
-                    cells + " cells (expected: " + format.columns() + ", as in the rows above)");
+        long millis = cells == columns ? times.parse(row) : TraceTimeParser.NONE;
+        if (millis != TraceTimeParser.NONE) {
+            Group group = groups.of(row);
+            return group.sink.add(times.inZone(row, millis, group.resolver), values.parse(row));
         }
-        int timeColumn = format.timeColumn();
-        long millis = time.parse(rows.text(), rows.start(timeColumn), rows.end(timeColumn));
-        if (millis == TraceTimeParser.NONE) {
-            throw rows.refusal(
-                    timeColumn,
-                    rows.cell(timeColumn) + " is not a valid time (expected: " + TraceTimeParser.EXPECTED + ")");
+        if (layout.preamble().isDecoration(row)) {
+            return true;
         }
-        TraceResampler[] its = service(rows).timelines;
-        for (int i = 0; i < its.length; i++) {
-            int column = format.valueColumns().get(i);
-            double value = TraceNumberParser.parse(rows.text(), rows.start(column), rows.end(column), format.decimal());
-            if (value < 0) {
-                throw rows.refusal(
-                        column,
-                        rows.cell(column) + " (expected: a number, 0 or more, with '" + format.decimal()
-                                + "' as the decimal separator; empty or NaN if unknown)");
-            }
-            if (!its[i].add(millis, value)) {
-                throw rows.refusal(
-                        timeColumn,
-                        rows.cell(timeColumn)
-                                + " (expected: a time within a year after the previous row, in UTC or with"
-                                + " a time zone)");
-            }
+        throw cells == columns
+                ? times.invalid(row)
+                : row.error(
+                        Math.min(cells - 1, columns),
+                        cells + " cells (expected: " + columns + ", as in the rows above)");
+    }
+
+    @Override
+    public List<String> units() {
+        return values.units();
+    }
+
+    @Override
+    public boolean hasLocalTimes() {
+        return times.hasLocalTimes();
+    }
+
+    @Override
+    public String describe() {
+        return times.describe() + "; " + layout.describe()
+                + (values.hasDecimalComma() ? "; decimal comma" : "")
+                + (hasWindows1252 ? "; Windows-1252" : "");
+    }
+
+    @Override
+    public List<String> warnings() {
+        return List.of();
+    }
+
+    /** The rows that have the same cells in the name columns. */
+    private static final class Group {
+        private final String[] cells;
+        private final RowSink sink;
+        private final @Nullable LocalTimeResolver resolver;
+
+        /** The group that followed this one last time, and mostly does again. */
+        private @Nullable Group next;
+
+        Group(String[] cells, RowSink sink, @Nullable LocalTimeResolver resolver) {
+            this.cells = cells;
+            this.sink = sink;
+            this.resolver = resolver;
         }
     }
 
-    /** Rows come in the same order again and again, so that names have to be compared and not to be looked up. */
-    private Service service(CsvReader rows) {
-        Service before = last;
-        if (before != null && isOf(before, rows)) {
-            return before;
+    /** The groups of one pass over the file. */
+    private final class Groups {
+        private final RowSink.Factory sinks;
+        private final Map<String, Group> byName = new HashMap<>();
+        private @Nullable Group last;
+
+        Groups(RowSink.Factory sinks) {
+            this.sinks = sinks;
         }
-        Service next = before == null ? null : before.next;
-        if (next == null || !isOf(next, rows)) {
-            List<String> names = format.nameColumns().stream().map(rows::cell).toList();
-            next = byName.computeIfAbsent(String.join("/", names), name -> new Service(names, timelines(name)));
-            if (before != null) {
-                before.next = next;
+
+        /** Rows come in the same order again and again, so a name is compared in place before it is looked up. */
+        Group of(CsvReader row) throws TraceException {
+            Group before = last;
+            if (before != null && contains(before, row)) {
+                return before;
             }
-        }
-        last = next;
-        return next;
-    }
-
-    private boolean isOf(Service service, CsvReader rows) {
-        for (int i = 0; i < service.names.size(); i++) {
-            if (!rows.isCell(format.nameColumns().get(i), service.names.get(i))) {
-                return false;
+            Group next = before == null ? null : before.next;
+            if (next == null || !contains(next, row)) {
+                next = lookUp(row);
+                if (before != null) {
+                    before.next = next;
+                }
             }
+            last = next;
+            return next;
         }
-        return true;
-    }
 
-    private TraceResampler[] timelines(String names) {
-        var its = new TraceResampler[format.valueColumns().size()];
-        boolean isNamed = !format.nameColumns().isEmpty();
-        for (int i = 0; i < its.length; i++) {
-            String whole = isNamed ? names : file;
-            its[i] = timelines.apply(its.length == 1 ? whole : whole + (isNamed ? "/" : ":") + head(i));
+        private boolean contains(Group group, CsvReader row) {
+            for (int i = 0; i < nameColumns.length; i++) {
+                if (!row.isCell(nameColumns[i], group.cells[i])) {
+                    return false;
+                }
+            }
+            return true;
         }
-        return its;
-    }
 
-    private String head(int value) {
-        int column = format.valueColumns().get(value);
-        List<String> heads = format.heads();
-        return heads.isEmpty() ? "column " + (column + 1) : heads.get(column);
+        private Group lookUp(CsvReader row) throws TraceException {
+            var cells = new String[nameColumns.length];
+            for (int i = 0; i < cells.length; i++) {
+                cells[i] = row.cell(nameColumns[i]);
+            }
+            String name = String.join("/", cells);
+            // macOS writes an accent as a character of its own.
+            String key = Normalizer.normalize(name, Normalizer.Form.NFC);
+            Group group = byName.get(key);
+            if (group == null) {
+                if ((byName.size() + 1L) * layout.values().size() > TraceReader.MOST_SERVICES) {
+                    throw row.error(cells.length == 0 ? 0 : nameColumns[0], TraceReader.TOO_MANY_SERVICES);
+                }
+                group = new Group(cells, sinks.open(services(name)), times.newResolver());
+                byName.put(key, group);
+            }
+            return group;
+        }
+
+        private List<String> services(String name) {
+            boolean isNamed = nameColumns.length > 0;
+            String stem = !isNamed ? traceName : layout.isRecorded() ? FormulaEscape.unescape(name) : name;
+            if (layout.values().size() == 1) {
+                return List.of(stem);
+            }
+            return layout.values().stream()
+                    .map(column -> stem + (isNamed ? "/" : ":")
+                            + (column.heading().isEmpty() ? column.label() : column.heading()))
+                    .toList();
+        }
     }
 }

@@ -1,22 +1,12 @@
 package io.headgate.autoscale.trace;
 
-import java.util.Locale;
-import java.util.Set;
-import java.util.regex.Pattern;
-
-/** Parses the usage values in the cells of a load trace. Stateless. */
+/**
+ * Parses plain decimal numbers in place. It is the fast path for the values of a trace: {@link TraceQuantity} parses
+ * whatever this leaves. Stateless.
+ */
 final class TraceNumberParser {
-    /** What is no number. */
+    /** The result for text that was not parsed. */
     static final double NONE = Double.NEGATIVE_INFINITY;
-
-    /** What exports write where they know nothing. That is not the same as 0. */
-    private static final Set<String> UNKNOWN = Set.of("", "nan", "null", "na", "n/a", "none", "nil", "-", "\\n");
-
-    private static final Pattern NUMBER =
-            Pattern.compile("[+-]?([0-9]+([.,][0-9]*)?|[.,][0-9]+)([eE][+-]?[0-9]{1,3})?");
-
-    /** Could be thousands as well as thousandths. */
-    private static final Pattern AMBIGUOUS = Pattern.compile("[+-]?[1-9][0-9]{0,2}[.,][0-9]{3}");
 
     /** Whole numbers below this are exact, and so is their product with a power of ten, rounded once. */
     private static final long EXACT = 1L << 53;
@@ -36,9 +26,9 @@ final class TraceNumberParser {
     private TraceNumberParser() {}
 
     /**
-     * A number, NaN where nothing is known, or {@link #NONE}.
+     * Returns the nearest double, NaN for an empty cell, or {@link #NONE}.
      *
-     * @param decimal the mark before the fraction
+     * @param decimal the decimal separator
      */
     static double parse(char[] text, int start, int end, char decimal) {
         long digits = 0;
@@ -57,10 +47,10 @@ final class TraceNumberParser {
         boolean isNumber = at - start > (mark < 0 ? 0 : 1);
         int scale = (mark < 0 ? 0 : at - mark - 1) - exponent(text, at, end);
         double number = isNumber ? scaled(digits, scale) : Double.NaN;
-        return number >= 0 ? number : slowly(new String(text, start, end - start), decimal);
+        return number >= 0 ? number : start == end ? Double.NaN : NONE;
     }
 
-    /** Divided by ten so many times; NaN if that cannot be said fast. */
+    /** Divides by a power of ten; NaN if that needs the slow path. */
     private static double scaled(long digits, int scale) {
         if (scale >= 0) {
             return scale < TENS.length ? quotient(digits, TENS[scale]) : Double.NaN;
@@ -68,18 +58,19 @@ final class TraceNumberParser {
         return -scale < TENS.length && digits < EXACT ? digits * TENS[-scale] : Double.NaN;
     }
 
-    /** What is behind an E; 0 if nothing follows, and out of every range if it is something else. */
+    /** The exponent after an E; 0 if nothing follows, and a value out of range for any other text. */
     private static int exponent(char[] text, int start, int end) {
         if (start == end) {
             return 0;
         }
-        int first = start + 1 < end && text[start + 1] == '-' ? start + 2 : start + 1;
+        boolean isNegative = start + 1 < end && text[start + 1] == '-';
+        int first = isNegative || (start + 1 < end && text[start + 1] == '+') ? start + 2 : start + 1;
         int exponent = 0;
         for (int at = first; at < end && at < first + 3; at++) {
             exponent = text[at] >= '0' && text[at] <= '9' ? 10 * exponent + text[at] - '0' : 1_000;
         }
         boolean isExponent = (text[start] == 'e' || text[start] == 'E') && first < end && end <= first + 3;
-        return !isExponent ? 1_000 : first == start + 1 ? exponent : -exponent;
+        return !isExponent ? 1_000 : isNegative ? -exponent : exponent;
     }
 
     /**
@@ -92,31 +83,5 @@ final class TraceNumberParser {
         double rest = (Math.fma(-most, ten, whole) + (digits - (long) whole)) / ten;
         double number = most + rest;
         return most + rest * (1 - DOUBT) == most + rest * (1 + DOUBT) ? number : Double.NaN;
-    }
-
-    private static double slowly(String text, char decimal) {
-        if (isUnknown(text)) {
-            return Double.NaN;
-        }
-        boolean isOther = text.indexOf(decimal == '.' ? ',' : '.') >= 0;
-        if (isOther || !isNumber(text)) {
-            return NONE;
-        }
-        double number = Double.parseDouble(text.replace(',', '.'));
-        return Double.isInfinite(number) ? NONE : number;
-    }
-
-    static boolean isUnknown(String text) {
-        return UNKNOWN.contains(text.toLowerCase(Locale.ROOT));
-    }
-
-    /** Whether it is one, with either mark. */
-    static boolean isNumber(String text) {
-        return NUMBER.matcher(text).matches();
-    }
-
-    /** Whether its mark may as well be one of thousands. */
-    static boolean isAmbiguous(String text) {
-        return AMBIGUOUS.matcher(text).matches();
     }
 }

@@ -1,15 +1,10 @@
 package io.headgate.autoscale.trace;
 
-import io.headgate.autoscale.recommend.Minutes;
-
 /**
  * Converts one service's trace samples into one demand value per minute, in order. A sample holds until the next one
  * unless the gap is much longer than the sampling interval; the minutes of such a gap are NaN. Confined to its owner.
  */
 final class TraceResampler {
-    /** A year that was mistyped must not become a million minutes. */
-    private static final int LONGEST_GAP = 366 * 24 * 60;
-
     private final int everyMinutes;
     private final MinuteSink sink;
     private final double[] demand = new double[MinuteSink.CHUNK];
@@ -24,40 +19,33 @@ final class TraceResampler {
 
     private long minute = Long.MIN_VALUE;
 
-    private long lastMillis = Long.MIN_VALUE;
-
-    /** @param everyMinutes samples are apart, most of the time */
+    /** @param everyMinutes the usual interval between samples */
     TraceResampler(int everyMinutes, MinuteSink sink) {
         this.everyMinutes = everyMinutes;
         this.sink = sink;
     }
 
     /**
-     * Adds a sample. Of several within a minute the greatest counts.
+     * Adds a sample. Of several within a minute, the greatest counts.
      *
-     * @param amount NaN if it is not known
-     * @return false if it is earlier than the one before, or more than a year later; then nothing was added
+     * @param at its minute, not before that of the previous sample
+     * @param amount NaN if it is unknown
      */
-    boolean add(long millis, double amount) {
-        long at = Minutes.at(millis);
+    void add(long at, double amount) {
+        if (at == minute) {
+            value = value >= amount ? value : amount >= 0 ? amount : value;
+            return;
+        }
         if (minute == Long.MIN_VALUE) {
             first = at;
-        } else if (millis < lastMillis || at - minute > LONGEST_GAP) {
-            return false;
-        } else if (at == minute) {
-            value = value >= amount ? value : amount >= 0 ? amount : value;
-            lastMillis = millis;
-            return true;
         } else {
             holdUntil(at);
         }
         minute = at;
         value = amount;
-        lastMillis = millis;
-        return true;
     }
 
-    /** Half as much again is a late sample, more is a missing one. */
+    /** A sample is late up to one and a half intervals, and missing after that. */
     private void holdUntil(long at) {
         long held = 2 * (at - minute) <= 3L * everyMinutes ? at : Math.min(at, minute + everyMinutes);
         for (; minute < held; minute++) {
@@ -70,7 +58,7 @@ final class TraceResampler {
 
     private void put(double amount) {
         demand[count++] = amount;
-        if (count == MinuteSink.CHUNK) {
+        if (count == demand.length) {
             flush();
         }
     }
@@ -81,7 +69,7 @@ final class TraceResampler {
         count = 0;
     }
 
-    /** No sample follows. */
+    /** Passes on the minutes of the last sample. */
     void end() {
         if (minute != Long.MIN_VALUE) {
             holdUntil(minute + everyMinutes);

@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,29 +23,8 @@ final class TraceReaderTest {
     @TempDir
     private Path folder;
 
-    private Map<String, List<Double>> read(byte[] bytes) throws IOException {
-        Path file = folder.resolve("web.csv");
-        Files.write(file, bytes);
-        Map<String, List<Double>> services = new LinkedHashMap<>();
-        var timelines = new ArrayList<TraceResampler>();
-        TraceFormat format = TraceFormat.of(file, null);
-        CsvSamples.read(file, format, name -> {
-            var minutes = new ArrayList<Double>();
-            services.put(name, minutes);
-            var timeline = new TraceResampler(format.everyMinutes(), (_, demand, count) -> {
-                for (int i = 0; i < count; i++) {
-                    minutes.add(demand[i]);
-                }
-            });
-            timelines.add(timeline);
-            return timeline;
-        });
-        timelines.forEach(TraceResampler::end);
-        return services;
-    }
-
     private Map<String, List<Double>> read(String text, Charset charset) throws IOException {
-        return read(text.translateEscapes().getBytes(charset));
+        return new TraceFixture(folder).read(text.translateEscapes().getBytes(charset));
     }
 
     @ParameterizedTest
@@ -71,6 +47,14 @@ final class TraceReaderTest {
                 "01.03.2026 10:00;1,5\n01.03.2026 10:01;2\n01.03.2026 10:02;1234,25\n",
                 "2026/3/1 10:00,1.5\n2026/3/1 10:01,2\n2026/3/1 10:02,1234.25\n",
                 "CPU of web\n\ntime,cpu,\n2026-03-01 10:00,1.5,\n\n2026-03-01 10:01, 2 ,\n2026-03-01 10:02,1234.25,\n",
+                "t,v\n2026-03-01 10:02,1234.25\n2026-03-01 10:01,2\n2026-03-01 10:00,1.5\n",
+                "t,v\n2026-03-01 10:00,1.5\n2026-03-01 10:01,2\n2026-03-01 10:02,\"1,234.25\"\n",
+                "t;v\n2026-03-01 10:00;1,5\n2026-03-01 10:01;2\n2026-03-01 10:02;1.234,25\n",
+                "t;v\n2026-03-01 10:00;1,500\n2026-03-01 10:01;2\n2026-03-01 10:02;1\u00A0234,25\n",
+                "date,time,v\n2026-03-01,10:00,1.5\n2026-03-01,10:01,2\n2026-03-01,10:02,1234.25\n",
+                "Exported,2026-04-01\ntime,v\n1772359200,1.5\n1772359260,2\n1772359320,1234.25\n",
+                "```csv\ntime,v\n1772359200,1.5\n1772359260,2\ntime,v\n1772359320,1234.25\n```\n",
+                "Id,m1\nStatusCode,Complete\nLabel,CPU\n1772359200,1.5\n1772359260,2\n1772359320,1234.25\n",
             })
     void theSameTraceInManyForms(String text) throws IOException {
         assertThat(read(text, StandardCharsets.UTF_8)).containsExactly(Map.entry("web", List.of(1.5, 2.0, 1234.25)));
@@ -102,7 +86,7 @@ final class TraceReaderTest {
                                 2026-03-01 10:00:10,1
                                 2026-03-01 10:02:10,2
                                 2026-03-01 10:04:10,3
-                                2026-03-01 10:04:10,7
+                                2026-03-01 10:04:20,7
                                 2026-03-01 10:04:40,5
                                 """, StandardCharsets.UTF_8).get("web")).containsExactly(1.0, 1.0, 2.0, 2.0, 7.0, 7.0);
     }
@@ -166,22 +150,23 @@ final class TraceReaderTest {
                 "t,v\n2026-03-01 10:00,1\n2026-03-01 10:01,Infinity -> :3:18: Infinity (expected: a number",
                 "t,v\n2026-03-01 10:00,1\n2026-03-01 10:01,1e999 -> :3:18: 1e999 (expected: a number",
                 "t,v\n2026-03-01 10:00,#N/A\n2026-03-01 10:01,2 -> :2:18: #N/A (expected: a number",
-                "t,v\n2026-03-01 10:05,1\n2026-03-01 10:01,2 -> :3:1: 2026-03-01 10:01 (expected: a time within a year",
-                "t,v\n2026-03-01 10:05,1\n2206-03-01 10:06,2 -> :3:1: 2206-03-01 10:06 (expected: a time within a year",
+                "t,v\n2026-03-01 10:05,1\n2206-03-01 10:06,2 -> :3:1: 2206-03-01 10:06 is more than a year after",
+                "t,v\n2026-02-30 10:00,1\n2026-03-01 10:01,2 -> :2:1: 2026-02-30 10:00 is not a valid time",
                 "t,v\n2026-03-01 10:00,1\n2026-02-30 10:01,2 -> :3:1: 2026-02-30 10:01 is not a valid time"
                         + " (expected: 2014-",
                 "t,v\n2026-03-01 10:00,1\n2026-03-01 10:01,2,5 -> :3:20: 3 cells (expected: 2",
                 "t,v\n2026-03-01 10:00,1\n2026-03-01 10: -> :3:1: 1 cells (expected: 2",
                 "t;v\n2026-03-01 10:00;1.234\n2026-03-01 10:01;5.678 -> :2:18: 1.234 may be 1.234 or 1234. Set the",
-                "t;v\n2026-03-01 10:00;0,5\n2026-03-01 10:01;1.234 -> :3:18: 1.234 (expected: a number, 0 or more",
-                "t;v\n2026-03-01 10:00;0,5\n2026-03-01 10:01;1.234,5 -> :3:18: 1.234,5 (expected: a number",
-                "02/03/2026 10:00,1\n02/03/2026 10:01,2 -> :2:1: no time column found (expected: times such as",
-                "a,b\n1500000000,1772359200 -> :2:12: 1772359200 and 1500000000 could both be times. Give the time",
-                "date,time,v\n2026-03-01,10:00,1 -> :2:12: 10:00 has no date. Put the date and the time of day in one",
+                "t;v\n2026-03-01 10:00;0,5\n2026-03-01 10:01;1.23 -> :3:18: 1.23 (expected: a number, 0 or more",
+                "t;v\n2026-03-01 10:00;0,5\n2026-03-01 10:01;1,234.5 -> :3:18: 1,234.5 (expected: a number",
+                "a,b\n1500000000,1772359200 -> :2:12: \"a\" and \"b\" could both be the time. Choose one with --time-",
+                "time,v -> :1:1: the file has no rows of data",
+                "time,v\n2026-03-01 10:00,high -> :2:18: no column with numbers found",
+                "PK\3\4 -> : a workbook or a compressed file",
                 "t,v\n2026-03-01 10:00,\"1 -> :2:18: missing closing quote",
                 "t,v\n2026-03-01 10:00,\"1\"2 -> :2:21: text after a quoted cell (expected: ',')",
                 "hello -> :1:1: no time column found",
-                " -> :1:1: no time column found"
+                " -> :1:1: the file has no rows of data"
             })
     void whatCannotBeReadIsRefusedWithItsPlace(String row) {
         String[] parts = row.split(" ?-> ", 2);
@@ -191,12 +176,38 @@ final class TraceReaderTest {
     }
 
     @Test
-    void otherEncodingsAreRefusedWhereTheyDiffer() {
-        assertThatThrownBy(() -> read("t,gr\u00F6\u00DFe\n2026-03-01 10:00,1\n", StandardCharsets.ISO_8859_1))
-                .hasMessageContaining("web.csv:1:5: invalid text encoding");
-        assertThatThrownBy(() -> read("t,\"gr\u00F6\u00DFe\"\n2026-03-01 10:00,1\n", StandardCharsets.ISO_8859_1))
-                .hasMessageContaining("web.csv:1:6: invalid text encoding");
+    void windows1252IsReadEvenIfItsFirstSpecialCharacterComesLate() throws IOException {
+        var trace = new TraceFixture(folder);
+        String text = TraceFixture.table("time,pod,cpu", 3_000, i -> TraceFixture.minute(i) + ",api,1") + "\n"
+                + TraceFixture.minute(0) + ",Gr\u00F6\u00DFe \u20AC,1";
+
+        assertThat(trace.read(text.getBytes(Charset.forName("windows-1252"))))
+                .containsOnlyKeys("api", "Gr\u00F6\u00DFe \u20AC");
+        assertThat(trace.report.get(1)).endsWith("; Windows-1252");
+    }
+
+    @Test
+    void utf8CharactersMaySpanTwoBuffers() throws IOException {
+        var trace = new TraceFixture(folder);
+        String name = "\u5FB7".repeat(300);
+
+        assertThat(trace.read(TraceFixture.table("t,pod,v", 500, i -> TraceFixture.minute(i) + "," + name + ",1")))
+                .containsOnlyKeys(name);
+    }
+
+    @Test
+    void utf16WithoutAByteOrderMarkIsRejected() {
         assertThatThrownBy(() -> read("t,v\n2026-03-01 10:00,1\n", StandardCharsets.UTF_16LE))
-                .hasMessageContaining("web.csv:1:2: invalid text encoding (expected: UTF-8, or UTF-16 with");
+                .hasMessageContaining("web.csv:1:2: invalid text encoding (expected: UTF-8, Windows-1252, or UTF-16");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"=cmd()", "+1", "-a", "@x", "'=a", "''-", "a;=b", "a;'=b", "a;\"=b", "'a", "a-b", "a;b"})
+    void recordedNamesAreNoFormulasAndAreReadBack(String name) throws IOException {
+        String cell = FormulaEscape.escape(name);
+
+        assertThat(cell).doesNotContainPattern("(^|;)\"*[=+@-]");
+        assertThat(new TraceFixture(folder).read("time,service,value\n1772359200,\"" + cell.replace("\"", "\"\"") + "\",1"))
+                .containsOnlyKeys(name);
     }
 }
