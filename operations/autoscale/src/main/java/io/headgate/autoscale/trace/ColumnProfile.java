@@ -183,6 +183,10 @@ final class ColumnProfile {
         return wholeNumbers > 0 && wholeNumbers == numbers();
     }
 
+    boolean hasGaps() {
+        return numbers() + timesOfDay + texts < rows;
+    }
+
     boolean hasDates() {
         return mostAre(dates);
     }

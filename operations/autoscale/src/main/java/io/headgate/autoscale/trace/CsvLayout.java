@@ -161,8 +161,7 @@ final class CsvLayout {
         if (column.isEmpty() && column.heading().isEmpty()) {
             return Role.EMPTY;
         }
-        boolean isRowId =
-                column.differsInEveryRow() && times.advanceWithEachRow() && !column.hasManyDecoratedNumbers();
+        boolean isRowId = column.differsInEveryRow() && times.advanceWithEachRow() && !column.hasManyDecoratedNumbers();
         return isRowId ? Role.ROW_ID : Role.NAME;
     }
 
@@ -243,6 +242,7 @@ final class CsvLayout {
     private boolean tellsRowsApart(ColumnProfile column) {
         return times.repeat()
                 && column.hasOnlyWholeNumbers()
+                && !column.hasGaps()
                 && column.distinctCells() > 1
                 && column.distinctCells() * times.instants() <= 2 * column.rows();
     }

@@ -124,7 +124,9 @@ record CsvPreamble(long firstLine, List<String> headings, List<String> units) {
         if (upper.stream().filter(cell -> !cell.isEmpty()).count() < 2) {
             return false;
         }
-        if (row.stream().allMatch(cell -> UNIT.matcher(cell).matches() || TraceUnit.of(cell).isKnown())) {
+        if (row.stream()
+                .allMatch(cell ->
+                        UNIT.matcher(cell).matches() || TraceUnit.of(cell).isKnown())) {
             return true;
         }
         return upper.stream().anyMatch(ColumnHeading.TIME::matches)
@@ -138,6 +140,8 @@ record CsvPreamble(long firstLine, List<String> headings, List<String> units) {
     /** Whether a row is no sample: a comment, a code fence, or the headings again, as between InfluxDB's tables. */
     boolean isDecoration(CsvReader row) {
         String first = row.cell(0);
-        return first.startsWith("#") || first.startsWith("```") || row.allCells().equals(headings);
+        return first.startsWith("#")
+                || first.startsWith("```")
+                || row.allCells().equals(headings);
     }
 }

@@ -158,7 +158,8 @@ final class CsvReader implements Closeable {
 
     private void checkDecoded(char c, int offset) throws TraceException {
         if (c == REPLACEMENT || c == 0) {
-            throw problem(offset, "invalid text encoding (expected: UTF-8, Windows-1252, or UTF-16 with a byte-order mark)");
+            throw problem(
+                    offset, "invalid text encoding (expected: UTF-8, Windows-1252, or UTF-16 with a byte-order mark)");
         }
     }
 

@@ -165,7 +165,8 @@ final class CsvSamples implements SampleSource {
                 return List.of(stem);
             }
             return layout.values().stream()
-                    .map(column -> stem + (isNamed ? "/" : ":")
+                    .map(column -> stem
+                            + (isNamed ? "/" : ":")
                             + (column.heading().isEmpty() ? column.label() : column.heading()))
                     .toList();
         }

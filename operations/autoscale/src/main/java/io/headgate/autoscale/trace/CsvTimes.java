@@ -60,7 +60,8 @@ final class CsvTimes {
                 : TraceTimeParser.EXPECTED;
         String cell = row.excerpt(column);
         return row.error(
-                column, (cell.isEmpty() ? "an empty cell" : cell) + " is not a valid time (expected: " + expected + ")");
+                column,
+                (cell.isEmpty() ? "an empty cell" : cell) + " is not a valid time (expected: " + expected + ")");
     }
 
     /** The state that {@link #inZone} needs for one service; null if times are UTC. */

@@ -49,7 +49,9 @@ final class DateOrderDetector {
         readings.removeIf(reading -> reading.consecutiveDays() < most);
         Reading best = readings.getFirst();
         String date = first.cell(column);
-        if (readings.stream().allMatch(reading -> reading.days().equals(best.days()) && best.days().size() == 1)
+        if (readings.stream()
+                        .allMatch(reading -> reading.days().equals(best.days())
+                                && best.days().size() == 1)
                 || readings.size() == 1
                 || (best.order() == DateOrder.DMY && date.matches("[0-9]+\\..*"))) {
             return best.order();

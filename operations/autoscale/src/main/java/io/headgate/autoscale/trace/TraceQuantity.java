@@ -24,8 +24,8 @@ record TraceQuantity(String number, TraceUnit unit) {
     private static final String GROUPED = "[+-]?[1-9][0-9]{0,2}(?<group>[.,' \u2019\u00A0\u202F])[0-9]{3}"
             + "(?:\\k<group>[0-9]{3})*(?:(?!\\k<group>)[.,][0-9]+)?";
 
-    private static final Pattern QUANTITY = Pattern.compile("(?<number>" + PLAIN + "|" + GROUPED
-            + ")(?<space>\\h*)(?<unit>(?:[\\p{L}%/][\\p{L}%/.\\h]{0,23})?)");
+    private static final Pattern QUANTITY = Pattern.compile(
+            "(?<number>" + PLAIN + "|" + GROUPED + ")(?<space>\\h*)(?<unit>(?:[\\p{L}%/][\\p{L}%/.\\h]{0,23})?)");
 
     /** Thousands as well as thousandths. */
     private static final Pattern AMBIGUOUS = Pattern.compile("[+-]?[1-9][0-9]{0,2}[.,][0-9]{3}");

@@ -3,9 +3,8 @@ package io.headgate.autoscale.trace;
 import io.headgate.autoscale.recommend.Minutes;
 import io.headgate.autoscale.trace.TraceHints.Duplicates;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -19,8 +18,8 @@ final class TraceReplay<T extends MinuteSink> implements RowSink.Factory {
 
     private static final long HOUR_MILLIS = 60 * Minutes.MILLIS;
 
-    /** Duplicates in this many different hours are not caused by a change of clocks. */
-    private static final int MOST_DUPLICATE_HOURS = 24;
+    /** More than ten years. */
+    private static final int MOST_DUPLICATE_HOURS = 100_000;
 
     private static final int MANY_SERVICES = 10;
 
@@ -40,7 +39,7 @@ final class TraceReplay<T extends MinuteSink> implements RowSink.Factory {
     private long duplicates;
 
     /** The time of one duplicate for each hour that has any. */
-    private final NavigableMap<Long, Long> duplicatesByHour = new TreeMap<>();
+    private final Map<Long, Long> duplicatesByHour = new TreeMap<>();
 
     TraceReplay(long stepMillis, List<String> units, Duplicates rule, Function<TraceService, T> factory) {
         this.stepMillis = stepMillis;
@@ -78,9 +77,13 @@ final class TraceReplay<T extends MinuteSink> implements RowSink.Factory {
         return duplicates;
     }
 
-    /** One time from each hour that has duplicates; empty if they are spread over many hours. */
-    Collection<Long> isolatedDuplicates() {
-        return duplicatesByHour.size() < MOST_DUPLICATE_HOURS ? duplicatesByHour.values() : List.of();
+    /** One time from each short period with duplicates. A repeated hour may span two hours of UTC. */
+    List<Long> isolatedDuplicates() {
+        return duplicatesByHour.entrySet().stream()
+                .filter(hour -> !duplicatesByHour.containsKey(hour.getKey() - 2)
+                        && !duplicatesByHour.containsKey(hour.getKey() + 2))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Whether there are many services with fewer than two samples each on average, as if a name were a value. */

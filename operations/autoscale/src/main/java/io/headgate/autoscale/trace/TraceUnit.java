@@ -43,8 +43,18 @@ record TraceUnit(BigDecimal factor, String base, boolean isKnown) {
         var units = new HashMap<String, TraceUnit>();
         // The first spelling is the one that is reported.
         String[] spellings = {
-            "B byte bytes Bytes", "bit b bits", "B/s Bps", "bit/s bps", "cores core CPU cpu vCPU", "s sec", "Hz", "W",
-            "req", "req/s rps", "ops", "iops"
+            "B byte bytes Bytes",
+            "bit b bits",
+            "B/s Bps",
+            "bit/s bps",
+            "cores core CPU cpu vCPU",
+            "s sec",
+            "Hz",
+            "W",
+            "req",
+            "req/s rps",
+            "ops",
+            "iops"
         };
         for (String each : spellings) {
             String[] names = each.split(" ", -1);

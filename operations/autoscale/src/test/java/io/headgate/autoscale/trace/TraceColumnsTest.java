@@ -60,7 +60,10 @@ final class TraceColumnsTest {
         "version,1.10.11,1.10.12"
     })
     void namesMayLookLikeNumbers(String heading, String one, String other) throws IOException {
-        assertThat(trace.read(table("time," + heading + ",cpu", 4, i -> minute(i / 2) + "," + (i % 2 == 0 ? one : other) + "," + i)))
+        assertThat(trace.read(table(
+                        "time," + heading + ",cpu",
+                        4,
+                        i -> minute(i / 2) + "," + (i % 2 == 0 ? one : other) + "," + i)))
                 .containsExactly(Map.entry(one, List.of(0.0, 2.0)), Map.entry(other, List.of(1.0, 3.0)));
     }
 
@@ -116,7 +119,8 @@ final class TraceColumnsTest {
 
         trace.valueColumns.add("7");
         assertThat(trace.rejection(text))
-                .startsWith(":2:1: --value-column 7: no such column (expected: a number from 1 to 6, or one of \"seen\"");
+                .startsWith(
+                        ":2:1: --value-column 7: no such column (expected: a number from 1 to 6, or one of \"seen\"");
     }
 
     @Test

@@ -13,7 +13,9 @@ import java.util.Objects;
 final class TraceNumberParserTest {
     private static double parse(String text) {
         double fast = TraceNumberParser.parse(text.toCharArray(), 0, text.length(), '.');
-        return fast == TraceNumberParser.NONE ? Objects.requireNonNull(TraceQuantity.of(text)).value('.') : fast;
+        return fast == TraceNumberParser.NONE
+                ? Objects.requireNonNull(TraceQuantity.of(text)).value('.')
+                : fast;
     }
 
     /** Java's own parser is the oracle, to the last bit. */

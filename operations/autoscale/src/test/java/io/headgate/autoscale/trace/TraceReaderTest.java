@@ -207,7 +207,8 @@ final class TraceReaderTest {
         String cell = FormulaEscape.escape(name);
 
         assertThat(cell).doesNotContainPattern("(^|;)\"*[=+@-]");
-        assertThat(new TraceFixture(folder).read("time,service,value\n1772359200,\"" + cell.replace("\"", "\"\"") + "\",1"))
+        assertThat(new TraceFixture(folder)
+                        .read("time,service,value\n1772359200,\"" + cell.replace("\"", "\"\"") + "\",1"))
                 .containsOnlyKeys(name);
     }
 }

@@ -57,7 +57,9 @@ final class TraceRowOrderTest {
 
         for (String text : List.of(byTime, byPod)) {
             assertThat(trace.read(text)).containsExactly(Map.entry("api", List.of(6.0, 6.0)));
-            assertThat(trace.report.getLast()).startsWith("warning: 4 rows repeat").contains("--duplicates max");
+            assertThat(trace.report.getLast())
+                    .startsWith("warning: 4 rows repeat")
+                    .contains("--duplicates max");
         }
         trace.duplicates = Duplicates.MAX;
         assertThat(trace.read(byTime)).containsExactly(Map.entry("api", List.of(3.0, 3.0)));

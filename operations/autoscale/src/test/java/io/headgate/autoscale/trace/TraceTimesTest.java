@@ -57,8 +57,8 @@ final class TraceTimesTest {
     @ParameterizedTest
     @ValueSource(strings = {"2026-02-33 10:00", "2026-03-01 13:00 PM", "2026-03-01 10:00 CST", "5 Jui 2026", "46027"})
     void invalidTimesAreRejected(String cell) throws IOException {
-        assertThat(trace.rejection("t;v\n2026-03-01 10:00;1\n" + cell + ";1"))
-                .startsWith(":3:1: " + cell + " is not a valid time");
+        assertThat(trace.rejection("t;v\n2026-03-01 10:00;1\n2026-03-01 10:01;1\n" + cell + ";1"))
+                .startsWith(":4:1: " + cell + " is not a valid time");
     }
 
     @Test
@@ -101,9 +101,9 @@ final class TraceTimesTest {
     private static List<String> autumnNight(int stepMinutes) {
         Instant first = Instant.parse("2026-10-24T21:00:00Z");
         return new ArrayList<>(IntStream.range(0, 360 / stepMinutes)
-                .mapToObj(i -> LocalDateTime.ofInstant(
-                                first.plusSeconds(60L * stepMinutes * i), ZoneId.of("Europe/Berlin"))
-                        + "," + (100 + i))
+                .mapToObj(i ->
+                        LocalDateTime.ofInstant(first.plusSeconds(60L * stepMinutes * i), ZoneId.of("Europe/Berlin"))
+                                + "," + (100 + i))
                 .toList());
     }
 

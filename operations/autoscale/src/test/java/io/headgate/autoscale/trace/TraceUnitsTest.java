@@ -59,7 +59,8 @@ final class TraceUnitsTest {
     @Test
     void aFormattedSeriesNextToAPlainOneIsALoad() throws IOException {
         assertThat(trace.read(table("Time,requests,cpu", 2, i -> minute(i) + ",5," + (24 + i) + "%")))
-                .containsExactly(Map.entry("web:requests", List.of(5.0, 5.0)), Map.entry("web:cpu", List.of(24.0, 25.0)));
+                .containsExactly(
+                        Map.entry("web:requests", List.of(5.0, 5.0)), Map.entry("web:cpu", List.of(24.0, 25.0)));
     }
 
     @ParameterizedTest
@@ -67,7 +68,9 @@ final class TraceUnitsTest {
     void numbersWithAnUnknownDecorationDoNotBecomeNames(String format) throws IOException {
         String text = table("Time,requests,cost", 30, i -> minute(i) + ",5," + format.replace("%d", "" + i));
 
-        assertThat(trace.rejection(text)).startsWith(":2:24: \"cost\" has cells").contains("--service-column none");
+        assertThat(trace.rejection(text))
+                .startsWith(":2:24: \"cost\" has cells")
+                .contains("--service-column none");
         trace.serviceColumns.add("none");
         assertThat(trace.read(text)).containsOnlyKeys("web");
     }
