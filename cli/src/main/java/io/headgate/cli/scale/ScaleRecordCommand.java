@@ -18,7 +18,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -93,11 +96,18 @@ final class ScaleRecordCommand implements Callable<Integer> {
     @Option(names = "--token-file", paramLabel = "FILE", description = "File that contains a bearer token.")
     private @Nullable Path tokenFile;
 
+    @Option(
+            names = "--header",
+            paramLabel = "HEADER",
+            description = "Header to send with each query, such as 'X-Scope-OrgID: team-a' for Mimir; repeatable.")
+    private List<String> headers = new ArrayList<>();
+
     @Override
     public Integer call() throws InterruptedException {
         DurationConverter.check(spec, "--last", last, TIME);
         try (ProgressReporter work = ProgressReporter.on(spec);
-                JsonApiClient api = JsonApiClient.of(address, login(), RemoteApiTls.ofFiles(authority, null, null))) {
+                JsonApiClient api = JsonApiClient.of(
+                        address, login(), RemoteApiTls.ofFiles(authority, null, null), headersByName())) {
             var source = new PrometheusTraceExporter(api, new PrometheusExpression(expression, label, interval));
             work.isAt(() -> "exported up to " + source.reached());
             Instant now = Instant.now();
@@ -112,7 +122,7 @@ final class ScaleRecordCommand implements Callable<Integer> {
         }
     }
 
-    /** The file is there when it is whole. */
+    /** The file appears only when it is complete. */
     private List<String> write(PrometheusTraceExporter source, Instant since, Instant until)
             throws IOException, InterruptedException {
         Path beside = trace.resolveSibling(trace.getFileName() + ".new");
@@ -126,6 +136,21 @@ final class ScaleRecordCommand implements Callable<Integer> {
         } finally {
             Files.deleteIfExists(beside);
         }
+    }
+
+    /** The messages leave out the values, which may be secret. */
+    private Map<String, String> headersByName() {
+        var byName = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+        for (String header : headers) {
+            String[] parts = header.split(":", 2);
+            if (parts.length < 2) {
+                throw new ParameterException(spec.commandLine(), "--header has no colon (expected: 'NAME: VALUE')");
+            }
+            if (byName.put(parts[0].strip(), parts[1].strip()) != null) {
+                throw new ParameterException(spec.commandLine(), "--header " + parts[0] + " is given twice");
+            }
+        }
+        return byName;
     }
 
     private ApiCredentials login() {

@@ -2,6 +2,7 @@ package io.headgate.server.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.headgate.server.Main;
 import java.io.IOException;
@@ -37,10 +38,13 @@ final class ScaleRecordCommandTest {
     /** Of the answers. */
     private volatile int status = 200;
 
+    private volatile Headers received = new Headers();
+
     @BeforeEach
     void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/api/v1/query_range", exchange -> {
+            received = exchange.getRequestHeaders();
             String form = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             byte[] answer = answer(Stream.of(form.split("&", -1))
                             .map(field -> field.split("=", 2))
@@ -58,7 +62,7 @@ final class ScaleRecordCommandTest {
     /** Two services, one with 6 cores in use and one with 1, at each time that was asked for. */
     private static String answer(Map<String, String> form) {
         long step = Long.parseLong(form.getOrDefault("step", "60"));
-        String series = Stream.of("6 api", "1 web")
+        String series = Stream.of("6 api", "1 =web()")
                 .map(each -> "{\"metric\":{\"service\":\"" + each.substring(2) + "\"},\"values\":["
                         + LongStream.iterate(
                                         Long.parseLong(form.getOrDefault("start", "0")),
@@ -105,7 +109,7 @@ final class ScaleRecordCommandTest {
         assertThat(record(0, "--by", "service", "--last", "2d")).isEmpty();
         assertThat(headgate(0, "scale", "recommend", folder.resolve("month.csv").toString(), "--size", "1"))
                 .containsPattern("api +12 ")
-                .containsPattern("web +2 ");
+                .containsPattern("\n=web\\(\\) +2 ");
     }
 
     @Test
@@ -117,6 +121,17 @@ final class ScaleRecordCommandTest {
                 .contains("api", "web", "two windows", "HPA");
         assertThat(Files.readString(page)).endsWith("</html>\n");
         assertThat(headgate(1, "scale", "backtest", trace, "--warm-up", "4d")).contains("not longer than the warm-up");
+    }
+
+    @Test
+    void headersAreSentAndNamesAreNoFormulas() throws IOException {
+        record(0, "--by", "service", "--last", "5m", "--header", "X-Scope-OrgID: team-a", "--header", "X-Site:a:b");
+
+        assertThat(received.get("X-Scope-OrgID")).containsExactly("team-a");
+        assertThat(received.get("X-Site")).containsExactly("a:b");
+        assertThat(Files.readString(folder.resolve("month.csv"))).contains(",\"'=web()\",");
+        assertThat(record(2, "--header", "team-a")).contains("--header has no colon");
+        assertThat(record(2, "--header", "A: 1", "--header", "a: 2")).contains("--header a is given twice");
     }
 
     @Test

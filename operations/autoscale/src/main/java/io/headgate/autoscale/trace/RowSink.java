@@ -6,7 +6,7 @@ import java.util.List;
 interface RowSink {
     /** Creates sinks. */
     interface Factory {
-        /** @param services one name for each value of a row */
+        /** Creates the sink for rows that have one value for each of these services. */
         RowSink open(List<String> services);
     }
 
