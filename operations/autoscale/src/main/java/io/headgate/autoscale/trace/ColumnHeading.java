@@ -9,12 +9,12 @@ enum ColumnHeading {
     MENTIONS_TIME(".*(time|date).*"),
     START("(.*[ _])?(start|from|begin)([ _]?(time|date))?"),
     END("(.*[ _])?(end|stop|to|until)([ _]?(time|date))?"),
+    HOUR("hour|hr|stunde"),
     ROW_NUMBER("#|index|idx|row|no\\.?|nr\\.?|unnamed: ?[0-9]+"),
     ID("(.*[ _.-])?id|.*(?-i:[a-z]I[dD])"),
     NAME("service|name|app|job|pod|host|instance|node|container|shard|tenant|port|status|code"),
     REMARK("(remark|comment|note)s?");
 
-    @SuppressWarnings("ImmutableEnumChecker") // a Pattern is immutable
     private final Pattern pattern;
 
     ColumnHeading(String regex) {

@@ -14,7 +14,7 @@ final class ColumnProfile {
     private static final int MOST_ROWS = 1_000;
 
     /** Files with many columns are judged by fewer rows. */
-    private static final int MOST_CELLS = 200_000;
+    private static final int MOST_CELLS = 50_000;
 
     /** Fewer rows than this may count up, or all differ, by chance. */
     private static final int ENOUGH_ROWS = 10;

@@ -57,6 +57,7 @@ final class CsvLayout {
     private final List<ColumnProfile> values = new ArrayList<>();
     private final List<ColumnProfile> names = new ArrayList<>();
     private final List<String> ignored = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private CsvLayout(CsvPreamble preamble, List<ColumnProfile> columns, TimeColumns times) {
         this.preamble = preamble;
@@ -236,6 +237,15 @@ final class CsvLayout {
             throw column.error(column.label() + " may name services or be a load."
                     + " Choose it with --service-column or with --value-column.");
         }
+        boolean alternates = column.distinctCells() > 1 && column.changes() >= column.distinctCells();
+        if (alternates
+                && times.instants() == column.rows()
+                && times.advanceWithEachRow()
+                && !column.is(ColumnHeading.NAME)
+                && !column.is(ColumnHeading.ID)) {
+            warnings.add("no time repeats, so " + column.label() + " may be a state and not a service name. If so, use"
+                    + " --service-column none.");
+        }
     }
 
     /** Whether the column has about as many different numbers as there are rows per time. */
@@ -269,6 +279,10 @@ final class CsvLayout {
 
     List<ColumnProfile> names() {
         return names;
+    }
+
+    List<String> warnings() {
+        return warnings;
     }
 
     /** The roles of the columns other than the time, for the user. */

@@ -84,7 +84,7 @@ final class CsvSamples implements SampleSource {
 
     @Override
     public List<String> warnings() {
-        return List.of();
+        return layout.warnings();
     }
 
     /** The rows that have the same cells in the name columns. */

@@ -210,8 +210,8 @@ final class JsonTraceParser {
             switch (key) {
                 case "Id" -> id = text();
                 case "Label" -> label = text();
-                case "Timestamps" -> each(() -> times.add(time()));
-                case "Values" -> each(() -> values.add(value()));
+                case "Timestamps" -> each(() -> times.accept(time()));
+                case "Values" -> each(() -> values.accept(value()));
                 default -> json.skipChildren();
             }
         }

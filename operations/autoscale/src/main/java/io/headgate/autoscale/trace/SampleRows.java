@@ -33,7 +33,7 @@ final class SampleRows {
         long[] sorted = sortedTimes();
         // The rank of a row's time in the upper half and its index in the lower, so that no row is boxed.
         var order = new long[size];
-        Arrays.setAll(order, i -> (long) Arrays.binarySearch(sorted, times[i]) << Integer.SIZE | i);
+        Arrays.setAll(order, i -> ((long) Arrays.binarySearch(sorted, times[i]) << Integer.SIZE) | i);
         Arrays.sort(order);
         var row = new double[width];
         for (long each : order) {

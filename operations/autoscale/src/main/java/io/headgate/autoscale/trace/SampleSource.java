@@ -22,6 +22,6 @@ interface SampleSource {
     /** One line that tells the user how the file was interpreted. */
     String describe();
 
-    /** Signs that the file is incomplete. */
+    /** Signs that the file is incomplete or was misread. */
     List<String> warnings();
 }

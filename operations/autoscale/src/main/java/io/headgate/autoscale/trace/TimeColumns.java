@@ -39,7 +39,16 @@ record TimeColumns(ColumnProfile time, @Nullable ColumnProfile timeOfDay) {
                 .findFirst()
                 .orElse(null);
         ColumnProfile time = chosen.isEmpty() ? best(columns, timeOfDay != null) : chosen.getFirst();
-        return new TimeColumns(time, time.hasDates() && !time.hasDatesWithTime() ? timeOfDay : null);
+        if (!time.hasDates() || time.hasDatesWithTime()) {
+            return new TimeColumns(time, null);
+        }
+        for (ColumnProfile column : columns) {
+            if (timeOfDay == null && chosen.isEmpty() && column.is(ColumnHeading.HOUR)) {
+                throw column.error(column.label() + " seems to be part of the time. Write it as a time of day, such as"
+                        + " 14:00, or use the date alone with --time-column.");
+            }
+        }
+        return new TimeColumns(time, timeOfDay);
     }
 
     private static ColumnProfile best(List<ColumnProfile> columns, boolean hasTimeOfDay) throws TraceException {

@@ -3,9 +3,13 @@ package io.headgate.autoscale.trace;
 import io.headgate.autoscale.trace.TraceHints.Duplicates;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -114,19 +118,34 @@ public final class TraceReader {
         if (replay.duplicates() > 0) {
             String rows = (replay.duplicates() == 1 ? "1 row repeats" : replay.duplicates() + " rows repeat")
                     + " the service and time of another; ";
-            report.accept(trace + ": "
-                    + switch (hints.duplicates()) {
-                        case null ->
-                            "warning: " + rows + "the values are summed, as for one row per pod. Use --duplicates max"
-                                    + " if they measure the same load, or --service-column to keep them apart.";
-                        case SUM -> rows + "the values are summed";
-                        case MAX -> rows + "the greatest value counts";
-                    });
+            Duplicates rule = hints.duplicates();
+            if (rule == null) {
+                report.accept(trace + ": warning: " + rows + "the values are summed, as for one row per pod. Use"
+                        + " --duplicates max if they measure the same load, or --service-column to keep them apart.");
+            } else {
+                report.accept(trace + ": " + rows
+                        + (rule == Duplicates.SUM ? "the values are summed" : "the greatest value counts"));
+            }
         }
         if (replay.isFragmented()) {
             report.accept(trace + ": warning: most services have a single sample. Choose the columns that name them"
                     + " with --service-column (or --service-column none).");
         }
         source.warnings().forEach(warning -> report.accept(trace + ": warning: " + warning));
+        similarNames(replay.names())
+                .ifPresent(pair -> report.accept(trace + ": warning: " + pair + " are read as two services"));
+    }
+
+    /** The first two names that differ only in case, in the width of their letters or in a final period. */
+    private static Optional<String> similarNames(List<String> names) {
+        var byKey = new HashMap<String, String>();
+        for (String name : names) {
+            String key = Normalizer.normalize(name, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT);
+            String other = byKey.putIfAbsent(key.replaceFirst("\\.$", ""), name);
+            if (other != null) {
+                return Optional.of(TraceExcerpts.quoted(other) + " and " + TraceExcerpts.quoted(name));
+            }
+        }
+        return Optional.empty();
     }
 }

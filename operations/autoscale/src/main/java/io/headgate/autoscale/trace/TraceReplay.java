@@ -91,6 +91,10 @@ final class TraceReplay<T extends MinuteSink> implements RowSink.Factory {
         return groups.size() >= MANY_SERVICES && samples < 2L * groups.size();
     }
 
+    List<String> names() {
+        return names;
+    }
+
     /** The services, the time range and the step, for the user; to be called after {@link #finish}. */
     String describe() {
         long seconds = Math.round(stepMillis / 1e3);

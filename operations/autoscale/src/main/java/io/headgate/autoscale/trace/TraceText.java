@@ -47,19 +47,21 @@ final class TraceText extends Reader {
 
     private void readSignature(Path path) throws IOException {
         readBytes();
-        if (skip(0xFE, 0xFF)) {
+        if (skipSignature(0xFE, 0xFF)) {
             decoder = StandardCharsets.UTF_16BE.newDecoder();
-        } else if (skip(0xFF, 0xFE)) {
+        } else if (skipSignature(0xFF, 0xFE)) {
             decoder = StandardCharsets.UTF_16LE.newDecoder();
-        } else if (skip('P', 'K', 3, 4) || skip(0x1F, 0x8B) || skip(0xD0, 0xCF, 0x11, 0xE0)) {
+        } else if (skipSignature('P', 'K', 3, 4)
+                || skipSignature(0x1F, 0x8B)
+                || skipSignature(0xD0, 0xCF, 0x11, 0xE0)) {
             throw new TraceException(path + ": a workbook or a compressed file. Save it as CSV, or unpack it.");
         } else {
-            skip(0xEF, 0xBB, 0xBF);
+            skipSignature(0xEF, 0xBB, 0xBF);
         }
     }
 
     /** Skips these bytes if the file starts with them. */
-    private boolean skip(int... signature) {
+    private boolean skipSignature(int... signature) {
         for (int i = 0; i < signature.length; i++) {
             if (i == bytes.limit() || bytes.get(i) != (byte) signature[i]) {
                 return false;
@@ -110,7 +112,8 @@ final class TraceText extends Reader {
     private void readBytes() throws IOException {
         bytes.compact();
         int wanted = bytes.remaining();
-        int count = in.readNBytes(bytes.array(), bytes.position(), wanted);
+        int offset = bytes.arrayOffset() + bytes.position();
+        int count = in.readNBytes(bytes.array(), offset, wanted);
         isAtEnd = count < wanted;
         bytes.position(bytes.position() + count).flip();
     }

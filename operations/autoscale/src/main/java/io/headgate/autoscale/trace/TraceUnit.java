@@ -76,7 +76,10 @@ record TraceUnit(BigDecimal factor, String base, boolean isKnown) {
         boolean isRate = text.endsWith("/s");
         String name = isRate ? text.substring(0, text.length() - 2) : text;
         BigDecimal prefix = PREFIXES.get(name);
-        TraceUnit known = UNITS.getOrDefault(name, prefix == null ? null : new TraceUnit(prefix, "", true));
+        TraceUnit known = UNITS.get(name);
+        if (known == null && prefix != null) {
+            known = new TraceUnit(prefix, "", true);
+        }
         if (known != null) {
             return isRate ? new TraceUnit(known.factor, known.base + "/s", true) : known;
         }
@@ -96,7 +99,7 @@ record TraceUnit(BigDecimal factor, String base, boolean isKnown) {
 
     /** Converts a number in Java's notation to the base unit, rounding once. */
     double scale(String number) {
-        return factor.equals(BigDecimal.ONE)
+        return factor.compareTo(BigDecimal.ONE) == 0
                 ? Double.parseDouble(number)
                 : new BigDecimal(number).multiply(factor).doubleValue();
     }

@@ -75,7 +75,7 @@ final class TraceColumnsTest {
 
     @Test
     void manyServicesThatAreSampledOneAfterAnotherKeepTheirNames() throws IOException {
-        assertThat(trace.read(table("t,workload,v", 2_400, i -> (1772359200000L + 50 * i) + ",w" + i % 1_200 + ",1")))
+        assertThat(trace.read(table("t,workload,v", 2_400, i -> (1772359200000L + 50L * i) + ",w" + i % 1_200 + ",1")))
                 .hasSize(1_200);
     }
 
@@ -86,6 +86,21 @@ final class TraceColumnsTest {
         assertThat(trace.rejection(text)).startsWith(":2:22: times repeat, and \"cell\" may name services");
         trace.serviceColumns.add("cell");
         assertThat(trace.read(text)).containsOnlyKeys("101", "102");
+    }
+
+    @Test
+    void suspiciousNamesGetAWarning() throws IOException {
+        trace.read(table("time,cpu,state", 20, i -> minute(i) + ",1.5," + (i % 7 == 0 ? "warn" : "ok")));
+        assertThat(trace.report.getLast()).startsWith("warning: no time repeats, so \"state\" may be a state");
+
+        trace.read(table("time,pod,cpu", 4, i -> minute(i) + (i == 0 ? ",API,1" : ",api,1")));
+        assertThat(trace.report.getLast()).startsWith("warning: \"API\" and \"api\" are read as two services");
+    }
+
+    @Test
+    void anHourIsNotALoad() throws IOException {
+        assertThat(trace.rejection(table("date,hour,cpu", 24, i -> "2026-03-01," + i + ",1.5")))
+                .startsWith(":2:12: \"hour\" seems to be part of the time");
     }
 
     @Test
