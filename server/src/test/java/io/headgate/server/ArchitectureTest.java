@@ -66,9 +66,10 @@ class ArchitectureTest {
             disk              | ''                              | ''
             simulation        | property history disk           | ''
             libc              | ''                              | ''
+            subprocess        | ''                              | ''
             pki               | ''                              | javax.naming javax.net javax.security org.slf4j
             apiclient         | pki                             | javax.net tools.jackson
-            kubernetes.client | apiclient pki                   | javax.net tools.jackson
+            kubernetes.client | apiclient pki subprocess        | javax.net tools.jackson
             report            | ''                              | com.samskivert
             telemetry         | ''                              | ''
             consensus         | ''                              | ''
