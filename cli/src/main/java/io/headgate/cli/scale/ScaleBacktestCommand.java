@@ -165,7 +165,7 @@ final class ScaleBacktestCommand implements Callable<Integer> {
         return String.join(
                 "\n",
                 services(found.services()),
-                policies(found.best(), price),
+                policies(found.bestOfEachPolicy(), price),
                 conclusion.configurationCaption() + "\n",
                 found.configuration().strip() + "\n",
                 String.join("\n", conclusion.sentences()) + "\n");

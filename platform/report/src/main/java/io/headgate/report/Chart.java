@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Builds an SVG chart of lines, areas and points. All text is escaped. Confined to one thread. */
+/** Builds an SVG chart of lines and areas. All text is escaped. Confined to one thread. */
 public final class Chart {
     // The Okabe-Ito palette, whose colors color-blind readers can tell apart.
     public static final String BLUE = "#0072b2";
@@ -45,12 +45,9 @@ public final class Chart {
 
     record Line(String points, String color, String name) {}
 
-    record Point(double x, double y, String color, String tooltip) {}
-
     record Label(double x, double y, String anchor, String color, String text) {}
 
-    record Panel(
-            int top, List<String> areas, List<String> grid, List<Line> lines, List<Point> points, List<Label> labels) {}
+    record Panel(int top, List<String> areas, List<String> grid, List<Line> lines, List<Label> labels) {}
 
     private final int height;
     private final Axis xAxis;
@@ -58,7 +55,6 @@ public final class Chart {
     private final List<String> areas = new ArrayList<>();
     private final List<String> grid = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
-    private final List<Point> points = new ArrayList<>();
     private final List<Label> labels = new ArrayList<>();
     private int legendX = MARGIN_X;
 
@@ -79,11 +75,6 @@ public final class Chart {
     public Chart area(List<? extends Number> values) {
         double bottom = y(yAxis.min);
         areas.add(pair(MARGIN_X, bottom) + " " + series(values) + " " + pair(WIDTH - MARGIN_X, bottom));
-        return this;
-    }
-
-    public Chart point(double x, double y, String color, String tooltip) {
-        points.add(new Point(x(x), y(y), color, tooltip));
         return this;
     }
 
@@ -117,7 +108,7 @@ public final class Chart {
         List<Panel> panels = new ArrayList<>();
         int top = 0;
         for (Chart chart : charts) {
-            panels.add(new Panel(top, chart.areas, chart.grid, chart.lines, chart.points, chart.labels));
+            panels.add(new Panel(top, chart.areas, chart.grid, chart.lines, chart.labels));
             top += chart.height;
         }
         return TEMPLATE.render(Map.of("width", WIDTH, "height", top, "panels", panels));

@@ -22,16 +22,15 @@ class ChartTest {
     }
 
     @Test
-    void logarithmicAxesPlacePointsAndOmitTicksOutsideTheirRange() {
+    void logarithmicAxesPlaceTicksAndOmitThoseOutsideTheirRange() {
         var axis = new Axis(1, 100, /* isLogarithmic= */ true);
         var chart = new Chart(160, axis, axis)
-                .point(10, 10, Chart.BLUE, "")
                 .xTick(10, "inside")
                 .xTick(101, "outside")
                 .yTick(0.5, "outside");
 
         assertThat(Chart.svg(chart))
-                .contains("cx=\"450.0\" cy=\"80.0\"", "inside")
+                .contains("\"450.0,30.0 450.0,130.0\"", "inside")
                 .doesNotContain("outside");
     }
 
@@ -46,7 +45,6 @@ class ChartTest {
         String text = "\"><b>&";
         var chart = new Chart(160, Axis.UNIT, Axis.UNIT)
                 .line(List.of(1), text, text)
-                .point(0, 0, text, text)
                 .xTick(0, text)
                 .yTick(0, text)
                 .legend(text, text);
@@ -55,6 +53,6 @@ class ChartTest {
                 .newDocumentBuilder()
                 .parse(new InputSource(new StringReader(Chart.svg(chart))));
 
-        assertThat(svg.getDocumentElement().getTextContent().replace("\n", "")).isEqualTo(text.repeat(5));
+        assertThat(svg.getDocumentElement().getTextContent().replace("\n", "")).isEqualTo(text.repeat(4));
     }
 }

@@ -120,7 +120,7 @@ public final class Backtest {
                 Minutes.in(options.startUp()),
                 Minutes.in(options.warmUp()),
                 List.copyOf(services),
-                List.copyOf(best.values()),
+                best.values().stream().filter(Outcome::withinBudget).toList(),
                 all,
                 recordings.stream()
                         .map(recording -> recording.plot(options, bestSettings))

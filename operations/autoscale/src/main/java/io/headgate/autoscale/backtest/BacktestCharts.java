@@ -56,7 +56,7 @@ final class BacktestCharts {
         // The axis spans two decades on either side of the budget. Smaller losses are drawn at its start.
         double budget = report.mostLostPercent();
         int middle = budget > 0 ? (int) Math.floor(Math.log10(budget) + 1e-9) : -1;
-        double greatestLoss = max(report.best().stream().map(Outcome::lostPercent));
+        double greatestLoss = max(report.bestOfEachPolicy().stream().map(Outcome::lostPercent));
         int first = middle - 2;
         int last = Math.min(2, Math.max(middle + 2, (int) Math.ceil(Math.log10(greatestLoss))));
         var losses = new Axis(Math.pow(10, first), Math.pow(10, last), /* isLogarithmic= */ true);
@@ -64,7 +64,7 @@ final class BacktestCharts {
                         "Cost against unserved load, for the settings of each policy",
                         TRADE_OFF_HEIGHT,
                         losses,
-                        costAxis(report.best()))
+                        costAxis(report.bestOfEachPolicy()))
                 .titles(
                         "Unserved load (logarithmic; the left edge includes zero)",
                         "Capacity paid for, as a multiple of the load (logarithmic)")
@@ -77,7 +77,7 @@ final class BacktestCharts {
         DoubleStream.of(COST_TICKS).forEach(cost -> chart.yTick(cost, ReportNumbers.compact(cost) + "×"));
         ToDoubleFunction<Outcome> x = outcome -> Math.max(outcome.lostPercent(), losses.min());
         // Headgate's policies come first in the report, and are drawn last so that nothing covers them.
-        for (Outcome best : report.best().reversed()) {
+        for (Outcome best : report.bestOfEachPolicy().reversed()) {
             PolicyLabel label = PolicyLabel.of(best);
             List<Outcome> settings = efficientSettings(report, best.way(), x);
             chart.line(settings, x, Outcome::cost, label.color());

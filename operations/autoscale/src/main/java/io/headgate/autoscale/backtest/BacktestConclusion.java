@@ -36,9 +36,10 @@ public final class BacktestConclusion {
         if (price != null) {
             CapacityPrice.checkSameUnit(scored);
         }
-        headgate = BacktestReport.bestOf(
-                report.best().stream().filter(PolicyLabel::isHeadgates).toList());
-        alternative = BacktestReport.bestOf(report.best().stream()
+        headgate = BacktestReport.bestOf(report.bestOfEachPolicy().stream()
+                .filter(PolicyLabel::isHeadgates)
+                .toList());
+        alternative = BacktestReport.bestOf(report.bestOfEachPolicy().stream()
                 .filter(outcome -> !PolicyLabel.isHeadgates(outcome))
                 .toList());
     }
@@ -163,7 +164,7 @@ public final class BacktestConclusion {
     }
 
     private Outcome best(PolicyKind kind) {
-        return report.best().stream()
+        return report.bestOfEachPolicy().stream()
                 .filter(outcome -> PolicyLabel.kind(outcome) == kind)
                 .findFirst()
                 .orElseThrow();

@@ -56,7 +56,7 @@ public final class BacktestPage {
         this.report = report;
         this.price = price;
         conclusion = new BacktestConclusion(report, price);
-        fullBar = report.best().stream().mapToDouble(Outcome::cost).reduce(1, Math::max);
+        fullBar = report.bestOfEachPolicy().stream().mapToDouble(Outcome::cost).reduce(1, Math::max);
     }
 
     /** Renders a page without money. */
@@ -87,7 +87,7 @@ public final class BacktestPage {
                 entry("warmUp", ReportNumbers.minutes(report.warmUpMinutes())),
                 entry("hasPrice", price != null),
                 entry("hasSeveralServices", conclusion.scored().size() > 1),
-                entry("hasMisses", report.best().stream().anyMatch(outcome -> !outcome.withinBudget())),
+                entry("hasMisses", report.bestOfEachPolicy().stream().anyMatch(outcome -> !outcome.withinBudget())),
                 entry("policies", ranking().map(this::row).toList()),
                 entry("policyColumns", cells(conclusion.headgate())),
                 entry("traceColumns", trace(services.getFirst()).cells()),
@@ -145,7 +145,7 @@ public final class BacktestPage {
 
     /** Returns the policies from the best to the worst. */
     private Stream<Outcome> ranking() {
-        return report.best().stream()
+        return report.bestOfEachPolicy().stream()
                 .sorted(Comparator.comparingDouble(
                                 (Outcome outcome) -> outcome.withinBudget() ? 0 : outcome.lostPercent())
                         .thenComparingDouble(Outcome::cost));

@@ -1,7 +1,9 @@
 package io.headgate.autoscale.backtest;
 
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param startUpMinutes the time until new capacity served
  * @param warmUpMinutes the initial part of each trace that was not scored
  * @param services the services that were replayed, in the order in which they were read
- * @param best the {@linkplain #bestOf best} setting of every policy, also of one that always exceeds the budget
+ * @param best the cheapest setting within the budget, of each policy that has one
  * @param all every setting of every policy
  * @param plots the load and the sizes of the first services
  * @param configuration the YAML block for the best setting of the policies that Headgate can run
@@ -87,6 +89,16 @@ public record BacktestReport(
      * @param peakSizes the greatest size of each interval
      */
     public record Line(String way, List<Double> sizes, List<Double> peakSizes) {}
+
+    /** Returns the {@linkplain #bestOf best} setting of every policy, also of one that always exceeds the budget. */
+    public List<Outcome> bestOfEachPolicy() {
+        return all.stream()
+                .collect(Collectors.groupingBy(Outcome::way, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(BacktestReport::bestOf)
+                .toList();
+    }
 
     /**
      * Returns the cheapest outcome within the loss budget or, if there is none, the one that loses least. Of equal

@@ -128,11 +128,12 @@ final class BacktestTest {
     void aPolicyThatMissesTheBudgetIsListedWithItsLeastLoss() throws IOException {
         BacktestReport report = replay(BacktestOptions.DEFAULT, 3, minute -> minute % 200 == 0 ? 1_000 : 10);
 
-        assertThat(report.best())
+        assertThat(report.best()).extracting(Outcome::way).contains("static").doesNotContain("HPA");
+        assertThat(report.bestOfEachPolicy())
                 .extracting(Outcome::way)
                 .containsExactly(
                         "forecast", "two windows", "one window", "long window", "HPA", "VPA", "Autopilot", "static");
-        Outcome hpa = of(report.best(), PolicyKind.HPA);
+        Outcome hpa = of(report.bestOfEachPolicy(), PolicyKind.HPA);
         assertThat(hpa.withinBudget()).isFalse();
         assertThat(report.all())
                 .filteredOn(outcome -> outcome.way().equals("HPA"))
