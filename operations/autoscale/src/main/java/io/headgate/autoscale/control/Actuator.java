@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Actuator extends AutoCloseable {
     /**
-     * Carries an order out, or goes on with it; a settled one is kept to. Must not wait.
+     * Starts or continues to apply a decision, or maintains a settled one. Must not block.
      *
-     * @param order with a smaller number than one before it changes nothing
-     * @return how it stands
+     * @param order ignored if its number is lower than that of an earlier one
+     * @return the progress
      */
     ActuationStatus follow(ScalingDecision order);
 
     /**
-     * The target has another configuration.
+     * Adopts a new configuration of the target.
      *
-     * @return false if that takes another actuator; this one is to be closed then
+     * @return false if it needs another actuator; the caller then closes this one
      */
     boolean become(ScalingPlan plan);
 
-    /** Another node has the turn, and has carried its order out: what this one keeps for the target ends. */
+    /** Stops what this node runs for the target, because another leader has applied its decision. */
     default void rest() {}
 
-    /** How many replicas there are when nothing has been decided yet; null before it is known. Must not wait. */
+    /** Returns the size before the first decision; null while it is unknown. Must not block. */
     @Nullable
     Integer found();
 
@@ -35,16 +35,16 @@ public interface Actuator extends AutoCloseable {
         return null;
     }
 
-    /** What replicas use of processors and memory; null if nobody knows. */
+    /** Returns the source of the replicas' CPU and memory usage; null if there is none. */
     default @Nullable UsageSource usage() {
         return null;
     }
 
-    /** The target is no longer scaled, or not in this way. */
+    /** Called when the target is removed or gets another actuator. */
     @Override
     void close();
 
-    /** Gives a target somebody who scales it. */
+    /** Creates the actuator of a target. */
     @FunctionalInterface
     interface Factory {
         Actuator of(ScalingPlan plan);

@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
  * The control loop of autoscaling. Every node publishes its request load to the store and reads the targets' sizes from
  * it; the node that holds the leader lease makes the decisions.
  *
- * <p>For each target, at each look: the order in force is read, {@link TargetSizer} says what is needed, {@link
- * ScalingStateMachine} what follows from that, and this is written down before the {@link Actuator} hears of it. So
- * whoever has the turn next knows what may have been begun, and tells its own actuator the same again.
+ * <p>In each iteration, the leader reads a target's active decision, gets the required size from {@link TargetSizer}
+ * and the next decision from {@link ScalingStateMachine}, and stores that before the {@link Actuator} receives it. The
+ * next leader therefore knows which change may have begun, and repeats it with its own actuator.
  *
- * <p>Confined to the thread that runs the loops; {@link Node} says what others see of it.
+ * <p>Confined to the controller thread, except where a method states otherwise.
  */
 public final class ScalingController implements SingletonController<ControllerContext> {
     /** How often at least a recommender's state is stored: nodes keep ten minutes of what it has not seen. */
     private static final Duration KEPT = Duration.ofMinutes(5);
 
-    /** Whoever has written so many unreadable values goes on. */
+    /** The number of unreadable records that are reported. */
     private static final int MOST_UNREADABLE = 100;
 
-    /** Nodes are this wrong at most about when they were last used. */
+    /** The maximum lag of the time of a pool's last request, as nodes report it. */
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
 
     private static final String NAME = "scaling";
@@ -55,46 +55,46 @@ public final class ScalingController implements SingletonController<ControllerCo
     /** Written by the controller thread; any thread may read it through {@link #snapshot()}. */
     private volatile ScalingSnapshot sizes = ScalingSnapshot.UNKNOWN;
 
-    /** Of the last turn. */
+    /** The token of the last leader lease that this node held. */
     private long token;
 
-    /** Values of the store that people have heard of. */
+    /** The unreadable records that have been reported. */
     private final Set<String> unreadable = new HashSet<>();
 
-    /** The node that a loop works for. Called on the loop's thread; must not wait. */
+    /** The node that runs the controller. Called on the controller thread; must not block. */
     public interface Node {
-        /** What is scaled. */
+        /** Returns the configured targets. */
         List<ScalingPlan> plans();
 
-        /** What its clients want, by pool. */
+        /** Returns the node's request load, by pool. */
         Map<String, PoolLoad> uses();
 
-        /** Tells its runs apart. */
+        /** Returns a number that differs between the node's processes. */
         long process();
 
         /** Replicas that it runs, by target. */
         Map<String, List<ReplicaEndpoint>> replicas();
 
-        /** Who makes a target as large as it is to be. */
+        /** Creates the actuator of a target. */
         Actuator actuator(ScalingPlan plan);
 
-        /** How large targets are. */
+        /** Receives the active decisions and all nodes' replicas, after each read or write. */
         void hear(Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas);
 
-        /** A decision of this node. */
+        /** Receives a decision that this node has stored. */
         void tell(ScalingPlan plan, ScalingDecision before, ScalingDecision now);
 
-        /** Who knows what replicas use, if that is not who starts them; null: it is. */
+        /** Returns the source of the replicas' usage; null to use the actuator's. */
         default @Nullable UsageSource usage(ScalingPlan plan) {
             return null;
         }
 
-        /** Sites whose sizes are to stay, and why, besides those that the configuration drains. */
+        /** Returns the sites whose sizes are held, with the reasons, except those that the configuration drains. */
         default Map<String, String> held(Store store) {
             return Map.of();
         }
 
-        /** Something that people should look at. */
+        /** Reports a problem to operators. */
         default void problem(String why) {}
     }
 
@@ -105,12 +105,12 @@ public final class ScalingController implements SingletonController<ControllerCo
         news = new NodeReportPublisher(name);
     }
 
-    /** The orders in force, by target, as a store has them. */
+    /** Reads the active decisions, by target. */
     public static SortedMap<String, ScalingDecision> orders(Store store) {
         return new TreeMap<>(read(store).orders());
     }
 
-    /** A size that a person wants of a target from now on; null: the load decides again. */
+    /** Stores a manual override of a target's size; null removes it. */
     public static void want(Store store, String target, @Nullable ManualOverride wish) {
         if (wish == null) {
             store.delete(KeyRange.of(ScalingKeys.wish(target)));
@@ -144,7 +144,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         return NAME;
     }
 
-    /** A pool that wakes, and one that has just woken, are waited for. */
+    /** Requests wait while a pool scales up from zero, so these changes cannot wait for the next poll. */
     @Override
     public List<KeyRange> urgent() {
         return node.plans().isEmpty() ? List.of() : List.of(ScalingKeys.SIZES);
@@ -161,7 +161,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         hear(sight.store());
         for (ScalingPlan plan : plans) {
             ScalingDecision order = sizes.order(plan.name());
-            // Whoever has the turn now has its own replicas running by then. Those here may be of an earlier process.
+            // The leader's own replicas are running by now. Those here may belong to an earlier process.
             if (plan.isLocal() && order != null && order.stage() == Stage.SETTLED && !name.equals(order.node())) {
                 actuator(plan).rest();
             }
@@ -188,7 +188,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         });
     }
 
-    /** A quarter of the shortest time after which a pool sleeps: nobody needs to know more exactly. */
+    /** A quarter of the shortest {@code sleep.after}, which is precise enough. */
     private static long restMillis(List<ScalingPlan> plans) {
         return plans.stream()
                 .filter(plan -> plan.config().maySleep())
@@ -204,7 +204,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         node.hear(sizes.orders(), sizes.replicas());
     }
 
-    /** Said once, however often it is read. */
+    /** Reports each record once, however often it is read. */
     private void unreadable(String why) {
         if (unreadable.size() < MOST_UNREADABLE && unreadable.add(why)) {
             node.problem(why);
@@ -212,12 +212,12 @@ public final class ScalingController implements SingletonController<ControllerCo
     }
 
     // -----------------------------------------------------------------------------------------------------------------
-    // On the node that has the turn.
+    // On the leader.
 
     @Override
     public void act(ControllerContext sight, LeaderLease turn) {
         if (turn.token() != token) {
-            // Whoever had the turn may have decided something after this node has looked, and before it got the turn.
+            // The previous leader may have made a decision between this node's read and its election.
             hear(sight.store());
             token = turn.token();
         }
@@ -236,7 +236,7 @@ public final class ScalingController implements SingletonController<ControllerCo
                 hear(plan, plans, order, uses, sight, turn);
             }
         }
-        // Before anything is decided: otherwise a node that has just got the turn would give the reserves away.
+        // Before any decision: otherwise a new leader would release the failover reserves.
         SiteReserve.tell(
                 handled.values().stream().map(ControlledTarget::demand).toList(),
                 sight.now().toEpochMilli());
@@ -282,7 +282,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         return next;
     }
 
-    /** What is scaled, with what keeps sizes besides the configuration. */
+    /** Returns the targets, with the holds that the configuration does not show. */
     private List<ScalingPlan> plans(Store store) {
         Map<String, String> held = node.held(store);
         return node.plans().stream()
@@ -303,7 +303,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         });
     }
 
-    /** The one in force, or the size that was found; null while nobody knows that. */
+    /** Returns the active decision, or a first one for the current size; null while that is unknown. */
     private @Nullable ScalingDecision order(ScalingPlan plan, long nowMillis) {
         ScalingDecision known = sizes.order(plan.name());
         Integer size = known == null ? actuator(plan).found() : (Integer) known.size();
@@ -355,7 +355,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         return elsewhere == null ? actuator.usage() : elsewhere;
     }
 
-    /** What a person wants; taken away when its time is over. */
+    /** Returns the manual override, and deletes it when it has expired. */
     private @Nullable ManualOverride wish(ScalingPlan plan, ControllerContext sight, LeaderLease turn) {
         ManualOverride wish = sizes.wish(plan.name());
         if (wish != null && wish.isOver(sight.now().toEpochMilli())) {

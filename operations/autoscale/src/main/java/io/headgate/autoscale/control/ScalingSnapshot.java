@@ -38,18 +38,18 @@ public record ScalingSnapshot(
         this(orders, Map.of(), replicas, Map.of(), Map.of());
     }
 
-    /** Null before anything was decided. */
+    /** Returns null before the first decision. */
     public @Nullable ScalingDecision order(String target) {
         return orders.get(target);
     }
 
-    /** Null if the load decides. */
+    /** Returns null if there is no manual override. */
     @Nullable
     ManualOverride wish(String target) {
         return wishes.get(target);
     }
 
-    /** The same after another decision. */
+    /** Returns a copy with another decision for a target. */
     ScalingSnapshot with(String target, ScalingDecision order) {
         Map<String, ScalingDecision> all = new TreeMap<>(orders);
         all.put(target, order);

@@ -55,8 +55,6 @@ final class SimulatedWorkload implements ScaledSystem {
     /** The node that has been asked to resume, until the store has the request. */
     private @Nullable Integer resumingNode;
 
-    private boolean hasDecision;
-
     /** The newest decision that has reached the cluster. */
     private @Nullable ScalingDecision newest;
 
@@ -109,8 +107,7 @@ final class SimulatedWorkload implements ScaledSystem {
     void scaleExternally(int to) {
         // A return to the count before an unconfirmed change looks like a change that has not been applied yet.
         // Before the first decision, any count is the initial size.
-        boolean isAmbiguous = !hasDecision
-                || (newest != null && newest.isUnderWay() && newest.possible().contains(to));
+        boolean isAmbiguous = newest == null || (newest.isUnderWay() && newest.possible().contains(to));
         if (to != count) {
             isShutDown = to == 0 && !isAmbiguous;
             scale(to);
@@ -165,7 +162,7 @@ final class SimulatedWorkload implements ScaledSystem {
     }
 
     private ActuationStatus apply(ScalingDecision decision) {
-        if (!isReachable || (newest != null && decision.number() < newest.number())) {
+        if (!isReachable || isStale(decision)) {
             return new ActuationStatus.Working("connection refused");
         }
         newest = decision;
@@ -183,6 +180,16 @@ final class SimulatedWorkload implements ScaledSystem {
         return ready == count ? ActuationStatus.DONE : new ActuationStatus.Working("", ready);
     }
 
+    /** Kubernetes itself cannot fence a former leader; the real actuator narrows that gap with a timeout. */
+    private boolean isStale(ScalingDecision decision) {
+        if (newest == null || decision.number() > newest.number()) {
+            return false;
+        }
+        boolean isConfirmed = !newest.isUnderWay() || newest.possible().size() == 1;
+        boolean isOlderCopy = decision.stage() == Stage.GROWING && decision.possible().size() > 1 && isConfirmed;
+        return decision.number() < newest.number() || isOlderCopy;
+    }
+
     /** Each request of an operator permits one start from 0. */
     private boolean useResumption(ScalingDecision decision) {
         return decision.past().stream()
@@ -192,7 +199,6 @@ final class SimulatedWorkload implements ScaledSystem {
     @Override
     public void decided(int node, ScalingDecision before, ScalingDecision now) {
         Truth truth = truths.get(node);
-        hasDecision = true;
         if (truth == null || now.number() == before.number()) {
             return;
         }
