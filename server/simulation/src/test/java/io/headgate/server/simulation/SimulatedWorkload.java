@@ -107,7 +107,8 @@ final class SimulatedWorkload implements ScaledSystem {
     void scaleExternally(int to) {
         // A return to the count before an unconfirmed change looks like a change that has not been applied yet.
         // Before the first decision, any count is the initial size.
-        boolean isAmbiguous = newest == null || (newest.isUnderWay() && newest.possible().contains(to));
+        boolean isAmbiguous =
+                newest == null || (newest.isUnderWay() && newest.possible().contains(to));
         if (to != count) {
             isShutDown = to == 0 && !isAmbiguous;
             scale(to);
@@ -186,7 +187,8 @@ final class SimulatedWorkload implements ScaledSystem {
             return false;
         }
         boolean isConfirmed = !newest.isUnderWay() || newest.possible().size() == 1;
-        boolean isOlderCopy = decision.stage() == Stage.GROWING && decision.possible().size() > 1 && isConfirmed;
+        boolean isOlderCopy =
+                decision.stage() == Stage.GROWING && decision.possible().size() > 1 && isConfirmed;
         return decision.number() < newest.number() || isOlderCopy;
     }
 
