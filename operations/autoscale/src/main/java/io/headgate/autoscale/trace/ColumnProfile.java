@@ -19,6 +19,8 @@ final class ColumnProfile {
     /** Fewer rows than this may count up, or all differ, by chance. */
     private static final int ENOUGH_ROWS = 10;
 
+    private static final long DAY_MILLIS = 86_400_000;
+
     private static final Pattern WHOLE = Pattern.compile("[0-9]{1,18}");
 
     /** Looks like a number with thousands points. */
@@ -164,6 +166,14 @@ final class ColumnProfile {
     /** The time from the earliest to the latest cell. */
     long spanMillis() {
         return times.getCount() == 0 ? 0 : times.getMax() - times.getMin();
+    }
+
+    /** Whether both columns have times, and their earliest and their latest are less than a day apart. */
+    boolean coversPeriodOf(ColumnProfile other) {
+        return times.getCount() > 0
+                && other.times.getCount() > 0
+                && Math.abs(times.getMin() - other.times.getMin()) < DAY_MILLIS
+                && Math.abs(times.getMax() - other.times.getMax()) < DAY_MILLIS;
     }
 
     boolean isEmpty() {

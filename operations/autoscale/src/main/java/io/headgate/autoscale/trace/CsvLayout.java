@@ -14,7 +14,7 @@ import java.util.Set;
  *   <li>The user has chosen it as a value or as a name.
  *   <li>The file is from {@code scale record} or from InfluxDB, whose columns are known.
  *   <li>It has further times, or remarks: ignored.
- *   <li>It has row numbers, or an identifier that differs in every row: ignored.
+ *   <li>It has row numbers, the sample interval, or an identifier that differs in every row: ignored.
  *   <li>Its heading says that it has identifiers or names, even if they are numbers: a name.
  *   <li>It has numbers, or a heading and no cells yet: a value.
  *   <li>It has text: a name.
@@ -35,6 +35,7 @@ final class CsvLayout {
         NOT_CHOSEN("not chosen"),
         BOOKKEEPING("InfluxDB's own"),
         OTHER_TIME("another time"),
+        INTERVAL("the sample interval"),
         REMARK("remarks"),
         ROW_NUMBER("row numbers"),
         ROW_ID("differs in every row"),
@@ -153,6 +154,9 @@ final class CsvLayout {
         if (isValue && numericColumns == 1) {
             return Role.VALUE;
         }
+        if (column.is(ColumnHeading.INTERVAL) && column.hasNumbers()) {
+            return Role.INTERVAL;
+        }
         if (isRowNumber(column)) {
             return Role.ROW_NUMBER;
         }
@@ -177,6 +181,7 @@ final class CsvLayout {
         return column.hasTimesOfDay()
                 || (column.hasDates() && (column.hasDatesWithTime() || column.is(ColumnHeading.MENTIONS_TIME)))
                 || (hasTimeHeading && (column.hasDates() || column.hasEpochs()))
+                || (column.hasEpochs() && column.changes() > 0 && column.coversPeriodOf(times.time()))
                 || (hasTimeHeading && column.hasSmallTimes() && times.time().hasSmallTimes());
     }
 

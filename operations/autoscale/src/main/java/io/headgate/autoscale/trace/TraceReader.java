@@ -132,6 +132,7 @@ public final class TraceReader {
                     + " with --service-column (or --service-column none).");
         }
         source.warnings().forEach(warning -> report.accept(trace + ": warning: " + warning));
+        replay.warnings().forEach(warning -> report.accept(trace + ": warning: " + warning));
         similarNames(replay.names())
                 .ifPresent(pair -> report.accept(trace + ": warning: " + pair + " are read as two services"));
     }

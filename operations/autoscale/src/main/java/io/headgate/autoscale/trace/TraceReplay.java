@@ -30,6 +30,7 @@ final class TraceReplay<T extends MinuteSink> implements RowSink.Factory {
 
     private final List<T> sinks = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
+    private final List<PlausibilityCheck> checks = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
     private long firstMillis = Long.MAX_VALUE;
     private long lastMillis = Long.MIN_VALUE;
@@ -54,7 +55,8 @@ final class TraceReplay<T extends MinuteSink> implements RowSink.Factory {
         var resamplers = new TraceResampler[services.size()];
         for (int i = 0; i < resamplers.length; i++) {
             sinks.add(factory.apply(new TraceService(sinks.size(), services.get(i), everyMinutes, units.get(i))));
-            resamplers[i] = new TraceResampler(everyMinutes, sinks.getLast());
+            checks.add(new PlausibilityCheck(services.get(i), sinks.getLast()));
+            resamplers[i] = new TraceResampler(everyMinutes, checks.getLast());
         }
         names.addAll(services);
         groups.add(new Group(resamplers));
@@ -89,6 +91,11 @@ final class TraceReplay<T extends MinuteSink> implements RowSink.Factory {
     /** Whether there are many services with fewer than two samples each on average, as if a name were a value. */
     boolean isFragmented() {
         return groups.size() >= MANY_SERVICES && samples < 2L * groups.size();
+    }
+
+    /** Warnings about the values; to be called after {@link #finish}. */
+    List<String> warnings() {
+        return PlausibilityCheck.warnings(checks);
     }
 
     List<String> names() {

@@ -49,7 +49,10 @@ final class TraceTimeParser {
     enum Form {
         /** Seconds or their fractions since 1970. */
         EPOCH,
-        /** A spreadsheet's day number, or Unix time before September 2001. Loads are often in this range too. */
+        /**
+         * A spreadsheet's day number, a date and time without separators, or Unix time before September 2001. Loads are
+         * often in this range too.
+         */
         SMALL_NUMBER,
         DATE,
         DATE_AND_TIME
@@ -110,14 +113,14 @@ final class TraceTimeParser {
         if (at == end) {
             return dateMillis;
         }
-        long millis = skipAny(" Tt,@:") ? timeOfDay() : NONE;
+        long millis = skipAny(" Tt,@:") ? timeOfDay(/* allowsDots= */ true) : NONE;
         return millis == NONE ? NONE : dateMillis + millis;
     }
 
     /** Milliseconds since midnight, less the offset if the cell has one; or {@link #NONE}. */
     long parseTimeOfDay(CsvReader row, int cell) {
         start(row, cell);
-        return timeOfDay();
+        return timeOfDay(/* allowsDots= */ false);
     }
 
     private void start(CsvReader row, int cell) {
@@ -215,12 +218,14 @@ final class TraceTimeParser {
         return true;
     }
 
-    private long timeOfDay() {
+    /** @param allowsDots whether {@code 14.30} is a time, which without a date it is not */
+    private long timeOfDay(boolean allowsDots) {
         int hour = number(1, 2);
-        int minute = skip(':') ? number(2, 2) : -1;
+        char separator = allowsDots && is('.') ? '.' : ':';
+        int minute = skip(separator) ? number(2, 2) : -1;
         int second = 0;
         int millis = 0;
-        if (skip(':')) {
+        if (skip(separator)) {
             second = number(2, 2);
             millis = skip('.') || skip(',') ? millis() : 0;
         }
@@ -293,6 +298,11 @@ final class TraceTimeParser {
         for (int digits = 0; isDigit(at) && digits < 19; digits++) {
             whole = 10 * whole + text[at++] - '0';
         }
+        long compact = at == end ? compact(whole) : NONE;
+        if (compact != NONE) {
+            form = Form.SMALL_NUMBER;
+            return compact;
+        }
         boolean hasFraction = (skip('.') || skip(',')) && at < end;
         if (whole >= SERIAL_2000 && whole < SERIAL_2100) {
             return serial(whole, hasFraction);
@@ -309,6 +319,21 @@ final class TraceTimeParser {
             }
         }
         return NONE;
+    }
+
+    /** {@code 202601151430} or {@code 20260115143000}, in this century. As Unix time, the former would be in 1976. */
+    private long compact(long number) {
+        long digits = number < 1_000_000_000_000L ? 100 * number : number;
+        if (digits / 1_000_000_000_000L != 20) {
+            return NONE;
+        }
+        int date = (int) (digits / 1_000_000);
+        long hour = digits / 10_000 % 100;
+        long minute = digits / 100 % 100;
+        long second = digits % 100;
+        return hour < 24 && minute < 60 && second < 60 && setDate(date / 10_000, date / 100 % 100, date % 100)
+                ? dateMillis + hour * HOUR + minute * MINUTE + second * SECOND
+                : NONE;
     }
 
     /** Rounded to seconds, because a fraction of a day is rarely exact. */

@@ -34,6 +34,8 @@ final class TraceColumnsTest {
             end,start,cpu      | N,T,7           | "end" (another time)
             from,to,cpu        | E,E,7           | "to" (another time)
             date,timestamp,cpu | 2026-03-01,T,7  | "date" (another time)
+            time,endSeconds,v  | T,E,7           | "endSeconds" (another time)
+            _time,api,_span    | T,7,60          | "_span" (the sample interval)
             time,cpu,Remarks   | T,7,checked     | "Remarks" (remarks)
             """)
     void columnsThatAreNeitherLoadsNorNamesAreIgnored(String headings, String row, String ignored) throws IOException {
