@@ -124,8 +124,14 @@ public final class BacktestConclusion {
                 + (missing.isEmpty() ? "" : "; " + enumerated(missing) + misses) + ".";
     }
 
-    /** Returns what to do if Headgate's policies miss the budget, and otherwise the amounts, if there is a price. */
+    /** Returns the sentences that follow the comparison, ending with any reasons to distrust it. */
     List<String> remarks() {
+        return Stream.concat(adviceOrAmounts().stream(), BacktestCaveats.of(scored).stream())
+                .toList();
+    }
+
+    /** Returns what to do if Headgate's policies miss the budget, and otherwise the amounts, if there is a price. */
+    private List<String> adviceOrAmounts() {
         if (!headgate.withinBudget()) {
             return List.of("To compare costs, allow more unserved load (--lost) or a faster start (--start-up).");
         }

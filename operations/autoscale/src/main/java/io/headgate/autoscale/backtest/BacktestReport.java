@@ -37,6 +37,8 @@ public record BacktestReport(
      * @param step the load that one step of size can serve, in the trace's unit
      * @param problem the reason why it was not scored; null if it was
      * @param unit the unit of its load, such as "%" or "B"; empty if the trace names none
+     * @param warmUpPeak its greatest load during the warm-up
+     * @param peak its greatest load after the warm-up
      */
     public record Service(
             String name,
@@ -45,7 +47,9 @@ public record BacktestReport(
             double knownPercent,
             double step,
             @Nullable String problem,
-            String unit) {}
+            String unit,
+            double warmUpPeak,
+            double peak) {}
 
     /**
      * The result of one setting of a policy on all services. Except in {@code capacity}, the services are weighted as

@@ -37,6 +37,7 @@ final class PolicyComparison implements MinuteSink {
     private int earlyCount;
     private long first = Long.MIN_VALUE;
     private double step;
+    private double warmUpPeak;
     private long minutes;
     private long demandKnown;
 
@@ -94,8 +95,8 @@ final class PolicyComparison implements MinuteSink {
 
     private void begin(double[] amounts) {
         Double given = options.step();
-        double most = Arrays.stream(amounts).filter(amount -> amount >= 0).max().orElse(0);
-        step = given != null ? given : most > 0 ? most / STEPS : 1;
+        warmUpPeak = Arrays.stream(amounts).filter(amount -> amount >= 0).max().orElse(0);
+        step = given != null ? given : warmUpPeak > 0 ? warmUpPeak / STEPS : 1;
         for (PolicyKind way : PolicyKind.values()) {
             players.put(way, start(way));
         }
@@ -176,7 +177,9 @@ final class PolicyComparison implements MinuteSink {
                 all == 0 ? 0 : 100.0 * demandKnown / all,
                 step,
                 problem(),
-                service.unit());
+                service.unit(),
+                warmUpPeak,
+                peak * step);
     }
 
     /** Returns why the service cannot be scored; null if it can. */

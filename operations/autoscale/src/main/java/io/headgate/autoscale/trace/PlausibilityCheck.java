@@ -89,7 +89,8 @@ final class PlausibilityCheck implements MinuteSink {
                 warnings,
                 services,
                 service -> service.knownMinutes > 0 && end - service.lastKnownMinute > DAY_MINUTES,
-                service -> "has no data after " + time(service.lastKnownMinute) + " UTC, so its result is out of date.");
+                service ->
+                        "has no data after " + time(service.lastKnownMinute) + " UTC, so its result is out of date.");
         return warnings;
     }
 

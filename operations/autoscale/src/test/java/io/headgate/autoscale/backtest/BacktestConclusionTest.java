@@ -25,7 +25,7 @@ final class BacktestConclusionTest {
 
     private static BacktestReport report(List<String> units, Outcome... best) {
         List<Service> services = units.stream()
-                .map(unit -> new Service("api", 1, 7, 100, 1, null, unit))
+                .map(unit -> new Service("api", 1, 7, 100, 1, null, unit, 20, 20))
                 .toList();
         return new BacktestReport(0.1, 3, 1800, services, List.of(best), List.of(best), List.of(), "");
     }

@@ -62,6 +62,37 @@ final class BacktestTest {
         return backtest.report();
     }
 
+    @Test
+    void theConclusionWarnsOfAnAtypicalWarmUp() throws IOException {
+        assertThat(remarks(minute -> minute == 600 ? 900 : 5))
+                .singleElement()
+                .asString()
+                .startsWith("Caution: for load, the load peaks at 900 during the warm-up and at 5 after it.");
+        assertThat(remarks(minute -> minute < 2000 ? 0 : 5))
+                .singleElement()
+                .asString()
+                .contains("peaks at 0 during the warm-up and at 5 after it");
+        assertThat(remarks(minute -> minute < 1000 ? 10 : 5)).isEmpty();
+    }
+
+    private List<String> remarks(IntToDoubleFunction load) throws IOException {
+        return new BacktestConclusion(replay(BacktestOptions.DEFAULT, 2, load), null)
+                .remarks().stream()
+                        .filter(remark -> remark.startsWith("Caution"))
+                        .toList();
+    }
+
+    @Test
+    void theConclusionWarnsOfCoarseSamples() {
+        var hourly = new BacktestReport.Service("api", 60, 7, 100, 1, null, "", 20, 20);
+
+        assertThat(BacktestCaveats.of(List.of(hourly, hourly)))
+                .singleElement()
+                .asString()
+                .startsWith("Caution: for api, the samples are 1 hour apart.")
+                .endsWith("This also affects 1 other service.");
+    }
+
     private static Outcome of(List<Outcome> outcomes, PolicyKind way) {
         return outcomes.stream()
                 .filter(outcome -> outcome.way().equals(way.toString()))
