@@ -305,7 +305,7 @@ final class TargetSizer {
         String unknown = unknown(order, nowMillis);
         int known = unknown == null || wish != null ? wanted : Math.max(wanted, order.size());
         int within = Math.clamp(known, plan.leastAwake(), plan.config().most());
-        String why = last == null ? "required by the configured bounds" : last.why();
+        String why = last == null ? "required by the configured bounds" : last.reason();
         return wish == null
                 ? new RequiredSize(within, why, unknown, plan.held(), last == null ? null : limit(last))
                 : new RequiredSize(

@@ -103,6 +103,11 @@ public record Recommendation(
 
     /** Returns the reason as one line: {@code 100 to 151, based on peak usage: ...}. */
     public String why() {
+        return (isChange() ? shown(before) + " to " + shown(size) : "stays at " + shown(size)) + ", " + reason();
+    }
+
+    /** Returns {@link #why} without the sizes, for messages that state them. */
+    public String reason() {
         var parts = new ArrayList<String>();
         if (large != null) {
             parts.add("large window: " + large);
@@ -117,7 +122,7 @@ public record Recommendation(
             parts.add(forecast);
         }
         limits.forEach(limit -> parts.add(limit.words));
-        return (isChange() ? shown(before) + " to " + shown(size) : "stays at " + shown(size)) + ", " + cause.words
+        return cause.words
                 + (parts.isEmpty() ? "" : ": " + String.join("; ", parts));
     }
 

@@ -273,7 +273,7 @@ final class RecommenderStoreTest {
                         .singleElement()
                         .asString()
                         .startsWith("ignoring the invalid record /headgate/scaling/demand/forecasts/api: ");
-                assertThat(node.reasons).singleElement().asString().contains("2 to 10", NOT_READY);
+                assertThat(node.reasons).singleElement().asString().contains("for a peak of 5 (requests)", NOT_READY);
                 assertThat(storedMinute(its)).isLessThan(START_MINUTE);
             }
         }

@@ -68,7 +68,7 @@ class TargetSizerTest {
         var told = new Told(requests("actuator: { exec: { command: [resize] } }"), 4);
         assertThat(told.next(20, 15).size()).isEqualTo(4);
         told.demand.want(new ManualOverride(9, told.nowMillis + 10 * MINUTE, "me"), told.nowMillis);
-        assertThat(told.next(20).why()).contains("4 to 9, manual override; set by me until 20");
+        assertThat(told.next(20).why()).startsWith("manual override; set by me until 20");
         told.demand.want(new ManualOverride(9, told.nowMillis + 10 * MINUTE, "me"), told.nowMillis);
         assertThat(told.next(20, 5).size()).isEqualTo(9);
         told.demand.want(new ManualOverride(9, told.nowMillis, "me"), told.nowMillis);
