@@ -50,6 +50,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,6 +83,9 @@ public final class Autoscaler implements AutoCloseable {
     private static final Duration RESUME_WAIT = Duration.ofSeconds(4);
 
     private static final Duration RESUME_POLL = Duration.ofMillis(100);
+
+    /** How long the new process of a handover waits for the endpoints of Kubernetes Services. */
+    private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(20);
 
     private final Environment around;
     private final InstantSource clock = InstantSource.system();
@@ -193,7 +197,7 @@ public final class Autoscaler implements AutoCloseable {
                 around.node() == null ? LONE_GRACE : FLEET_GRACE,
                 this::isUsed,
                 this::changed);
-        pools = new ScaledPoolEndpoints(around.node(), clusters, local);
+        pools = new ScaledPoolEndpoints(around.node(), clusters, local, this::discoverBeforeHandover);
         loop = new ScalingController(Objects.requireNonNullElse(around.node(), "here"), new Scaled());
     }
 
@@ -263,14 +267,10 @@ public final class Autoscaler implements AutoCloseable {
         if (plans.isEmpty()) {
             readNanos = System.nanoTime();
         }
-        if (!plans.equals(next)) {
+        // During a handover, Services may be watched for a configuration that was then rejected.
+        if (!plans.equals(next) || isWaiting()) {
             plans = next;
-            clusters.follow(plans.stream()
-                    .map(plan -> plan.config().actuator())
-                    .filter(Kubernetes.class::isInstance)
-                    .map(Kubernetes.class::cast)
-                    .filter(cluster -> cluster.service() != null)
-                    .toList());
+            watchServices(next);
         }
         if (!isWaiting()) {
             local.endLeft(plans);
@@ -278,6 +278,31 @@ public final class Autoscaler implements AutoCloseable {
         if (!plans.isEmpty()) {
             run();
             lookAround();
+        }
+    }
+
+    private void watchServices(List<ScalingPlan> scaled) {
+        clusters.follow(scaled.stream()
+                .map(plan -> plan.config().actuator())
+                .filter(Kubernetes.class::isInstance)
+                .map(Kubernetes.class::cast)
+                .filter(cluster -> cluster.service() != null)
+                .toList());
+    }
+
+    /**
+     * The new process of a handover accepts connections as soon as it has a configuration. It learns the pods of its
+     * pools first, while the old process still serves all clients.
+     */
+    private void discoverBeforeHandover(List<ScalingPlan> next) {
+        if (!isWaiting()) {
+            return;
+        }
+        watchServices(next);
+        try {
+            clusters.awaitEndpoints(DISCOVERY_TIMEOUT);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -479,8 +504,17 @@ public final class Autoscaler implements AutoCloseable {
                         stored.order(plan.name()),
                         doors.serving(plan.config().pool(), plan.config().site()),
                         demand.use(plan.config().pool()),
-                        ScalingDiagnosis.of(plan.name(), stored, outage)))
+                        blockers(plan, stored, outage)))
                 .toList();
+    }
+
+    private List<ScalingBlocker> blockers(ScalingPlan plan, ScalingSnapshot stored, @Nullable ScalingBlocker outage) {
+        List<ScalingBlocker> blockers = new ArrayList<>(ScalingDiagnosis.of(plan.name(), stored, outage));
+        String unreachable = pools.unreachable(plan);
+        if (unreachable != null) {
+            blockers.add(ScalingBlocker.of(Cause.ACTUATOR, unreachable));
+        }
+        return blockers;
     }
 
     /**
@@ -589,6 +623,7 @@ public final class Autoscaler implements AutoCloseable {
     /** Leaves replicas, and what is known of them, to the next process of the node. */
     public void leave() {
         stop();
+        doors.abandon();
         local.letGo();
         clusters.close();
     }

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the current endpoints of scaled pools from their known replicas. */
@@ -29,6 +30,7 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
     private final @Nullable String node;
     private final KubernetesClusters clusters;
     private final LocalActuators local;
+    private final Consumer<List<ScalingPlan>> discover;
 
     /** Those that were asked for last, and the objects that they are made of: they may come into force, or not. */
     private volatile Candidate candidate = new Candidate(null, List.of());
@@ -38,11 +40,19 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
 
     private record Candidate(@Nullable NamedObjects objects, List<ScalingPlan> plans) {}
 
-    /** @param node its name; null: it shares nothing with others */
-    ScaledPoolEndpoints(@Nullable String node, KubernetesClusters clusters, LocalActuators local) {
+    /**
+     * @param node the node's name; null if it has no shared configuration
+     * @param discover called with the plans of a new configuration before its endpoints are computed; may block
+     */
+    ScaledPoolEndpoints(
+            @Nullable String node,
+            KubernetesClusters clusters,
+            LocalActuators local,
+            Consumer<List<ScalingPlan>> discover) {
         this.node = node;
         this.clusters = clusters;
         this.local = local;
+        this.discover = discover;
     }
 
     /** Whether that is news. */
@@ -65,6 +75,7 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
         if (its.objects() != written.objects()) {
             its = new Candidate(written.objects(), ScalingPlan.of(written));
             candidate = its;
+            discover.accept(its.plans());
         }
         List<ScalingPlan> scaling = its.plans().stream()
                 .filter(plan -> plan.config().pool().equals(pool.name()))
@@ -130,6 +141,21 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
             }
             case Advise _, Exec _ -> List.of();
         };
+    }
+
+    /** Returns why this node cannot use the local replicas that another node runs; null if it can, or none does. */
+    @Nullable
+    String unreachable(ScalingPlan plan) {
+        if (node == null || !plan.isLocal()) {
+            return null;
+        }
+        return sizes.replicas(plan.name()).entrySet().stream()
+                .filter(host -> !host.getKey().equals(node))
+                .filter(host -> host.getValue().stream().anyMatch(ScaledPoolEndpoints::isLoopback))
+                .map(host -> "the replicas on " + host.getKey() + " listen on loopback and serve only that node; set"
+                        + " its node.gossip to an address that other nodes can reach")
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whoever said so means its own machine. */

@@ -88,7 +88,8 @@ final class ScalingChangeMessage {
     }
 
     private static String decided(ScalingPlan plan, ScalingDecision before, ScalingDecision now) {
-        String from = before.size() == now.size() ? "" : (plan.config().isResized() ? "size " : "") + before.size() + " to ";
+        String from =
+                before.size() == now.size() ? "" : (plan.config().isResized() ? "size " : "") + before.size() + " to ";
         String change = from + amount(plan, now.size()) + ": " + now.why();
         return now.stage() == Stage.DRAINING
                 ? change + "; draining surplus replicas for "

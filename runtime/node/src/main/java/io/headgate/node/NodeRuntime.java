@@ -287,12 +287,14 @@ public final class NodeRuntime {
                 () -> own == null ? null : own.now().files());
     }
 
-    private void refill(ConfigReloader configuration) {
+    private void refill(ConfigReloader configuration, ServingNode node) {
         isRefillDue.set(false);
         try {
             configuration.refill();
         } catch (IOException e) {
-            events.publish(NodeEvent.Kind.PROBLEM, "pools keep their previous endpoints: " + e.getMessage());
+            if (!node.isEnding()) {
+                events.publish(NodeEvent.Kind.PROBLEM, "pools keep their previous endpoints: " + e.getMessage());
+            }
         }
     }
 
@@ -426,7 +428,7 @@ public final class NodeRuntime {
                                 configuration.load();
                             }
                         });
-                    case REFILL -> upkeep.add(() -> refill(configuration));
+                    case REFILL -> upkeep.add(() -> refill(configuration, node));
                     case CLOSE_MEMBER -> {
                         if (member != null) {
                             upkeep.add(member::close);

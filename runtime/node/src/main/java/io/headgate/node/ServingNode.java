@@ -306,6 +306,10 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         isEnding = true;
     }
 
+    boolean isEnding() {
+        return isEnding;
+    }
+
     /**
      * Stops accepting connections and waits for those in flight.
      *

@@ -29,6 +29,8 @@ final class ActivationQueue {
     private static final FilterResult PROBE_RESPONSE = new FilterResult.Respond(LocalResponse.empty(200, ASLEEP));
     private static final FilterResult PAUSED_RESPONSE =
             new FilterResult.Respond(LocalResponse.error(503, "scaling-paused"));
+    private static final FilterResult ABANDONED_RESPONSE =
+            new FilterResult.Respond(LocalResponse.error(503, ASLEEP).with("retry-after", "1"));
 
     private final String pool;
     private final Runnable called;
@@ -45,6 +47,9 @@ final class ActivationQueue {
 
     /** Whether the pool was set to zero externally, so that no request can wake it. Written like {@link #isOpen}. */
     private volatile boolean isPaused;
+
+    /** Whether the process has been replaced, so that a closed queue never opens again. */
+    private volatile boolean isAbandoned;
 
     /** As {@link #isOpen}. */
     private volatile Rules rules;
@@ -104,6 +109,10 @@ final class ActivationQueue {
         return isNew;
     }
 
+    void abandon() {
+        isAbandoned = true;
+    }
+
     /**
      * Decides about a request that the limits have admitted.
      *
@@ -117,6 +126,9 @@ final class ActivationQueue {
         if (isProbe(path)) {
             // A health probe is no demand, and wakes no pool.
             return isClosed ? PROBE_RESPONSE : FilterResult.CONTINUE;
+        }
+        if (isClosed && isAbandoned) {
+            return ABANDONED_RESPONSE;
         }
         admitted.increment();
         if (isClosed) {
@@ -175,7 +187,7 @@ final class ActivationQueue {
 
         @Override
         public Answer poll(long nowNanos) {
-            return isOpen || isPaused ? limits.poll(nowNanos) : Answer.ONE_WAITS;
+            return isOpen || isPaused || isAbandoned ? limits.poll(nowNanos) : Answer.ONE_WAITS;
         }
     }
 

@@ -161,6 +161,20 @@ public final class ActivationQueues implements FilterProvider {
         }
     }
 
+    /**
+     * Ends all waiting, because this process has been replaced and its pools get no more replicas. Clients can retry
+     * with the new process at once, instead of after {@code max-wait}. Not for an event loop.
+     */
+    public void abandon() {
+        Proxy to = connected();
+        for (ActivationQueue door : all()) {
+            door.abandon();
+            if (to != null) {
+                to.admit(ActivationQueue.queue(door.pool()), Integer.MAX_VALUE);
+            }
+        }
+    }
+
     private synchronized @Nullable Proxy connected() {
         return proxy;
     }

@@ -138,6 +138,16 @@ public final class KubernetesClusters implements AutoCloseable {
         }
     }
 
+    /** Waits until each watched Service has been listed or has a problem, at most for {@code timeout} in total. */
+    public void awaitEndpoints(Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        for (WatchedService service : services.values()) {
+            if (!service.firstResult.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                return;
+            }
+        }
+    }
+
     /** Returns the endpoints of the actuator's Service, as Kubernetes reports them; none without a Service. */
     List<PodEndpoint> endpoints(Actuator.Kubernetes config) {
         WatchedService service = services.get(config);
@@ -228,6 +238,7 @@ public final class KubernetesClusters implements AutoCloseable {
         private final Actuator.Kubernetes config;
         private final Thread thread;
         private final CountDownLatch stopped = new CountDownLatch(1);
+        private final CountDownLatch firstResult = new CountDownLatch(1);
 
         /** Written by the watch's thread. */
         private volatile List<PodEndpoint> endpoints = List.of();
@@ -264,6 +275,7 @@ public final class KubernetesClusters implements AutoCloseable {
         @Override
         public void changed(List<PodEndpoint> current) {
             endpoints = current;
+            firstResult.countDown();
             changed.run();
         }
 
@@ -278,6 +290,7 @@ public final class KubernetesClusters implements AutoCloseable {
                 problem = current;
                 if (!current.isEmpty()) {
                     log(current);
+                    firstResult.countDown();
                 }
                 changed.run();
             }

@@ -86,13 +86,18 @@ public final class LocalActuators {
         return next;
     }
 
-    /** Returns the replicas to which clients may be sent, including those of an earlier process. */
+    /**
+     * Returns the replicas to which clients may be sent, including those of an earlier process that already listen. Not
+     * for an event loop.
+     */
     public List<ReplicaEndpoint> replicas(String target) {
         LocalActuator actuator = actuators.get(target);
         return actuator != null
                 ? actuator.replicas()
                 : host.unclaimed(target).stream()
                         .filter(ReplicaRun::mayServe)
+                        .filter(run -> !ReplicaReadinessProbe.refuses(new InetSocketAddress(
+                                host.address(), run.entry().port())))
                         .map(run -> new ReplicaEndpoint(
                                 AddressText.expanded(host.address()),
                                 run.entry().port(),

@@ -81,8 +81,8 @@ public final class ReplicaCountAdjuster implements WorkloadAdjuster {
         return switch (scaler.scale(workload, replaceable, decision.inUse())) {
             case WorkloadScale.Outcome.Changed(var scale) -> {
                 String expected = (decision.isUnderWay() ? decision.before() + " or " : "") + decision.inUse();
-                String description = workload + " was scaled externally to " + scale.wanted() + (scale.wanted() == 1 ? " replica" : " replicas") + " (expected: "
-                        + expected + ")";
+                String description = workload + " was scaled externally to " + scale.wanted()
+                        + (scale.wanted() == 1 ? " replica" : " replicas") + " (expected: " + expected + ")";
                 yield observation(scale, new ActuationStatus.ScaledExternally(description, scale.wanted()));
             }
             case WorkloadScale.Outcome.Ordered(var scale) -> {

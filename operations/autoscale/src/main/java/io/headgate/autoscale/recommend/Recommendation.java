@@ -122,8 +122,7 @@ public record Recommendation(
             parts.add(forecast);
         }
         limits.forEach(limit -> parts.add(limit.words));
-        return cause.words
-                + (parts.isEmpty() ? "" : ": " + String.join("; ", parts));
+        return cause.words + (parts.isEmpty() ? "" : ": " + String.join("; ", parts));
     }
 
     private static String shown(double units) {

@@ -140,6 +140,22 @@ final class LocalActuatorTest {
     }
 
     @Test
+    void theNextProcessServesOnlyTheReplicasThatListen() throws Exception {
+        script("[ -s pids ] && exec sleep 600; SERVER");
+        LocalActuators first = node();
+        Actuator actuator = actuator(first);
+        resize(actuator, 1);
+        decide(2, Stage.GROWING);
+        actuator.follow(decision);
+        Path registry = directory.resolve("data/processes.json");
+        Await.until("the second replica", () -> Files.readString(registry).contains("\"slot\":2"));
+        var serving = first.replicas("api");
+        first.letGo();
+
+        assertThat(node().replicas("api")).hasSize(1).isEqualTo(serving);
+    }
+
+    @Test
     void theChildrenOfACrashedCommandAreKilledBeforeItRestarts() throws Exception {
         script("echo $$ > parent; SERVER & wait");
         LocalActuators node = node();
