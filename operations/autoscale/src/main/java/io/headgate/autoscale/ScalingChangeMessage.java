@@ -81,8 +81,8 @@ final class ScalingChangeMessage {
                         .toSeconds();
                 yield amount(plan, now.size()) + " ready after " + seconds + " s";
             }
-            case SHRINKING, UNDOING ->
-                now.size() == 0 ? "scaled to zero" : "scaled down to " + amount(plan, now.size());
+            case SHRINKING -> now.size() == 0 ? "scaled to zero" : "scaled down to " + amount(plan, now.size());
+            case UNDOING -> "continuing with " + amount(plan, now.size());
             case SETTLED, DRAINING, STOPPED -> null;
         };
     }

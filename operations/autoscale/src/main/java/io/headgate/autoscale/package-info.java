@@ -5,9 +5,11 @@
  *
  * <ul>
  *   <li>{@code recommend}: the sans-I/O algorithm that turns usage into a size.
+ *   <li>{@code forecast}: the policy that learns a sizing rule from a service's history.
+ *   <li>{@code trace}: reads recorded load from CSV and JSON files.
  *   <li>{@code backtest}: replays recorded load against that algorithm and against HPA, VPA and others.
  *   <li>{@code metrics}: usage samples from Prometheus and from local processes.
- *   <li>{@code kubernetes}: a small client of the Kubernetes API.
+ *   <li>{@code kubernetes}: reads and changes Kubernetes workloads and their pods.
  *   <li>{@code activation}: counts the requests of scaled pools, and queues them while a pool is scaled to zero.
  *   <li>{@code control}: the fleet-wide control loop and its state in the store.
  *   <li>{@code actuator}: applies decisions to local processes, Kubernetes workloads or a user-defined command.

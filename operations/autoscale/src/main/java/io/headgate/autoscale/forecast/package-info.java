@@ -33,7 +33,7 @@
  *   <li>{@code ForecastPolicy} follows the rule that {@code LoadForecast} finds best for its budget.
  * </ol>
  *
- * <p>The constants were tuned on the tuning traces that docs/benchmarks.md describes.
+ * <p>The constants were tuned on the traces that docs/reference/autoscaling-forecast.md lists.
  */
 @NullMarked
 package io.headgate.autoscale.forecast;
