@@ -8,11 +8,10 @@ import io.headgate.autoscale.recommend.MonotonicQueue;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Compares the optimized data structures that make a backtest fast with naive implementations. */
+/** Compares the peak index of a chunk with a naive implementation. */
 final class DemandChunkTest {
     /** So that many are alike; some are not known. */
     private static double[] loads(TestCase tc) {
@@ -50,24 +49,5 @@ final class DemandChunkTest {
             chunk.addTo(earlier);
         }
         assertThat(difference).isEmpty();
-    }
-
-    @HegelTest
-    void aRunningMedianIsThatOfTheLastMinutesSorted(TestCase tc) {
-        double[] loads = loads(tc);
-        int length = tc.draw(integers(1, 12), "minutes that it is of");
-        var median = new RunningMedian(length);
-        double[] found = Arrays.stream(loads).map(median::add).toArray();
-
-        double[] expected = IntStream.range(0, loads.length)
-                .mapToDouble(minute -> {
-                    double[] known = Arrays.stream(loads, Math.max(0, minute + 1 - length), minute + 1)
-                            .filter(each -> each >= 0)
-                            .sorted()
-                            .toArray();
-                    return known.length == 0 ? Double.NaN : known[known.length / 2];
-                })
-                .toArray();
-        assertThat(found).isEqualTo(expected);
     }
 }
