@@ -80,7 +80,8 @@ public final class WhyCommand implements Callable<Integer> {
             return DisplayText.text("size unknown: " + ScalingBlocker.describe(blockers)) + "\n\n";
         }
         String why = blockers.isEmpty() ? order.why() : ScalingBlocker.describe(blockers);
-        var text = new StringBuilder(DisplayText.text(order.size() + " replicas, " + order.state() + ": " + why))
+        var text = new StringBuilder(DisplayText.text(
+                        order.size() + (order.size() == 1 ? " replica, " : " replicas, ") + order.state() + ": " + why))
                 .append('\n');
         for (ScalingDecision.Past past : order.past()) {
             text.append(DisplayText.text(Instant.ofEpochMilli(past.atMillis()).truncatedTo(ChronoUnit.SECONDS) + ", "
