@@ -112,7 +112,8 @@ public final class KubernetesServer implements AutoCloseable {
     }
 
     private boolean answers() throws InterruptedException {
-        try {
+        // After a restart, built-in kinds are served before custom ones, which only the readiness check waits for.
+        try (var _ = administrator.open(Request.get("/readyz", TIMEOUT))) {
             return ask("GET", "/api/v1/namespaces/kube-system").has("metadata");
         } catch (RemoteApiException _) {
             return false;
