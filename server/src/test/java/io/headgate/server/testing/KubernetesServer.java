@@ -112,11 +112,20 @@ public final class KubernetesServer implements AutoCloseable {
     }
 
     private boolean answers() throws InterruptedException {
-        // After a restart, built-in kinds are served before custom ones, which only the readiness check waits for.
-        try (var _ = administrator.open(Request.get("/readyz", TIMEOUT))) {
-            return ask("GET", "/api/v1/namespaces/kube-system").has("metadata");
+        try {
+            return ask("GET", "/api/v1/namespaces/kube-system").has("metadata") && hasInstalledAllPaths();
         } catch (RemoteApiException _) {
             return false;
+        }
+    }
+
+    /** After a restart, custom kinds are served later than built-in ones. Until then, an unknown path gets 503. */
+    private boolean hasInstalledAllPaths() throws InterruptedException {
+        try {
+            ask("GET", "/apis/unknown.test/v1/things");
+            return true;
+        } catch (RemoteApiException e) {
+            return e.status() != 503;
         }
     }
 
