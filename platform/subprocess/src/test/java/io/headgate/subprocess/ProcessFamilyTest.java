@@ -69,7 +69,7 @@ final class ProcessFamilyTest {
         ProcessFamily started = ProcessFamily.startService(script(text), mark);
         ProcessEntry orphan = child(started);
         ProcessFamily other = ProcessFamily.startService(script(text), ProcessFamily.newMark());
-        ProcessEntry stranger = child(other);
+        ProcessEntry unrelated = child(other);
         endLeader(started);
         endLeader(other);
 
@@ -79,11 +79,11 @@ final class ProcessFamilyTest {
         assertThat(adopted.members())
                 .extracting(ProcessEntry::pid)
                 .contains(orphan.pid())
-                .doesNotContain(stranger.pid());
+                .doesNotContain(unrelated.pid());
         adopted.stop(Duration.ofMillis(20));
 
         awaitExit(orphan);
-        assertThat(stranger.isRunning()).isTrue();
+        assertThat(unrelated.isRunning()).isTrue();
     }
 
     @Test
@@ -98,10 +98,10 @@ final class ProcessFamilyTest {
     @Test
     void aReusedPidOrSessionNumberIsNoMember() throws Exception {
         ProcessFamily other = ProcessFamily.startService(script("CHILD &"), ProcessFamily.newMark());
-        ProcessEntry stranger = child(other);
+        ProcessEntry unrelated = child(other);
         long pid = other.process().pid();
         var unrelatedMark = ProcessFamily.markedWith(ProcessFamily.newMark());
-        assertThat(stranger.session()).isEqualTo(pid);
+        assertThat(unrelated.session()).isEqualTo(pid);
 
         assertThat(ProcessFamily.adopt(pid, _ -> false, unrelatedMark).members())
                 .isEmpty();
@@ -109,7 +109,7 @@ final class ProcessFamilyTest {
         assertThat(ProcessFamily.adopt(pid, _ -> false, unrelatedMark).members())
                 .isEmpty();
 
-        var earlier = new ProcessEntry(stranger.pid(), stranger.parent(), pid, stranger.started() - 1);
+        var earlier = new ProcessEntry(unrelated.pid(), unrelated.parent(), pid, unrelated.started() - 1);
         assertThat(earlier.isRunning()).isFalse();
         assertThat(earlier.handle()).isEmpty();
     }

@@ -344,7 +344,7 @@ public record ScalingDecision(
     }
 
     /**
-     * Returns the sizes that the target may have without an external change, while a change is under way. An
+     * Returns the sizes that the target may have without an external change, while a change is in progress. An
      * unconfirmed change may or may not have taken effect, even if a later one has replaced it.
      */
     public Set<Integer> possible() {

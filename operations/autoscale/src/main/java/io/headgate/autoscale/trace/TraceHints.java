@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user has said about the format of a trace. Whatever is null or empty is detected from the file. A column is
+ * The user's options for the format of a trace. A null or empty component is detected from the file. A column is
  * chosen by its heading or by its number, counted from 1.
  *
  * @param decimal the decimal separator

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param number as it is written
  */
 record TraceQuantity(String number, TraceUnit unit) {
-    /** What exports write for a missing value, which is not the same as 0. */
+    /** The spellings of a missing value, which is not the same as 0. */
     private static final Set<String> UNKNOWN =
             Set.of("", "nan", "null", "undefined", "na", "n/a", "none", "nil", "-", "\\n", "no data");
 
