@@ -34,6 +34,7 @@
     <module>platform/telemetry</module>
     <module>state/consensus</module>
     <module>state/log</module>
+    <module>state/pages</module>
     <module>state/store</module>
     <module>state/replica</module>
     <module>state/grpc-json</module>
@@ -158,6 +159,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-consensus</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-log</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-pages</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-grpc-json</artifactId><version>${project.version}</version></dependency>

@@ -13,6 +13,7 @@
   <name>Headgate: multi-version store</name>
 
   <dependencies>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-pages</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><scope>test</scope></dependency>

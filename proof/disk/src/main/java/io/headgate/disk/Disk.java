@@ -32,6 +32,20 @@ public interface Disk {
      */
     DiskFile open(String name);
 
+    /**
+     * Opens a file that other threads use too. Any thread may call its {@code size}, {@code read}, {@code write} and
+     * {@code truncate}, so a read that waits for the device need not hold up the node's thread. Its syncs are requested
+     * and completed on the node's thread, and do not delay those of other files. The caller {@linkplain
+     * DiskFile#release releases} the file.
+     *
+     * <p>The default suits a disk on which all work runs on one thread, such as a simulated one.
+     *
+     * @throws DiskException if there is no such file
+     */
+    default DiskFile openConcurrent(String name) {
+        return open(name);
+    }
+
     /** Whether there is a file of that name. */
     boolean exists(String name);
 

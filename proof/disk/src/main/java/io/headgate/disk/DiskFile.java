@@ -53,4 +53,10 @@ public interface DiskFile {
      * @param completion called once, later, on the node's thread; syncs complete in the order in which they began
      */
     void sync(Consumer<SyncOutcome> completion);
+
+    /**
+     * Closes a file from {@link Disk#openConcurrent} that has no operation in progress. Any thread may call it, also
+     * repeatedly, and it does not block.
+     */
+    default void release() {}
 }

@@ -1,0 +1,13 @@
+package io.headgate.pages;
+
+import java.io.Serial;
+
+/** Thrown when a page cannot be read, or differs from what was written. */
+public final class DamagedPageException extends RuntimeException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    DamagedPageException(int page, String problem) {
+        super("page " + page + " (offset " + (long) page * PageExtent.PAGE_BYTES + "): " + problem);
+    }
+}

@@ -1,0 +1,51 @@
+package io.headgate.pages;
+
+import org.jspecify.annotations.Nullable;
+
+/** Iterates over the entries of one tree, and loads a node only when it is reached. Confined to one thread. */
+final class NodeCursor {
+    /** The cells {@code start..end-1} of a node that are still to be visited. */
+    private static final class Frame {
+        final TreeNode node;
+        final @Nullable Frame parent;
+        int start;
+        int end;
+
+        Frame(TreeNode node, @Nullable Frame parent, TreeScan scan) {
+            this.node = node;
+            this.parent = parent;
+            start = node.startIndex(scan.from);
+            end = node.endIndex(scan.to);
+        }
+    }
+
+    private final TreeScan scan;
+    private final TreeNode.Loader loader;
+    private @Nullable Frame top;
+
+    NodeCursor(@Nullable TreeNode root, TreeScan scan, TreeNode.Loader loader) {
+        this.scan = scan;
+        this.loader = loader;
+        top = root == null ? null : new Frame(root, null, scan);
+    }
+
+    /** Returns the next entry, or null at the end. */
+    @Nullable
+    TreeEntry next() {
+        for (Frame frame = top; frame != null; frame = top) {
+            if (frame.start >= frame.end) {
+                top = frame.parent;
+                continue;
+            }
+            int index = scan.isDescending ? --frame.end : frame.start++;
+            if (!scan.accepts(frame.node, index)) {
+                continue;
+            }
+            if (frame.node.isLeaf()) {
+                return frame.node.entry(index);
+            }
+            top = new Frame(frame.node.child(index, loader), frame, scan);
+        }
+        return null;
+    }
+}

@@ -1,0 +1,41 @@
+package io.headgate.pages;
+
+import java.nio.ByteBuffer;
+
+/** Unsigned LEB128 numbers: seven bits per byte, lowest first, with the high bit set in all bytes but the last. */
+final class Varints {
+    static final int MAX_BYTES = 10;
+
+    private Varints() {}
+
+    static int size(long value) {
+        return Math.max(1, Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(value), 7));
+    }
+
+    static void put(ByteBuffer into, long value) {
+        long rest = value;
+        while ((rest & ~0x7fL) != 0) {
+            into.put((byte) (rest | 0x80));
+            rest >>>= 7;
+        }
+        into.put((byte) rest);
+    }
+
+    /** Reads the number at an offset. It takes {@link #size} bytes. */
+    static long at(byte[] bytes, int offset) {
+        long value = 0;
+        for (int shift = 0, at = offset; ; shift += 7, at++) {
+            value |= (bytes[at] & 0x7fL) << shift;
+            if (bytes[at] >= 0) {
+                return value;
+            }
+        }
+    }
+
+    /** Reads a number from a buffer that is backed by an array. */
+    static long get(ByteBuffer from) {
+        long value = at(from.array(), from.arrayOffset() + from.position());
+        from.position(from.position() + size(value));
+        return value;
+    }
+}
