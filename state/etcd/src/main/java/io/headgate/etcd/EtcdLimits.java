@@ -25,6 +25,9 @@ final class EtcdLimits {
     /** Watches on one stream: each costs the store some hundred bytes and a place in its index. */
     static final int WATCHES_PER_STREAM = 10_000;
 
+    /** Open Lock, Campaign and Observe calls on one member: each holds up to two watches and some KiB. */
+    static final int WAITING_CALLS = 10_000;
+
     /**
      * Connections of clients: each takes a file descriptor and buffers, also before it has said who it is. A client
      * library needs one, and a cluster has some thousand clients at most.

@@ -7,6 +7,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.headgate.etcd.concurrency.WaitingCalls;
 import io.headgate.pki.FileReloader;
 import io.headgate.store.Member;
 import io.netty.channel.EventLoopGroup;
@@ -21,9 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster and Maintenance, health and
- * reflection, and Headgate's own {@code headgate.v1.Transactions}. The same port serves the HTTP paths of {@link
- * EtcdHttpRouter}. Thread-safe.
+ * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster, Maintenance, Lock and Election,
+ * health and reflection, and Headgate's own {@code headgate.v1.Transactions}. The same port serves the HTTP paths of
+ * {@link EtcdHttpRouter}. Thread-safe.
  *
  * <p>Handlers run on the event loops and block nowhere; what waits for the log goes on where the member ends its
  * futures.
@@ -45,6 +46,7 @@ public final class EtcdServer implements AutoCloseable {
             EtcdClientConnections connections,
             RequireLeaderInterceptor leaderWatch,
             ResponseMemoryInterceptor answers,
+            WaitingCalls waiting,
             HealthStatusManager health,
             MetricsEndpoint metrics)
             implements AutoCloseable {
@@ -137,6 +139,7 @@ public final class EtcdServer implements AutoCloseable {
                 connections,
                 new RequireLeaderInterceptor(member, loops),
                 answers,
+                new WaitingCalls(EtcdLimits.WAITING_CALLS),
                 new HealthStatusManager(),
                 new MetricsEndpoint());
         try {
@@ -182,6 +185,7 @@ public final class EtcdServer implements AutoCloseable {
     private static List<ServerServiceDefinition> services(Member member, EtcdServerSettings settings, Parts parts) {
         var headers = new EtcdResponseHeaders(member);
         EtcdEventLoops loops = parts.loops;
+        var concurrency = new ConcurrencyServices(member, headers, loops, parts.waiting);
         return List.of(
                         ServerInterceptors.intercept(new KvService(member, headers, loops).definition(), parts.answers),
                         new WatchService(member, headers, loops, settings.progressInterval()).definition(),
@@ -190,6 +194,8 @@ public final class EtcdServer implements AutoCloseable {
                         new MaintenanceService(
                                         member, headers, settings.isOpenToAnybody(), () -> parts.problems(settings))
                                 .definition(),
+                        concurrency.lockDefinition(),
+                        ServerInterceptors.intercept(concurrency.electionDefinition(), parts.answers),
                         new TransactionsService(member).definition())
                 .stream()
                 .map(service -> ServerInterceptors.intercept(service, parts.leaderWatch))
@@ -221,6 +227,11 @@ public final class EtcdServer implements AutoCloseable {
         return parts.connections.refused();
     }
 
+    /** The number of open Lock, Campaign and Observe calls. */
+    public int waitingCalls() {
+        return parts.waiting.count();
+    }
+
     /** Bytes of answers that clients have not taken yet. */
     public long answerBytes() {
         return parts.answers.bytes();
@@ -238,14 +249,15 @@ public final class EtcdServer implements AutoCloseable {
 
     /**
      * Sends clients to another member: listens no more, and tells connections that new calls have to go elsewhere,
-     * which client libraries do by themselves. Calls under way go on. Blocks for a moment, and must not be called on an
-     * event loop.
+     * which client libraries do by themselves. Calls in flight continue, except those that wait for a lock or an
+     * election. Blocks for a moment, and must not be called on an event loop.
      */
     public void dismissClients() {
         if (!server.isShutdown()) {
             parts.health.enterTerminalState();
             server.shutdown();
         }
+        parts.waiting.stopAll();
         parts.connections.dismiss();
     }
 

@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.headgate.etcd.ElectionProto.LeaderRequest;
 import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.RequestOp;
 import io.headgate.etcd.EtcdProto.TxnRequest;
@@ -62,7 +63,7 @@ final class ResponseMemoryInterceptor implements ServerInterceptor {
 
     private static boolean isRead(@Nullable Object request) {
         return switch (request) {
-            case RangeRequest _ -> true;
+            case RangeRequest _, LeaderRequest _ -> true;
             case TxnRequest txn ->
                 txn.getSuccessList().stream().allMatch(ResponseMemoryInterceptor::isRead)
                         && txn.getFailureList().stream().allMatch(ResponseMemoryInterceptor::isRead);

@@ -16,11 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Rejects the etcd methods that this server does not implement with an explicit message, instead of "method not found".
  */
 final class UnsupportedMethods extends HandlerRegistry {
-    private static final Map<String, String> WHY = Map.of(
-            "etcdserverpb.Auth", "there are no users or roles; use client certificates to control access",
-            "v3lockpb.Lock", "use a client-side recipe based on leases and transactions, such as etcdctl lock or elect",
-            "v3electionpb.Election",
-                    "use a client-side recipe based on leases and transactions, such as etcdctl lock or elect");
+    private static final Map<String, String> WHY =
+            Map.of("etcdserverpb.Auth", "there are no users or roles; use client certificates to control access");
 
     /** Clients with a user name ask this first, and go on without a token when there is no authentication. */
     private static final String AUTHENTICATE = "etcdserverpb.Auth/Authenticate";

@@ -138,8 +138,6 @@ class JetcdMaintenanceTest extends OverJetcd {
 
     @Test
     void whatIsNotBuiltIsSaidToBeNotServedAndWhatToDoInstead() {
-        assertThatThrownBy(() -> end(client().getLockClient().lock(bytes("lock"), 0)))
-                .hasMessageContaining("headgate: v3lockpb.Lock/Lock is not served: use a client-side recipe");
         assertThatThrownBy(() -> end(client().getAuthClient().userList()))
                 .hasMessageContaining("headgate: etcdserverpb.Auth/UserList is not served");
     }
