@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A bbolt bucket: keys in byte order, each with a value or a nested bucket. Valid until the file is closed. */
 public final class BoltBucket {
-    private static final int HEAD_BYTES = 16;
+    /** The root page and the sequence number, with which the value of a bucket starts. */
+    static final int HEAD_BYTES = 16;
 
     private final BoltPageTable pages;
     private final BoltPage root;

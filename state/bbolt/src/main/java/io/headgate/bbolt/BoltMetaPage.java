@@ -1,6 +1,7 @@
 package io.headgate.bbolt;
 
 import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 
 /**
  * One of the two meta pages at the start of a bbolt file, which locate its root bucket and free list.
@@ -18,9 +19,11 @@ record BoltMetaPage(long offset, int pageBytes, long root, long freeList, long p
     static final int MAGIC = 0xED0CDAED;
     private static final int VERSION = 2;
 
-    // Where they stand.
+    // Offsets of fields, from the end of the page head.
     private static final int ROOT = 16;
     private static final int FREE_LIST = 32;
+    private static final int PAGES = 40;
+    private static final int TRANSACTION = 48;
 
     /** What the checksum covers; it follows. */
     private static final int CHECKED_BYTES = 56;
@@ -97,8 +100,21 @@ record BoltMetaPage(long offset, int pageBytes, long root, long freeList, long p
                 pageBytes,
                 meta.get(BoltPage.LONG, ROOT),
                 meta.get(BoltPage.LONG, FREE_LIST),
-                meta.get(BoltPage.LONG, 40),
-                meta.get(BoltPage.LONG, 48));
+                meta.get(BoltPage.LONG, PAGES),
+                meta.get(BoltPage.LONG, TRANSACTION));
+    }
+
+    /** Fills in the fields of a meta page, whose capacity is the file's page size. */
+    static void write(ByteBuffer page, long root, long freeList, long pages, long transaction) {
+        MemorySegment meta = MemorySegment.ofBuffer(page).asSlice(BoltPage.HEAD_BYTES);
+        meta.set(BoltPage.INT, 0, MAGIC);
+        meta.set(BoltPage.INT, 4, VERSION);
+        meta.set(BoltPage.INT, 8, page.capacity());
+        meta.set(BoltPage.LONG, ROOT, root);
+        meta.set(BoltPage.LONG, FREE_LIST, freeList);
+        meta.set(BoltPage.LONG, PAGES, pages);
+        meta.set(BoltPage.LONG, TRANSACTION, transaction);
+        meta.set(BoltPage.LONG, CHECKED_BYTES, Fnv.hash(meta.asSlice(0, CHECKED_BYTES)));
     }
 
     private static String hex(int number) {

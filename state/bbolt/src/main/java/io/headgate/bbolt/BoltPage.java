@@ -13,12 +13,13 @@ final class BoltPage {
     static final int LEAF = 2;
     static final int META = 4;
     static final int FREE_LIST = 16;
-    private static final int BRANCH = 1;
+    static final int BRANCH = 1;
 
-    /** Of a branch as of a leaf. */
-    private static final int ELEMENT_BYTES = 16;
+    /** The size of an element, which is the same in branches and leaves. */
+    static final int ELEMENT_BYTES = 16;
 
-    private static final int BUCKET = 1;
+    /** The kind of a leaf entry whose value is a bucket. */
+    static final int BUCKET = 1;
 
     static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);

@@ -1,11 +1,16 @@
 /**
- * A reader for the files of bbolt, the embedded key-value store in which etcd keeps its data. It does not write files
- * and knows nothing of etcd. It exists because there is no maintained Java library for the format.
+ * A reader and a writer for the files of bbolt, the embedded key-value store in which etcd keeps its data. They know
+ * nothing of etcd, and exist because there is no maintained Java library for the format. The writer creates a file from
+ * sorted entries; it cannot change an existing one.
  *
  * <pre>{@code
  * try (BoltFile file = BoltFile.open(path, Files.size(path), checkedBytes -> {})) {
  *     file.root().bucket(name).orElseThrow().forEach(entry -> take(entry.key(), entry.value()));
  * }
+ *
+ * var writer = new BoltWriter(channel);
+ * writer.bucket(name).put(key, value);
+ * writer.finish();
  * }</pre>
  *
  * <h2>Guarantees</h2>
