@@ -39,6 +39,15 @@ public final class DiskProbe {
         }
     }
 
+    /** Fails the benchmark unless the file system of {@code directory} has that many bytes free */
+    public static void requireSpace(Path directory, long bytes) throws IOException {
+        long free = Files.getFileStore(directory).getUsableSpace();
+        if (free < bytes) {
+            throw new BenchFailure(directory + ": " + (free >> 20) + " MiB free (expected: at least " + (bytes >> 20)
+                    + " MiB). Choose another disk with --folder, or less data.");
+        }
+    }
+
     /** Asks the disk, while the stores are idle. */
     public void run(String row) throws IOException {
         var file = folder.resolve("probe");

@@ -32,6 +32,13 @@ public final class KernelCounters {
         return statusBytes(pids, "VmHWM:");
     }
 
+    /** Resets the peak that {@link #greatestResidentBytes} reports to the current value; see proc_pid_clear_refs(5). */
+    public static void resetGreatestResidentBytes(Collection<Long> pids) throws IOException {
+        for (long pid : pids) {
+            Files.writeString(Path.of("/proc", Long.toString(pid), "clear_refs"), "5");
+        }
+    }
+
     /**
      * What a file of a process or thread says; nothing if that has ended, be it between opening the file and reading
      * it.

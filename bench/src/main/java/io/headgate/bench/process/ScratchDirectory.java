@@ -14,13 +14,33 @@ public record ScratchDirectory(Path path) implements AutoCloseable {
         return new ScratchDirectory(Files.createTempDirectory(Files.createDirectories(parent), "headgate-bench"));
     }
 
+    /** Also deletes the directory on an interrupt, after killing the child processes that write to it. */
+    public void deleteOnExit() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::deleteAtExit, "delete-scratch"));
+    }
+
+    private void deleteAtExit() {
+        for (var child : ProcessHandle.current().descendants().toList()) {
+            child.destroyForcibly();
+            child.onExit().join();
+        }
+        try {
+            close();
+        } catch (IOException failure) {
+            System.err.println("could not delete " + path + ": " + failure);
+        }
+    }
+
     @Override
     public void close() throws IOException {
         delete(path);
     }
 
-    /** Deletes a folder and all that is in it. */
-    public static void delete(Path folder) throws IOException {
+    /** Deletes a directory with its contents, if it exists. Synchronized, because a shutdown hook may call it too. */
+    public static synchronized void delete(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return;
+        }
         try (var files = Files.walk(folder)) {
             files.sorted(Comparator.reverseOrder()).forEach(file -> {
                 try {

@@ -15,6 +15,13 @@ public record ServerLaunch(List<String> command, Map<String, String> environment
         return new ServerLaunch(List.of(command), Map.of());
     }
 
+    /** Returns this launch with more arguments at the end. */
+    public ServerLaunch with(List<String> arguments) {
+        var longer = new ArrayList<>(command);
+        longer.addAll(arguments);
+        return new ServerLaunch(longer, environment);
+    }
+
     /** The same, confined to one core. {@code taskset} becomes the server by exec, so the pid stays. */
     public ServerLaunch onCore(int core) {
         return onCores(core, 1);

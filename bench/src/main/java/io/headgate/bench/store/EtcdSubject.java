@@ -3,6 +3,7 @@ package io.headgate.bench.store;
 import io.headgate.bench.process.ExternalCommand;
 import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -33,6 +34,16 @@ record EtcdSubject(String name, boolean isPeer) implements StoreSubject {
                 "--initial-cluster-token=headgate-bench",
                 "--quota-backend-bytes=" + QUOTA_BYTES,
                 "--logger=zap");
+    }
+
+    @Override
+    public Path dataFile(Member member) {
+        return member.data().resolve("member/snap/db");
+    }
+
+    @Override
+    public List<String> cache(long bytes) {
+        return List.of(); // etcd maps its whole file.
     }
 
     @Override

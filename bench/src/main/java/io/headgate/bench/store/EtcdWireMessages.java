@@ -12,6 +12,9 @@ public final class EtcdWireMessages {
     public static final String PUT = "/etcdserverpb.KV/Put";
     public static final String RANGE = "/etcdserverpb.KV/Range";
     static final String TXN = "/etcdserverpb.KV/Txn";
+    static final String DELETE = "/etcdserverpb.KV/DeleteRange";
+    static final String COMPACT = "/etcdserverpb.KV/Compact";
+    static final String DEFRAGMENT = "/etcdserverpb.Maintenance/Defragment";
     static final String WATCH = "/etcdserverpb.Watch/Watch";
     public static final String GRANT = "/etcdserverpb.Lease/LeaseGrant";
     static final String STATUS = "/etcdserverpb.Maintenance/Status";
@@ -48,9 +51,13 @@ public final class EtcdWireMessages {
      * @param created whether it confirms the watch
      * @param canceled whether it ends the watch
      */
-    record WatchAnswer(boolean created, boolean canceled, List<String> values) {
+    record WatchAnswer(boolean created, boolean canceled, List<KeyValue> events) {
         WatchAnswer {
-            values = List.copyOf(values);
+            events = List.copyOf(events);
+        }
+
+        List<String> values() {
+            return events.stream().map(KeyValue::value).toList();
         }
     }
 
@@ -101,6 +108,18 @@ public final class EtcdWireMessages {
     /** Watches one key from now on. */
     static byte[] watch(String key) {
         return new ProtoWriter().message(1, new ProtoWriter().text(1, key)).toBytes();
+    }
+
+    /** Watches the keys from {@code from} and before {@code to}, starting at a revision. */
+    static byte[] watch(String from, String to, long revision) {
+        return new ProtoWriter()
+                .message(1, new ProtoWriter().text(1, from).text(2, to).number(3, revision))
+                .toBytes();
+    }
+
+    /** Discards the history before a revision, and asks for the response only when that is done ({@code physical}). */
+    static byte[] compact(long revision) {
+        return new ProtoWriter().number(1, revision).number(2, 1).toBytes();
     }
 
     /** Asks a member for its status. */
@@ -181,17 +200,17 @@ public final class EtcdWireMessages {
     static WatchAnswer parseWatch(byte[] answer) {
         boolean created = false;
         boolean canceled = false;
-        var values = new ArrayList<String>();
+        var events = new ArrayList<KeyValue>();
         var reader = new ProtoReader(answer);
         while (reader.next()) {
             switch (reader.field()) {
                 case 3 -> created = reader.number() != 0;
                 case 4 -> canceled = reader.number() != 0;
-                case 11 -> values.add(eventValue(reader.message()));
+                case 11 -> events.add(eventEntry(reader.message()));
                 default -> {}
             }
         }
-        return new WatchAnswer(created, canceled, values);
+        return new WatchAnswer(created, canceled, events);
     }
 
     private static ProtoWriter putFields(String key, String value) {
@@ -226,12 +245,12 @@ public final class EtcdWireMessages {
         return new KeyValue(key, value, modRevision);
     }
 
-    private static String eventValue(ProtoReader event) {
+    private static KeyValue eventEntry(ProtoReader event) {
         while (event.next()) {
             if (event.field() == 2) {
-                return keyValue(event.message()).value();
+                return keyValue(event.message());
             }
         }
-        return "";
+        return new KeyValue("", "", 0);
     }
 }

@@ -3,6 +3,8 @@ package io.headgate.bench.store;
 import io.headgate.bench.harness.HeadgateBuild;
 import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -21,9 +23,31 @@ record HeadgateStoreSubject(HeadgateBuild headgate) implements StoreSubject {
 
     @Override
     public ServerLaunch launch(Member member, List<Member> cluster) {
-        var command = List.of(
-                headgate.launcher().toString(),
-                "store",
+        return serve(member, "--cluster", StoreSubject.peers(cluster));
+    }
+
+    /** Returns the launch of a member that was added to the cluster at {@code clientUrl}. */
+    ServerLaunch join(Member member, String clientUrl) {
+        return serve(member, "--join", clientUrl);
+    }
+
+    /** Returns the launch of a {@code headgate store} command that connects to a loopback port. */
+    ServerLaunch client(int port, String... words) {
+        return store(words).with(List.of("--endpoints", "127.0.0.1:" + port));
+    }
+
+    @Override
+    public Path dataFile(Member member) {
+        return member.data().resolve("pages");
+    }
+
+    @Override
+    public List<String> cache(long bytes) {
+        return List.of("--cache-bytes", Long.toString(bytes));
+    }
+
+    private ServerLaunch serve(Member member, String option, String value) {
+        return store(
                 "serve",
                 "--name",
                 member.name(),
@@ -33,8 +57,13 @@ record HeadgateStoreSubject(HeadgateBuild headgate) implements StoreSubject {
                 member.clientUrl(),
                 "--listen-peer",
                 member.peerUrl(),
-                "--cluster",
-                StoreSubject.peers(cluster));
+                option,
+                value);
+    }
+
+    private ServerLaunch store(String... words) {
+        var command = new ArrayList<>(List.of(headgate.launcher().toString(), "store"));
+        command.addAll(List.of(words));
         return new ServerLaunch(command, Map.of("HEADGATE_OPTS", headgate.arguments()));
     }
 

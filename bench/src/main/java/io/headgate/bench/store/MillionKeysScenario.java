@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
 
 /**
  * Measures a store with many keys: the insert rate, the memory that they take, and the time from starting a cluster
@@ -133,7 +134,9 @@ final class MillionKeysScenario {
                 "to etcd",
                 "empty MiB",
                 "filled MiB",
+                "to etcd",
                 "started MiB",
+                "to etcd",
                 "bytes/key filled",
                 "bytes/key started");
         var lines = new ArrayList<List<String>>();
@@ -151,10 +154,16 @@ final class MillionKeysScenario {
                     format("%.0f", fill.keysPerSecond()),
                     format("%.0f", fill.pauseMillis()),
                     millis.text(/* decimals= */ 0),
-                    ratioToEtcd(millis.median()),
+                    ratioToEtcd(millis.median(), startsOf("etcd").stream().mapToDouble(Started::millis)),
                     format("%.1f", fill.emptyBytes() / MEBIBYTE),
                     format("%.1f", fill.fullBytes() / MEBIBYTE),
+                    ratioToEtcd(
+                            (double) fill.fullBytes(),
+                            fills.stream()
+                                    .filter(each -> each.subject().equals("etcd"))
+                                    .mapToDouble(Filled::fullBytes)),
                     format("%.1f", resident.median() / MEBIBYTE),
+                    ratioToEtcd(resident.median(), startsOf("etcd").stream().mapToDouble(Started::residentBytes)),
                     format("%.0f", (fill.fullBytes() - fill.emptyBytes()) / (double) size),
                     format("%.0f", (resident.median() - fill.emptyBytes()) / size)));
         }
@@ -172,11 +181,11 @@ final class MillionKeysScenario {
                         .toList());
     }
 
-    private String ratioToEtcd(double millis) {
-        var etcd = startsOf("etcd").stream().mapToDouble(Started::millis).toArray();
+    private static String ratioToEtcd(double value, DoubleStream ofEtcd) {
+        var etcd = ofEtcd.toArray();
         return etcd.length == 0
                 ? "-"
-                : format("%.2f", millis / MinMedianMax.of(etcd).median());
+                : format("%.2f", value / MinMedianMax.of(etcd).median());
     }
 
     private List<Started> startsOf(String subject) {

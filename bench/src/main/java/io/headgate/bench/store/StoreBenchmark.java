@@ -29,12 +29,24 @@ import java.util.stream.Stream;
  */
 public final class StoreBenchmark {
     private static final Set<String> OPTIONS = Set.of(
-            "rounds", "seconds", "warmup", "rows", "subjects", "headgate-args", "variant", "keys", "folder", "out");
+            "rounds",
+            "seconds",
+            "warmup",
+            "rows",
+            "subjects",
+            "headgate-args",
+            "variant",
+            "keys",
+            "cache-mib",
+            "value-bytes",
+            "folder",
+            "out");
     private static final int KEYS = 10_000;
     private static final int MANY_KEYS = 1_000_000;
 
-    /** Rows that are no load on a cluster that runs. */
-    private static final List<String> OWN_TABLES = List.of(ClusterRestartScenario.TITLE, MillionKeysScenario.TITLE);
+    /** Scenarios that manage their own clusters and have a table of their own. */
+    private static final List<String> OWN_TABLES =
+            List.of(ClusterRestartScenario.TITLE, MillionKeysScenario.TITLE, BeyondCacheScenario.TITLE);
 
     private final BenchArguments arguments;
     private final int rounds;
@@ -72,16 +84,21 @@ public final class StoreBenchmark {
         var parent = Path.of(arguments.text(
                 "folder", BenchOutput.root().resolve("bench/target").toString()));
         try (var folder = ScratchDirectory.in(parent)) {
+            folder.deleteOnExit();
             DiskProbe.requireDisk(folder.path());
             var disk = new DiskProbe(folder.path());
             var many = new MillionKeysScenario(folder.path(), manyKeys);
             var restarts = new ClusterRestartScenario(folder.path(), KEYS);
+            var beyondCache = new BeyondCacheScenario(folder.path(), arguments);
             for (var title : titles) {
                 try {
                     if (title.equals(MillionKeysScenario.TITLE)) {
                         many.run(subjects, rounds);
                     } else if (title.equals(ClusterRestartScenario.TITLE)) {
                         restarts.run(subjects, rounds);
+                    } else if (title.equals(BeyondCacheScenario.TITLE)) {
+                        disk.run(title);
+                        beyondCache.run(subjects, rounds, seconds, this::add);
                     } else {
                         measure(StoreScenario.titled(title), folder.path(), disk);
                     }
@@ -95,7 +112,7 @@ public final class StoreBenchmark {
                                     .orElse(""));
                 }
             }
-            report(versions, disk, restarts, many);
+            report(versions, disk, restarts, many, beyondCache);
         }
         return failures.isEmpty() && measurements.stream().allMatch(RoundMeasurement::isFigure);
     }
@@ -116,9 +133,7 @@ public final class StoreBenchmark {
             for (int number = 1; number <= rounds; number++) {
                 disk.run(row.title());
                 for (var each : contestants) {
-                    var measurement = round.measure(each.cluster(), row, each.keys(), number, seconds);
-                    say(measurement);
-                    measurements.add(measurement);
+                    add(round.measure(each.cluster(), row, each.keys(), number, seconds));
                 }
             }
         } finally {
@@ -141,7 +156,8 @@ public final class StoreBenchmark {
         }
     }
 
-    private void say(RoundMeasurement measurement) {
+    private void add(RoundMeasurement measurement) {
+        measurements.add(measurement);
         BenchProgress.say(String.format(
                 Locale.ROOT,
                 "%s %s round %d of %d: %.0f/s, p99 %.0f µs, CPU %.1f µs/op%s",
@@ -156,9 +172,17 @@ public final class StoreBenchmark {
     }
 
     private void report(
-            List<String> versions, DiskProbe disk, ClusterRestartScenario restarts, MillionKeysScenario many)
+            List<String> versions,
+            DiskProbe disk,
+            ClusterRestartScenario restarts,
+            MillionKeysScenario many,
+            BeyondCacheScenario beyondCache)
             throws IOException {
-        var rows = titles.stream().filter(title -> !OWN_TABLES.contains(title)).toList();
+        var rows = new ArrayList<>(titles);
+        rows.removeAll(OWN_TABLES);
+        if (titles.contains(BeyondCacheScenario.TITLE)) {
+            rows.addAll(BeyondCacheScenario.ROWS);
+        }
         var tables = new ArrayList<ResultTable>();
         if (!rows.isEmpty()) {
             tables.add(new StoreReport(rows, subjects, measurements).table());
@@ -177,6 +201,9 @@ public final class StoreBenchmark {
             tables.add(many.table());
             many.ratios().table(arguments).ifPresent(tables::add);
             BenchOutput.writeCsv("store-many", arguments, prepend("subject,round,start_ms,rss_bytes", many.csv()));
+        }
+        if (titles.contains(BeyondCacheScenario.TITLE)) {
+            tables.add(beyondCache.table());
         }
         var problems = new ArrayList<>(failures);
         problems.addAll(RoundSummary.problems(measurements));

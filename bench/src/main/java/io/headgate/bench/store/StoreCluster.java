@@ -2,7 +2,10 @@ package io.headgate.bench.store;
 
 import io.headgate.bench.process.BenchFailure;
 import io.headgate.bench.process.BenchPorts;
+import io.headgate.bench.process.CpuClock;
+import io.headgate.bench.process.KernelCounters;
 import io.headgate.bench.process.ScratchDirectory;
+import io.headgate.bench.process.ServerLaunch;
 import io.headgate.bench.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * A three-member store cluster on loopback, one process per member. It can be stopped and restarted with its data.
+ * A store cluster on loopback, one process per member. It can be stopped and restarted with its data.
  * Confined to one thread.
  */
 final class StoreCluster implements AutoCloseable {
@@ -25,31 +28,52 @@ final class StoreCluster implements AutoCloseable {
     private static final Duration ATTEMPT_LIMIT = Duration.ofMillis(500);
 
     private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+    private static final Duration COMPACTION_LIMIT = Duration.ofMinutes(10);
+    /** A compaction is over when the members have been idle, and the data file unchanged, for this long. */
+    private static final Duration COMPACTION_QUIET = Duration.ofSeconds(3);
+
     private static final int POLL_MILLIS = 5;
     private static final String READ = "an answer to a linearizable read";
 
     private final StoreSubject subject;
     private final Path folder;
-    private final List<StoreSubject.Member> members;
+    private final List<StoreSubject.Member> members = new ArrayList<>();
+    private final List<String> options;
     private final List<ServerProcess> servers = new ArrayList<>();
 
-    private StoreCluster(StoreSubject subject, Path folder, List<StoreSubject.Member> members) {
+    private StoreCluster(StoreSubject subject, Path folder, List<String> options) {
         this.subject = subject;
         this.folder = folder;
-        this.members = List.copyOf(members);
+        this.options = List.copyOf(options);
     }
 
-    /** Makes the members' folders in {@code parent} and chooses their ports; nothing runs yet. */
+    /** Prepares a cluster of three members with default settings. */
     static StoreCluster create(StoreSubject subject, Path parent) throws IOException {
-        var folder = Files.createTempDirectory(parent, subject.name());
-        var ports = BenchPorts.free(2 * MEMBERS);
-        var members = new ArrayList<StoreSubject.Member>();
-        for (int index = 0; index < MEMBERS; index++) {
-            var name = "n" + (index + 1);
-            members.add(new StoreSubject.Member(
-                    name, folder.resolve(name), ports.get(2 * index), ports.get(2 * index + 1)));
+        return create(subject, parent, MEMBERS, /* options= */ List.of());
+    }
+
+    /**
+     * Creates a directory in {@code parent} and chooses the members' ports; nothing runs yet.
+     *
+     * @param options appended to each member's command line
+     */
+    static StoreCluster create(StoreSubject subject, Path parent, int size, List<String> options) throws IOException {
+        var cluster = new StoreCluster(subject, Files.createTempDirectory(parent, subject.name()), options);
+        var ports = BenchPorts.free(2 * size);
+        for (int index = 0; index < size; index++) {
+            cluster.members.add(cluster.nextMember(ports.subList(2 * index, 2 * index + 2)));
         }
-        return new StoreCluster(subject, folder, members);
+        return cluster;
+    }
+
+    /** Chooses the name, directory and ports of a member to {@link #add}. */
+    StoreSubject.Member nextMember() throws IOException {
+        return nextMember(BenchPorts.free(2));
+    }
+
+    private StoreSubject.Member nextMember(List<Integer> ports) {
+        var name = "n" + (members.size() + 1);
+        return new StoreSubject.Member(name, folder.resolve(name), ports.getFirst(), ports.getLast());
     }
 
     StoreSubject subject() {
@@ -59,10 +83,19 @@ final class StoreCluster implements AutoCloseable {
     /** Starts every member, and waits for none. */
     void start() throws IOException {
         for (var member : members) {
-            var log = folder.resolve(member.name() + ".log");
-            servers.add(
-                    ServerProcess.start(subject.name() + " " + member.name(), subject.launch(member, members), log));
+            start(member, subject.launch(member, members));
         }
+    }
+
+    /** Starts a member that joins the running cluster. The cluster cannot be restarted afterwards. */
+    void add(StoreSubject.Member member, ServerLaunch launch) throws IOException {
+        members.add(member);
+        start(member, launch);
+    }
+
+    private void start(StoreSubject.Member member, ServerLaunch launch) throws IOException {
+        var log = folder.resolve(member.name() + ".log");
+        servers.add(ServerProcess.start(subject.name() + " " + member.name(), launch.with(options), log));
     }
 
     /**
@@ -141,7 +174,7 @@ final class StoreCluster implements AutoCloseable {
                 return member.clientPort();
             }
         }
-        throw new BenchFailure(subject.name() + ": no member leads (expected: one of " + MEMBERS + ")");
+        throw new BenchFailure(subject.name() + ": no member leads (expected: one of " + members.size() + ")");
     }
 
     /** The ports at which members serve clients, the leader's among them. */
@@ -170,6 +203,61 @@ final class StoreCluster implements AutoCloseable {
     /** Makes one call to the member at that port. */
     byte[] call(int port, String method, byte[] message) throws IOException {
         return GrpcClientLoop.call(port, method, message, CALL_LIMIT);
+    }
+
+    /** Compacts the whole history, and waits until the members have finished the work that this causes. */
+    void compact() throws IOException, InterruptedException {
+        var request = EtcdWireMessages.compact(count().revision());
+        GrpcClientLoop.call(leaderPort(), EtcdWireMessages.COMPACT, request, COMPACTION_LIMIT);
+        var clock = CpuClock.ofThisMachine();
+        long begin = System.nanoTime();
+        long quietSince = begin;
+        while (System.nanoTime() - quietSince < COMPACTION_QUIET.toNanos()) {
+            if (System.nanoTime() - begin > COMPACTION_LIMIT.toNanos()) {
+                throw new BenchFailure(subject.name() + ": still busy after a compaction (expected: idle within "
+                        + COMPACTION_LIMIT.toSeconds() + " s)");
+            }
+            long bytes = dataFileBytes();
+            var before = clock.sample(pids());
+            TimeUnit.SECONDS.sleep(1);
+            boolean busy = before.until(clock.sample(pids())).nanos() > TimeUnit.SECONDS.toNanos(1) / 10;
+            if (busy || dataFileBytes() != bytes) {
+                quietSince = System.nanoTime();
+            }
+        }
+    }
+
+    /** Waits a few seconds at most for every member to become idle. */
+    void awaitRest(CpuClock clock) throws IOException, InterruptedException {
+        for (var server : servers) {
+            server.awaitRest(clock);
+        }
+    }
+
+    /** Returns the size of the first member's data file, or 0 for a build that has none. */
+    long dataFileBytes() throws IOException {
+        var file = subject.dataFile(members.getFirst());
+        return Files.exists(file) ? Files.size(file) : 0;
+    }
+
+    /** Returns each member's peak resident memory since its start or the last reset. */
+    List<Long> peakResidentBytes() throws IOException {
+        var peaks = new ArrayList<Long>();
+        for (var server : servers) {
+            server.requireAlive("a running member");
+            peaks.add(KernelCounters.greatestResidentBytes(server.pids()));
+        }
+        return peaks;
+    }
+
+    /** Returns the end of each member's log. */
+    String logTails() throws IOException {
+        var tails = new StringBuilder();
+        for (int index = 0; index < servers.size(); index++) {
+            tails.append("log of ").append(members.get(index).name()).append(":\n");
+            tails.append(servers.get(index).logTail());
+        }
+        return tails.toString();
     }
 
     /** Every process of every member. */

@@ -27,6 +27,7 @@ record StoreReport(List<String> rows, List<StoreSubject> subjects, List<RoundMea
             "p99 µs",
             "to etcd",
             "RSS MiB",
+            "to etcd",
             "void");
 
     StoreReport {
@@ -62,6 +63,7 @@ record StoreReport(List<String> rows, List<StoreSubject> subjects, List<RoundMea
             line.add(figures.spread(StoreReport::p99).text(/* decimals= */ 0));
             line.add(ratio(row, figures, StoreReport::p99));
             line.add(format("%.1f", figures.median(RoundMeasurement::residentBytes) / MEBIBYTE));
+            line.add(ratio(row, figures, RoundMeasurement::residentBytes));
         }
         line.add(Long.toString(figures.voided()));
         return line;

@@ -14,6 +14,12 @@ sealed interface StoreSubject extends BenchSubject permits EtcdSubject, Headgate
     /** How to start a member in the foreground, the first time or with the data that it left. */
     ServerLaunch launch(Member member, List<Member> cluster);
 
+    /** Returns the file that holds a member's keys and values. */
+    Path dataFile(Member member);
+
+    /** Returns the options that set the size of a member's page cache; none if it has no cache of its own. */
+    List<String> cache(long bytes);
+
     /**
      * A member of a cluster.
      *

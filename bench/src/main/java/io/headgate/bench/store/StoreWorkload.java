@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
  * Generates the requests of a store benchmark and validates the responses. Each client has one call in flight; each
  * writing client has its own keys, so it knows their values. Confined to one thread.
  */
-public sealed interface StoreWorkload {
+public interface StoreWorkload {
 
     /** The gRPC method that all call. */
     String method();

@@ -75,7 +75,11 @@ final class EtcdWireMessagesTest {
                 .isEqualTo(new EtcdWireMessages.WatchAnswer(true, false, List.of()));
         var other = KEY_VALUE.replace("2a0176", "2a0177");
         assertThat(EtcdWireMessages.parseWatch(bytes(HEADER + "5a0e" + "120c" + KEY_VALUE + "5a0e" + "120c" + other)))
-                .isEqualTo(new EtcdWireMessages.WatchAnswer(false, false, List.of("v", "w")));
+                .extracting(
+                        EtcdWireMessages.WatchAnswer::created,
+                        EtcdWireMessages.WatchAnswer::canceled,
+                        EtcdWireMessages.WatchAnswer::values)
+                .containsExactly(false, false, List.of("v", "w"));
     }
 
     @Test

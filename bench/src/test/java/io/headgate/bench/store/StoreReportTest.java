@@ -46,6 +46,7 @@ final class StoreReportTest {
                                 "10 [5..15]",
                                 "0.50",
                                 "2.0",
+                                "1.00",
                                 "0"),
                         List.of(
                                 "put-1",
@@ -59,6 +60,7 @@ final class StoreReportTest {
                                 "20 [20..20]",
                                 "1.00",
                                 "2.0",
+                                "1.00",
                                 "1"));
     }
 
