@@ -14,6 +14,7 @@ import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.StoreMember;
@@ -103,7 +104,8 @@ final class StoreTraining {
                         null,
                         null,
                         ReplicaSettings.DEFAULT,
-                        EtcdServerSettings.PROGRESS_INTERVAL),
+                        EtcdServerSettings.PROGRESS_INTERVAL,
+                        EtcdRequestLimits.DEFAULT),
                 fatal -> System.err.println("train: " + fatal));
     }
 

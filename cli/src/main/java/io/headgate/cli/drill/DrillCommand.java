@@ -7,6 +7,7 @@ import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.MemberSettings;
@@ -152,7 +153,8 @@ public final class DrillCommand implements Runnable {
                 /* peerTls= */ null,
                 /* asClient= */ null,
                 ReplicaSettings.DEFAULT,
-                EtcdServerSettings.PROGRESS_INTERVAL);
+                EtcdServerSettings.PROGRESS_INTERVAL,
+                EtcdRequestLimits.DEFAULT);
         Path journal = folder.resolve("journal");
         try {
             Files.createDirectories(folder); // which others may look into, unlike the journal

@@ -2,23 +2,29 @@ package io.headgate.cli.store;
 
 import io.headgate.cli.CommandSpecs;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.MemberValues;
 import io.headgate.replica.ReplicaSettings;
+import io.headgate.store.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** A member's quota, retention and watch options, with etcd's names and values. */
+/** A member's quota, retention, watch and request size options, with etcd's names and values. */
 final class StoreLimits {
     private static final String PROGRESS_OPTION = "--watch-progress-notify-interval";
+    private static final String REQUEST_OPTION = "--max-request-bytes";
+    private static final String TXN_OPTION = "--max-txn-ops";
 
     private final long quotaBytes;
     private final String mode;
     private final String retention;
     private final String progressInterval;
+    private final long maxRequestBytes;
+    private final long maxTxnOps;
 
     /** As they were given. */
     StoreLimits(ParseResult given) {
@@ -27,6 +33,8 @@ final class StoreLimits {
         retention = given.matchedOptionValue("--auto-compaction-retention", "0");
         progressInterval =
                 given.matchedOptionValue(PROGRESS_OPTION, DurationBounds.format(EtcdServerSettings.PROGRESS_INTERVAL));
+        maxRequestBytes = given.matchedOptionValue(REQUEST_OPTION, (long) Limits.MAX_REQUEST_BYTES);
+        maxTxnOps = given.matchedOptionValue(TXN_OPTION, (long) Limits.MAX_TXN_OPERATIONS);
     }
 
     /** Adds these options to a command. */
@@ -53,7 +61,19 @@ final class StoreLimits {
                         PROGRESS_OPTION,
                         "DURATION",
                         String.class,
-                        "Time between progress notifications for an idle watch that requested them (default: 10m)."));
+                        "Time between progress notifications for an idle watch that requested them (default: 10m)."),
+                CommandSpecs.option(
+                        REQUEST_OPTION,
+                        "BYTES",
+                        long.class,
+                        "Maximum size of a write request, up to " + Limits.REQUEST_BYTES_CEILING + " (default: "
+                                + Limits.MAX_REQUEST_BYTES + ")."),
+                CommandSpecs.option(
+                        TXN_OPTION,
+                        "COUNT",
+                        long.class,
+                        "Maximum number of comparisons, or operations per branch, in a transaction, up to "
+                                + Limits.TXN_OPERATIONS_CEILING + " (default: " + Limits.MAX_TXN_OPERATIONS + ")."));
     }
 
     /** What is wrong with the options; empty if nothing is. */
@@ -72,7 +92,18 @@ final class StoreLimits {
         } catch (IllegalArgumentException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
+        if (!MemberValues.REQUEST_BYTES.contains(maxRequestBytes)) {
+            problems.add(REQUEST_OPTION + ": " + maxRequestBytes + " (expected: " + MemberValues.REQUEST_BYTES + ")");
+        }
+        if (!MemberValues.TXN_OPS.contains(maxTxnOps)) {
+            problems.add(TXN_OPTION + ": " + maxTxnOps + " (expected: " + MemberValues.TXN_OPS + ")");
+        }
         return problems;
+    }
+
+    /** Returns the request limits; valid only if there are no {@link #problems}. */
+    EtcdRequestLimits requestLimits() {
+        return new EtcdRequestLimits(Math.toIntExact(maxRequestBytes), Math.toIntExact(maxTxnOps));
     }
 
     /**

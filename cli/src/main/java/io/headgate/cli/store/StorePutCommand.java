@@ -5,6 +5,7 @@ import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.PutResponse;
+import io.headgate.store.Limits;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -20,8 +21,8 @@ import picocli.CommandLine.Spec;
 /** {@code headgate store put}: writes a key. */
 @Command(name = "put", description = "Write a key. Prints OK.", mixinStandardHelpOptions = true)
 final class StorePutCommand implements Callable<Integer> {
-    /** The server refuses more: to read on would only take longer. */
-    private static final int MOST_VALUE_BYTES = 2 << 20;
+    /** No member accepts more, whatever its {@code --max-request-bytes}. */
+    private static final int MOST_VALUE_BYTES = Limits.REQUEST_BYTES_CEILING;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();

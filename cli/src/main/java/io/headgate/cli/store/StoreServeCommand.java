@@ -186,7 +186,8 @@ final class StoreServeCommand {
                 tls.betweenMembers(),
                 tls.asClient(),
                 limits.settings(),
-                limits.progressInterval());
+                limits.progressInterval(),
+                limits.requestLimits());
         return start.start(folder.path(), fatal -> {
             try {
                 failed(err, fatal);

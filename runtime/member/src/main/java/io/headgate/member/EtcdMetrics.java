@@ -57,6 +57,7 @@ record EtcdMetrics(StoreMember member) implements MetricsSource {
         List<MemberRow> rows = List.of(MemberRow.of(member));
         scrape.add(MemberRow.RELATION, rows);
         scrape.add(RELATION, rows);
+        GrpcMetrics.add(scrape, member.server().methodStats());
         scrape.add(CertificateExpiry.RELATION, member.certificates());
         scrape.add(JvmRow.RELATION, List.of(JvmRow.now()));
         scrape.end();

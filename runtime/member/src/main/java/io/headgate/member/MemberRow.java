@@ -118,6 +118,11 @@ public record MemberRow(
                             "Client connections rejected because the connection limit was reached.",
                             row -> row.server.refusedConnections(),
                             counter("headgate_store_client_connections_refused_total")),
+                    count(
+                            "waitingCalls",
+                            "Open Lock, Campaign and Observe calls.",
+                            row -> row.server.waitingCalls(),
+                            gauge("headgate_store_waiting_calls")),
                     bytes(
                             "answerBytes",
                             "Size of the buffered responses that clients have not read yet.",

@@ -1,6 +1,7 @@
 package io.headgate.member;
 
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerTls;
 import io.headgate.pki.PrivateFiles;
 import io.headgate.replica.MemberIdentity;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param asClient how it speaks to {@code join}
  * @param replica its sizes and times
  * @param progressInterval time between progress notifications for an idle watch
+ * @param limits on the size of client requests
  */
 public record MemberSettings(
         MemberSelector origin,
@@ -40,7 +42,8 @@ public record MemberSettings(
         @Nullable TlsFiles peerTls,
         @Nullable EtcdClientTls asClient,
         ReplicaSettings replica,
-        Duration progressInterval) {
+        Duration progressInterval,
+        EtcdRequestLimits limits) {
 
     /**
      * Starts the member whose folder this is, or makes it.
@@ -51,7 +54,7 @@ public record MemberSettings(
     public StoreMember start(Path folder, RunningMember.FatalHandler fatal) throws IOException {
         return StoreMember.start(
                 new StoreMember.Settings(
-                        folder, identity(folder), client, peer, clientTls, peerTls, replica, progressInterval),
+                        folder, identity(folder), client, peer, clientTls, peerTls, replica, progressInterval, limits),
                 fatal);
     }
 

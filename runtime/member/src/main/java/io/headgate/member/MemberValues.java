@@ -1,7 +1,9 @@
 package io.headgate.member;
 
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.IntRange;
 import io.headgate.replica.HistoryRetention;
+import io.headgate.store.Limits;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -12,6 +14,12 @@ public final class MemberValues {
     /** The range of the watch progress interval. The minimum is etcd's. */
     public static final DurationBounds PROGRESS_INTERVALS =
             new DurationBounds(Duration.ofMillis(100), Duration.ofHours(24));
+
+    /** The range of {@code max-request-bytes}. */
+    public static final IntRange REQUEST_BYTES = new IntRange(1, Limits.REQUEST_BYTES_CEILING);
+
+    /** The range of {@code max-txn-ops}. */
+    public static final IntRange TXN_OPS = new IntRange(1, Limits.TXN_OPERATIONS_CEILING);
 
     // The modes of automatic compaction.
     public static final String PERIODIC = "periodic";

@@ -2,6 +2,7 @@ package io.headgate.member;
 
 import io.headgate.admin.CertificateExpiry;
 import io.headgate.configuration.error.Attempt;
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdServerTls;
@@ -40,6 +41,7 @@ public final class StoreMember implements AutoCloseable {
      * @param clientTls null for plain text
      * @param peerTls likewise
      * @param progressInterval time between progress notifications for an idle watch
+     * @param limits on the size of client requests
      */
     public record Settings(
             Path folder,
@@ -49,7 +51,8 @@ public final class StoreMember implements AutoCloseable {
             @Nullable EtcdServerTls clientTls,
             @Nullable TlsFiles peerTls,
             ReplicaSettings replica,
-            Duration progressInterval) {}
+            Duration progressInterval,
+            EtcdRequestLimits limits) {}
 
     /** How long another member may take to lead instead of this one. */
     private static final long TRANSFER_SECONDS = 2;
@@ -110,6 +113,7 @@ public final class StoreMember implements AutoCloseable {
             FileReloader<PeerTls> betweenMembers = peerTls;
             EtcdServerSettings clients = EtcdServerSettings.at(address(settings.client()))
                     .withProgressInterval(settings.progressInterval())
+                    .withLimits(settings.limits())
                     .withProblem(() -> betweenMembers == null ? null : betweenMembers.problem());
             // A member that cannot open the next file of its log takes no more writes.
             clients = clients.withMaxConnections(Math.min(clients.maxConnections(), FileDescriptorGuard.allowed() / 2));

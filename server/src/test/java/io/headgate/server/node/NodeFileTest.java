@@ -59,16 +59,23 @@ class NodeFileTest {
             delimiter = '|',
             value = {
                 "store: { endpoints: ['a:1'] } | 1:1 node: required key is missing",
-                "node: { name: a }, store: { endpoints: [] } | store.endpoints: an empty list (expected: at least one endpoint)",
+                "node: { name: a }, store: { endpoints: [] } | store.endpoints: an empty list (expected: at least one"
+                        + " endpoint)",
                 "node: { name: a }, store: { endpoints: ['a'] } | store.endpoints[0]: a (expected: HOST:PORT",
                 "node: { name: a }, store: { endpoints: ['a:0'] } | store.endpoints[0]: a:0 (expected: HOST:PORT",
                 "node: { name: a }, store: { endpoints: ['a:1'], ca: no.pem } | no.pem. Check that the PEM file exists",
                 "node: { name: a }, store: { endpoints: ['a:1'], key: node.yaml } | store.key: requires cert. Set both",
-                "node: { name: a }, store: { endpoints: ['a:1'] }, admin: { bind: '127.0.0.1:1', tokens: { a: {} } } | admin.tokens.a.role: required key is missing",
+                "node: { name: a }, store: { endpoints: ['a:1'] }, admin: { bind: '127.0.0.1:1', tokens: { a: {} } } |"
+                        + " admin.tokens.a.role: required key is missing",
                 "store: {}, member: { watch-progress-notify-interval: 1ms } | interval: 1ms (expected: 100ms",
+                "store: {}, member: { max-request-bytes: 10485761 } | max-request-bytes: 10485761 (expected:"
+                        + " 1..10485760",
+                "store: {}, member: { max-txn-ops: 0 } | max-txn-ops: 0 (expected: 1..16384",
                 "node: { nam: a }, store: { endpoints: ['a:1'] } | node.nam: unknown key, did you mean name?",
-                "node: { name: a }, store: { endpoints: ['a:1'] }, pools: {} | pools: unknown key (expected: node, member, store,",
-                "node: { name: a }, store: { endpoints: ['a:1'] }, listeners: { web: { protocol: http } } | listeners.web.protocol",
+                "node: { name: a }, store: { endpoints: ['a:1'] }, pools: {} | pools: unknown key (expected: node,"
+                        + " member, store,",
+                "node: { name: a }, store: { endpoints: ['a:1'] }, listeners: { web: { protocol: http } } |"
+                        + " listeners.web.protocol",
             })
     void whatIsWrongIsNamedWithItsPlace(String text, String problem) throws IOException {
         assertThat(read("{ " + text + " }")).get().isInstanceOfSatisfying(NodeFile.Result.Invalid.class, invalid -> {
@@ -135,12 +142,12 @@ class NodeFileTest {
             Files.createFile(folder.resolve(file));
         }
         NodeFile node = ((NodeFile.Result.Valid) read("""
-                node: { name: a, expose: www }
-                store: { endpoints: ["127.0.0.1:1"], ca: ca.pem, cert: edge.pem }
-                member:
-                  { client: "https://127.0.0.1:2", peer: "https://127.0.0.1:3", data: db,
-                    ca: ca.pem, cert: member.pem, key: member.key }
-                """).orElseThrow()).node();
+            node: { name: a, expose: www }
+            store: { endpoints: ["127.0.0.1:1"], ca: ca.pem, cert: edge.pem }
+            member:
+              { client: "https://127.0.0.1:2", peer: "https://127.0.0.1:3", data: db,
+                ca: ca.pem, cert: member.pem, key: member.key }
+            """).orElseThrow()).node();
         assertThat(node.summary()).contains(", may expose " + www);
         assertThat(node.exposure().allowed())
                 .isNotNull()
@@ -158,10 +165,10 @@ class NodeFileTest {
     @CsvSource({"unix:own.sock, true", "127.0.0.1:80, false"})
     void theModeOfASharedListenerAppliesOnlyToAUnixSocket(String bind, boolean keepsMode) throws IOException {
         String text = """
-                node: { name: a }
-                store: { endpoints: ["127.0.0.1:1"] }
-                listeners: { web: { bind: "%s" } }
-                """.formatted(bind);
+            node: { name: a }
+            store: { endpoints: ["127.0.0.1:1"] }
+            listeners: { web: { bind: "%s" } }
+            """.formatted(bind);
         NodeFile node = ((NodeFile.Result.Valid) read(text).orElseThrow()).node();
         var shared = (Mapping) Objects.requireNonNull(YamlReader.read(
                 "revision 1", "listeners: { web: { bind: 'unix:web.sock', mode: '0600' } }", new ProblemCollector()));
@@ -176,8 +183,10 @@ class NodeFileTest {
                 "endpoints: ['127.0.0.1:1', 'localhost:1', '[::1]:1'] |",
                 "endpoints: ['10.0.0.1:1'], ca: node.yaml |",
                 "endpoints: ['https://10.0.0.1:1', '10.0.0.2:1'] |",
-                "endpoints: ['127.0.0.1:1', '10.0.0.1:1'] | store.endpoints: warning: the connection to 10.0.0.1:1 is not encrypted",
-                "endpoints: ['http://store.example:1'] | store.endpoints: warning: the connection to store.example:1 is not encrypted",
+                "endpoints: ['127.0.0.1:1', '10.0.0.1:1'] | store.endpoints: warning: the connection to 10.0.0.1:1 is"
+                        + " not encrypted",
+                "endpoints: ['http://store.example:1'] | store.endpoints: warning: the connection to store.example:1"
+                        + " is not encrypted",
             })
     void aStoreOnAnotherMachineIsAskedByTls(String store, @Nullable String warning) throws IOException {
         assertThat(warnings("node: { name: a }\nstore: { " + store + " }"))
@@ -189,10 +198,10 @@ class NodeFileTest {
     @Test
     void itsOwnAddressReplacesThatOfADefaultListener() throws IOException {
         NodeFile node = ((NodeFile.Result.Valid) read("""
-                        node: { name: a }
-                        store: { endpoints: ["127.0.0.1:1"] }
-                        listeners: { https: { bind: "192.0.2.1:8443" } }
-                        """).orElseThrow()).node();
+            node: { name: a }
+            store: { endpoints: ["127.0.0.1:1"] }
+            listeners: { https: { bind: "192.0.2.1:8443" } }
+            """).orElseThrow()).node();
         var shared = (Mapping) Objects.requireNonNull(
                 YamlReader.read("shared", "hosts: { a.example: { tls: local } }", new ProblemCollector()));
         assertThat(ConfigObjects.text(node.over(shared)))
@@ -203,25 +212,25 @@ class NodeFileTest {
     @Test
     void itsOwnAddressesTakeThePlaceOfTheSharedOnes() throws IOException {
         NodeFile node = ((NodeFile.Result.Valid) read("""
-                        node: { name: edge-1, site: east }
-                        store: { endpoints: ["10.0.0.1:2379", "https://10.0.0.2:2379"] }
-                        admin: { bind: "127.0.0.1:9902" }
-                        dns: { bind: ["192.0.2.1:53"] }
-                        listeners: { web: { bind: "192.0.2.1:80" }, gone: { bind: "192.0.2.1:81" } }
-                        """).orElseThrow()).node();
+            node: { name: edge-1, site: east }
+            store: { endpoints: ["10.0.0.1:2379", "https://10.0.0.2:2379"] }
+            admin: { bind: "127.0.0.1:9902" }
+            dns: { bind: ["192.0.2.1:53"] }
+            listeners: { web: { bind: "192.0.2.1:80" }, gone: { bind: "192.0.2.1:81" } }
+            """).orElseThrow()).node();
         assertThat(Objects.requireNonNull(node.admin()).bind().getPort()).isEqualTo(9902);
         assertThat(node.summary())
                 .isEqualTo("node edge-1 in east, configuration from the store at 10.0.0.1:2379, 10.0.0.2:2379");
         var shared = (Mapping) Objects.requireNonNull(YamlReader.read("shared", """
-                        admin: { bind: "127.0.0.1:9901" }
-                        dns: { bind: ["192.0.2.9:53"], rate-limit: 5 }
-                        listeners: { web: { bind: "0.0.0.0:80", protocol: http }, tls: { bind: "0.0.0.0:443" } }
-                        drain: 5s
-                        """, new ProblemCollector()));
+            admin: { bind: "127.0.0.1:9901" }
+            dns: { bind: ["192.0.2.9:53"], rate-limit: 5 }
+            listeners: { web: { bind: "0.0.0.0:80", protocol: http }, tls: { bind: "0.0.0.0:443" } }
+            drain: 5s
+            """, new ProblemCollector()));
         assertThat(ConfigObjects.text(node.over(shared)))
                 .isEqualTo(
                         "{\"admin\":{\"bind\":\"127.0.0.1:9902\"},\"dns\":{\"bind\":[\"192.0.2.1:53\"],\"rate-limit\":5},"
-                                + "\"listeners\":{\"web\":{\"bind\":\"192.0.2.1:80\",\"protocol\":\"http\"},"
-                                + "\"tls\":{\"bind\":\"0.0.0.0:443\"}},\"drain\":\"5s\"}");
+                            + "\"listeners\":{\"web\":{\"bind\":\"192.0.2.1:80\",\"protocol\":\"http\"},"
+                            + "\"tls\":{\"bind\":\"0.0.0.0:443\"}},\"drain\":\"5s\"}");
     }
 }

@@ -2,6 +2,7 @@ package io.headgate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.StoreMember;
@@ -52,7 +53,8 @@ class StoreRenewalTest {
                 files.forClients(),
                 files,
                 ReplicaSettings.DEFAULT,
-                EtcdServerSettings.PROGRESS_INTERVAL);
+                EtcdServerSettings.PROGRESS_INTERVAL,
+                EtcdRequestLimits.DEFAULT);
         try (StoreMember member = StoreMember.start(settings, _ -> {})) {
             List<URI> ports = List.of(clients, peers);
             for (URI port : ports) {

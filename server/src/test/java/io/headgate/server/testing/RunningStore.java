@@ -1,5 +1,6 @@
 package io.headgate.server.testing;
 
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.MemberFile;
@@ -65,7 +66,8 @@ public final class RunningStore implements AutoCloseable {
                 null,
                 null,
                 replica,
-                EtcdServerSettings.PROGRESS_INTERVAL);
+                EtcdServerSettings.PROGRESS_INTERVAL,
+                EtcdRequestLimits.DEFAULT);
         return new RunningStore(StoreMember.start(settings, fatal -> {}));
     }
 

@@ -53,12 +53,19 @@ final class ConcurrencyServices {
     private final Member member;
     private final EtcdResponseHeaders headers;
     private final EtcdEventLoops loops;
+    private final EtcdRequestLimits limits;
     private final WaitingCalls waiting;
 
-    ConcurrencyServices(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops, WaitingCalls waiting) {
+    ConcurrencyServices(
+            Member member,
+            EtcdResponseHeaders headers,
+            EtcdEventLoops loops,
+            EtcdRequestLimits limits,
+            WaitingCalls waiting) {
         this.member = member;
         this.headers = headers;
         this.loops = loops;
+        this.limits = limits;
         this.waiting = waiting;
     }
 
@@ -265,7 +272,7 @@ final class ConcurrencyServices {
     }
 
     private void requireSmall(Message request) {
-        if (request.getSerializedSize() > EtcdLimits.REQUEST_BYTES) {
+        if (limits.isTooLarge(request)) {
             throw withoutCode(EtcdError.REQUEST_TOO_LARGE);
         }
     }

@@ -84,12 +84,14 @@ final class EtcdHttpRouter implements GrpcPortHttpService {
     private final UnsupportedMethods unserved;
     private final List<HttpEndpoint> endpoints;
     private final boolean isLoopback;
+    private final int maxJsonBytes;
 
     /** @param isLoopback whether the port is one of loopback */
-    EtcdHttpRouter(UnsupportedMethods unserved, List<HttpEndpoint> endpoints, boolean isLoopback) {
+    EtcdHttpRouter(UnsupportedMethods unserved, List<HttpEndpoint> endpoints, boolean isLoopback, int maxJsonBytes) {
         this.unserved = unserved;
         this.endpoints = endpoints;
         this.isLoopback = isLoopback;
+        this.maxJsonBytes = maxJsonBytes;
     }
 
     /** Has the methods of these services asked for in JSON. To be called before the port is listened on. */
@@ -120,7 +122,7 @@ final class EtcdHttpRouter implements GrpcPortHttpService {
         if (method != null) {
             boolean endsWithBody =
                     !method.getMethodDescriptor().getFullMethodName().equals(WATCH);
-            new GrpcJsonMethod<>(method, EtcdLimits.JSON_BYTES, endsWithBody).answer(exchange);
+            new GrpcJsonMethod<>(method, maxJsonBytes, endsWithBody).answer(exchange);
             return;
         }
         HttpEndpoint endpoint =

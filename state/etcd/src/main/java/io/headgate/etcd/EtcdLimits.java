@@ -4,19 +4,14 @@ import java.time.Duration;
 
 /**
  * The limits on client requests to the etcd server. Where etcd has a default, the limit equals it, so clients see the
- * same behaviour. The store's own limits are in {@link io.headgate.store.Limits}.
+ * same behaviour. The adjustable limits are in {@link EtcdRequestLimits}, and the store's own in {@link
+ * io.headgate.store.Limits}.
  */
 final class EtcdLimits {
-    /** Bytes of a request that writes; a larger one is answered {@link EtcdError#REQUEST_TOO_LARGE}. etcd's default. */
+    /** Bytes of a write request that {@link EtcdStore} sends: what a server accepts by default. */
     static final int REQUEST_BYTES = io.headgate.store.Limits.MAX_REQUEST_BYTES;
 
-    /**
-     * Bytes of a message before gRPC itself refuses it unread: etcd leaves half a MiB between the two for a clear
-     * answer.
-     */
-    static final int MESSAGE_BYTES = REQUEST_BYTES + 512 * 1_024;
-
-    /** Compares, or operations of a branch, of one transaction, nested ones included. etcd's default. */
+    /** Compares, or operations of a branch, that {@link EtcdStore} sends: what a server accepts by default. */
     static final int TXN_OPERATIONS = io.headgate.store.Limits.MAX_TXN_OPERATIONS;
 
     /** Ranges that a transaction may say it has read: those who read more merge neighbours. */
@@ -39,9 +34,6 @@ final class EtcdLimits {
 
     /** Bytes of one connection's request headers, which gRPC clients need some hundred of. */
     static final int METADATA_BYTES = 8_192;
-
-    /** Bytes of a request in JSON, where Base64 makes a third more of a value, and every field has its name. */
-    static final int JSON_BYTES = 2 * MESSAGE_BYTES;
 
     /** Events in one answer of a watch, so that watches of one stream take turns. */
     static final int EVENTS_PER_ANSWER = 1_000;

@@ -8,6 +8,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.headgate.etcd.concurrency.WaitingCalls;
+import io.headgate.etcd.metrics.GrpcCallCounter;
+import io.headgate.etcd.metrics.GrpcMethodStats;
 import io.headgate.pki.FileReloader;
 import io.headgate.store.Member;
 import io.netty.channel.EventLoopGroup;
@@ -47,6 +49,7 @@ public final class EtcdServer implements AutoCloseable {
             RequireLeaderInterceptor leaderWatch,
             ResponseMemoryInterceptor answers,
             WaitingCalls waiting,
+            GrpcCallCounter calls,
             HealthStatusManager health,
             MetricsEndpoint metrics)
             implements AutoCloseable {
@@ -140,6 +143,7 @@ public final class EtcdServer implements AutoCloseable {
                 new RequireLeaderInterceptor(member, loops),
                 answers,
                 new WaitingCalls(EtcdLimits.WAITING_CALLS),
+                new GrpcCallCounter(),
                 new HealthStatusManager(),
                 new MetricsEndpoint());
         try {
@@ -148,10 +152,11 @@ public final class EtcdServer implements AutoCloseable {
             var http = new EtcdHttpRouter(
                     unserved,
                     List.of(new HealthAndVersionEndpoint(member), new HealthProbes(member), parts.metrics),
-                    isLoopback);
+                    isLoopback,
+                    settings.limits().jsonBytes());
             http.serve(services);
             NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.listen());
-            limit(builder);
+            limit(builder, settings.limits());
             GrpcWarningFilter.ofGrpc();
             Server server = builder.addServices(services)
                     .addService(parts.health.getHealthService())
@@ -171,8 +176,8 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    private static void limit(NettyServerBuilder builder) {
-        builder.maxInboundMessageSize(EtcdLimits.MESSAGE_BYTES)
+    private static void limit(NettyServerBuilder builder, EtcdRequestLimits limits) {
+        builder.maxInboundMessageSize(limits.messageBytes())
                 .maxInboundMetadataSize(EtcdLimits.METADATA_BYTES)
                 .maxConcurrentCallsPerConnection(EtcdLimits.CALLS_PER_CONNECTION)
                 .permitKeepAliveTime(EtcdLimits.CLIENT_PING_LEAST.toNanos(), TimeUnit.NANOSECONDS)
@@ -185,7 +190,7 @@ public final class EtcdServer implements AutoCloseable {
     private static List<ServerServiceDefinition> services(Member member, EtcdServerSettings settings, Parts parts) {
         var headers = new EtcdResponseHeaders(member);
         EtcdEventLoops loops = parts.loops;
-        var concurrency = new ConcurrencyServices(member, headers, loops, parts.waiting);
+        var concurrency = new ConcurrencyServices(member, headers, loops, settings.limits(), parts.waiting);
         return List.of(
                         ServerInterceptors.intercept(new KvService(member, headers, loops).definition(), parts.answers),
                         new WatchService(member, headers, loops, settings.progressInterval()).definition(),
@@ -199,6 +204,7 @@ public final class EtcdServer implements AutoCloseable {
                         new TransactionsService(member).definition())
                 .stream()
                 .map(service -> ServerInterceptors.intercept(service, parts.leaderWatch))
+                .map(parts.calls::count)
                 .toList();
     }
 
@@ -225,6 +231,11 @@ public final class EtcdServer implements AutoCloseable {
     /** How many connections were closed at once because there were as many as the settings allow. Only grows. */
     public long refusedConnections() {
         return parts.connections.refused();
+    }
+
+    /** The counters of each method, including calls through the JSON gateway. Not a stable API. */
+    public List<GrpcMethodStats> methodStats() {
+        return parts.calls.methods();
     }
 
     /** The number of open Lock, Campaign and Observe calls. */

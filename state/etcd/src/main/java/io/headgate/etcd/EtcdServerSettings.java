@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param progressInterval how often a watch that asked for it is told how far it is when there are no events
  * @param problem what is wrong with whoever serves beside the member and {@code tls}, for its status; gives null for
  *     nothing
+ * @param limits on the size of requests
  */
 public record EtcdServerSettings(
         InetSocketAddress listen,
@@ -24,7 +25,8 @@ public record EtcdServerSettings(
         int eventLoops,
         int maxConnections,
         Duration progressInterval,
-        Supplier<@Nullable String> problem) {
+        Supplier<@Nullable String> problem,
+        EtcdRequestLimits limits) {
     /** etcd's: ten minutes. */
     public static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
@@ -38,6 +40,17 @@ public record EtcdServerSettings(
         if (progressInterval.isZero() || progressInterval.isNegative()) {
             throw new IllegalArgumentException("progressInterval: " + progressInterval + " (expected: more than 0)");
         }
+    }
+
+    /** Settings with the default request limits. */
+    public EtcdServerSettings(
+            InetSocketAddress listen,
+            @Nullable EtcdServerTls tls,
+            int eventLoops,
+            int maxConnections,
+            Duration progressInterval,
+            Supplier<@Nullable String> problem) {
+        this(listen, tls, eventLoops, maxConnections, progressInterval, problem, EtcdRequestLimits.DEFAULT);
     }
 
     /**
@@ -66,18 +79,22 @@ public record EtcdServerSettings(
     }
 
     public EtcdServerSettings withTls(EtcdServerTls with) {
-        return new EtcdServerSettings(listen, with, eventLoops, maxConnections, progressInterval, problem);
+        return new EtcdServerSettings(listen, with, eventLoops, maxConnections, progressInterval, problem, limits);
     }
 
     public EtcdServerSettings withMaxConnections(int with) {
-        return new EtcdServerSettings(listen, tls, eventLoops, with, progressInterval, problem);
+        return new EtcdServerSettings(listen, tls, eventLoops, with, progressInterval, problem, limits);
     }
 
     public EtcdServerSettings withProgressInterval(Duration with) {
-        return new EtcdServerSettings(listen, tls, eventLoops, maxConnections, with, problem);
+        return new EtcdServerSettings(listen, tls, eventLoops, maxConnections, with, problem, limits);
     }
 
     public EtcdServerSettings withProblem(Supplier<@Nullable String> with) {
-        return new EtcdServerSettings(listen, tls, eventLoops, maxConnections, progressInterval, with);
+        return new EtcdServerSettings(listen, tls, eventLoops, maxConnections, progressInterval, with, limits);
+    }
+
+    public EtcdServerSettings withLimits(EtcdRequestLimits with) {
+        return new EtcdServerSettings(listen, tls, eventLoops, maxConnections, progressInterval, problem, with);
     }
 }

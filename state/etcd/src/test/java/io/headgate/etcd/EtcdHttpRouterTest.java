@@ -114,7 +114,7 @@ class EtcdHttpRouterTest {
         String large = "{\"key\":\"YQ==\",\"value\":\"" + "A".repeat(EtcdLimits.REQUEST_BYTES) + "\"}";
         Path file = Files.writeString(folder.resolve("large"), large);
         assertThat(curl(http, "/v3/kv/put", "--data", "@" + file)).endsWith("} 200");
-        Files.writeString(file, "A".repeat(EtcdLimits.JSON_BYTES + 1));
+        Files.writeString(file, "A".repeat(EtcdRequestLimits.DEFAULT.jsonBytes() + 1));
         assertThat(curl(http, "/v3/kv/put", "--data", "@" + file)).endsWith("\"code\":8} 413");
         assertThat(curl(http, "/v3/kv/put", "--data", PUT)).endsWith("} 200");
     }

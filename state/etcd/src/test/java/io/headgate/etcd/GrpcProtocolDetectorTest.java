@@ -46,7 +46,10 @@ class GrpcProtocolDetectorTest {
         Connection(ChannelHandler grpc) {
             channel.freezeTime();
             var http = new EtcdHttpRouter(
-                    new UnsupportedMethods(), List.of(new HealthAndVersionEndpoint(member)), /* isLoopback= */ true);
+                    new UnsupportedMethods(),
+                    List.of(new HealthAndVersionEndpoint(member)),
+                    /* isLoopback= */ true,
+                    EtcdRequestLimits.DEFAULT.jsonBytes());
             channel.pipeline().addLast(new GrpcProtocolDetector(http), grpc);
             settings = channel.pipeline().lastContext().writeAndFlush(Unpooled.copiedBuffer(SETTINGS, US_ASCII));
         }

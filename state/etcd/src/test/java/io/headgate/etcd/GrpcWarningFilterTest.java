@@ -51,7 +51,7 @@ class GrpcWarningFilterTest {
                 var client = EtcdClient.to(server.address())) {
             var tooLarge = PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("a"))
-                    .setValue(ByteString.copyFrom(new byte[EtcdLimits.MESSAGE_BYTES]))
+                    .setValue(ByteString.copyFrom(new byte[EtcdRequestLimits.DEFAULT.messageBytes()]))
                     .build();
             for (int each = 0; each < 3; each++) {
                 try {

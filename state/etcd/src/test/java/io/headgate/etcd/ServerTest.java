@@ -67,7 +67,7 @@ class ServerTest {
 
     @Test
     void aMessageThatGrpcDoesNotTakeIsRefusedUnreadAndTheConnectionGoesOn() {
-        assertThatThrownBy(() -> client.call(EtcdClient.PUT, put(EtcdLimits.MESSAGE_BYTES)))
+        assertThatThrownBy(() -> client.call(EtcdClient.PUT, put(EtcdRequestLimits.DEFAULT.messageBytes())))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining("RESOURCE_EXHAUSTED");
         assertThat(client.call(EtcdClient.PUT, put(1)).getHeader().getRevision())

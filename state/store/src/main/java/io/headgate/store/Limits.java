@@ -4,11 +4,17 @@ import java.time.Duration;
 
 /** The limits on client requests to the store, each with its reason. Where etcd has a default, the limit equals it. */
 public final class Limits {
-    /** Bytes of one request: etcd's {@code --max-request-bytes}. */
+    /** Bytes of one request by default: etcd's {@code --max-request-bytes}. */
     public static final int MAX_REQUEST_BYTES = 3 * 512 * 1024;
 
-    /** Compares, and operations of either side, of one etcd transaction: etcd's {@code --max-txn-ops}. */
+    /** The highest {@code --max-request-bytes}: etcd's recommended maximum, which fits a log entry and a peer frame. */
+    public static final int REQUEST_BYTES_CEILING = 10 << 20;
+
+    /** Compares, and operations of either side, of one etcd transaction by default: etcd's {@code --max-txn-ops}. */
     public static final int MAX_TXN_OPERATIONS = 128;
+
+    /** The highest {@code --max-txn-ops}. A transaction as a whole is also bound by {@link #MAX_COMMAND_OPERATIONS}. */
+    public static final int TXN_OPERATIONS_CEILING = 16_384;
 
     /** Bytes of one command in the log: a request, and what encoding may add; etcd allows as much on top. */
     public static final int MAX_COMMAND_BYTES = MAX_REQUEST_BYTES + 512 * 1024;

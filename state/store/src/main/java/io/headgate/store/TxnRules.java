@@ -1,10 +1,12 @@
 package io.headgate.store;
 
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Rejects an etcd transaction that puts a key twice, or both puts and deletes it, on one execution path, regardless of
@@ -20,7 +22,9 @@ import java.util.Set;
  */
 public final class TxnRules {
     private final Set<Bytes> puts = new HashSet<>();
-    private final List<KeyRange> deletes = new ArrayList<>();
+
+    /** The deleted keys as disjoint ranges from start to end, so that a put is checked in logarithmic time. */
+    private final NavigableMap<Bytes, Bytes> deletes = new TreeMap<>();
 
     private TxnRules() {}
 
@@ -42,7 +46,7 @@ public final class TxnRules {
         }
         for (Operation operation : operations) {
             if (operation instanceof Operation.DeleteRange(var range, var _) && range.to() != null) {
-                deletes.add(range);
+                delete(range.from(), range.to());
             }
         }
         for (Operation operation : operations) {
@@ -68,8 +72,8 @@ public final class TxnRules {
             // Both sides may put a key: only one of them is done.
             put(key, success.puts);
         }
-        deletes.addAll(success.deletes);
-        deletes.addAll(failure.deletes);
+        success.deletes.forEach(this::delete);
+        failure.deletes.forEach(this::delete);
     }
 
     private void put(Bytes key, Set<Bytes> excused) throws Violation {
@@ -79,8 +83,26 @@ public final class TxnRules {
         }
     }
 
+    /** Adds a range, and merges it with those that it overlaps. */
+    private void delete(Bytes from, Bytes to) {
+        if (from.compareTo(to) >= 0) {
+            return;
+        }
+        Bytes start = from;
+        Bytes end = to;
+        for (var other = deletes.lowerEntry(end);
+                other != null && other.getValue().compareTo(start) > 0;
+                other = deletes.lowerEntry(end)) {
+            start = other.getKey().compareTo(start) < 0 ? other.getKey() : start;
+            end = other.getValue().compareTo(end) > 0 ? other.getValue() : end;
+            deletes.remove(other.getKey());
+        }
+        deletes.put(start, end);
+    }
+
     private boolean isDeleted(Bytes key) {
-        return !deletes.isEmpty() && deletes.stream().anyMatch(range -> range.contains(key));
+        Map.Entry<Bytes, Bytes> range = deletes.floorEntry(key);
+        return range != null && key.compareTo(range.getValue()) < 0;
     }
 
     private static final class Violation extends Exception {

@@ -1,5 +1,6 @@
 package io.headgate.node.config;
 
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.MemberSettings;
 import io.headgate.member.StoreConnectionSettings;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param quotaBytes what the store may take; 0: what the heap has room for
  * @param retention which history is forgotten without being asked
  * @param progressInterval time between progress notifications for an idle watch
+ * @param limits on the size of client requests
  */
 public record MemberConfig(
         URI client,
@@ -43,7 +45,8 @@ public record MemberConfig(
         @Nullable Path data,
         long quotaBytes,
         HistoryRetention retention,
-        Duration progressInterval) {
+        Duration progressInterval,
+        EtcdRequestLimits limits) {
     private static final String FOLDER = "store";
 
     /** Asks this very member. */
@@ -74,7 +77,8 @@ public record MemberConfig(
                 isTls(peer) ? files : null,
                 files.asClient(),
                 ReplicaSettings.DEFAULT.keeping(quotaBytes, retention),
-                progressInterval);
+                progressInterval,
+                limits);
         return start.start(folder(data), fatal);
     }
 

@@ -23,6 +23,7 @@ import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.fleet.NodeIdentity;
 import io.headgate.fleet.NodeOverrides;
@@ -33,6 +34,7 @@ import io.headgate.member.TlsFiles;
 import io.headgate.pki.TrustedCas;
 import io.headgate.process.HostName;
 import io.headgate.replica.HistoryRetention;
+import io.headgate.store.Limits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -389,6 +391,9 @@ public record NodeFile(
                     "auto-compaction-retention", value -> retention(mode == null ? "periodic" : mode, value));
             Duration progressInterval = section.read(
                     "watch-progress-notify-interval", value -> value.duration(MemberValues.PROGRESS_INTERVALS));
+            var limits = new EtcdRequestLimits(
+                    section.integer("max-request-bytes", Limits.MAX_REQUEST_BYTES, MemberValues.REQUEST_BYTES),
+                    section.integer("max-txn-ops", Limits.MAX_TXN_OPERATIONS, MemberValues.TXN_OPS));
             if (section.has("join") && section.has("cluster")) {
                 section.conflict(
                         "join",
@@ -408,7 +413,8 @@ public record NodeFile(
                             data,
                             quotaBytes == null ? 0 : quotaBytes,
                             retention == null ? new HistoryRetention.All() : retention,
-                            progressInterval == null ? EtcdServerSettings.PROGRESS_INTERVAL : progressInterval);
+                            progressInterval == null ? EtcdServerSettings.PROGRESS_INTERVAL : progressInterval,
+                            limits);
         }
 
         private static @Nullable Long bytes(YamlValue value) {

@@ -1,0 +1,8 @@
+/**
+ * Counts the calls of the etcd server by method and status code. Internal: {@code runtime/member} publishes the counts
+ * under the names that etcd's alerts use.
+ */
+@NullMarked
+package io.headgate.etcd.metrics;
+
+import org.jspecify.annotations.NullMarked;
