@@ -7,6 +7,7 @@ import io.grpc.StatusRuntimeException;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.Json;
+import io.headgate.etcd.EtcdAccessDenied;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.StatusRequest;
@@ -40,8 +41,8 @@ import picocli.CommandLine.Spec.Target;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * The options and connection logic shared by commands that talk to a store: endpoints, TLS, timeout and output format.
- * It tries the endpoints in turn and then stays with the first that responds, because a missing response does not mean
+ * The options and connection logic shared by commands that talk to a store: endpoints, TLS, login, timeout and output
+ * format. It tries the endpoints in turn and then stays with the first that responds, because a missing response does not mean
  * that a request had no effect.
  */
 public final class StoreClientOptions {
@@ -77,6 +78,19 @@ public final class StoreClientOptions {
 
     @Option(names = "--key", paramLabel = "FILE", description = StoreTlsOptions.KEY)
     private @Nullable Path key;
+
+    @Option(
+            names = StoreLoginOptions.USER,
+            paramLabel = "NAME",
+            description = "Log in to the store as this user (default: $" + StoreLoginOptions.USER_VARIABLE + ").")
+    private @Nullable String user;
+
+    @Option(
+            names = StoreLoginOptions.PASSWORD_FILE,
+            paramLabel = "FILE",
+            description =
+                    "File with that user's password (default: $" + StoreLoginOptions.PASSWORD_FILE_VARIABLE + ").")
+    private @Nullable Path passwordFile;
 
     @Option(
             names = "--timeout",
@@ -119,11 +133,11 @@ public final class StoreClientOptions {
         } catch (ConfigRejectedException refused) {
             return failed(refused.reasons().toArray(String[]::new));
         } catch (Unavailable unavailable) {
-            return failed(
-                    Objects.requireNonNullElse(QuorumDiagnosis.of(access()), String.valueOf(unavailable.getMessage()))
-                            + (unavailable.definite()
-                                    ? "; nothing was changed"
-                                    : "; the change may have been applied: check headgate history"));
+            String diagnosis = unavailable.reason() == Unavailable.Reason.DENIED ? null : QuorumDiagnosis.of(access());
+            return failed(Objects.requireNonNullElse(diagnosis, String.valueOf(unavailable.getMessage()))
+                    + (unavailable.definite()
+                            ? "; nothing was changed"
+                            : "; the change may have been applied: check headgate history"));
         } catch (AbortedException | RefusedException | IllegalStateException failed) {
             return failed(String.valueOf(failed.getMessage()));
         } catch (IOException e) {
@@ -175,6 +189,8 @@ public final class StoreClientOptions {
                     boolean isLast = silent.size() == endpoints().size() - 1;
                     Duration patience = isLast ? timeout() : greeting();
                     connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), patience);
+                } catch (EtcdAccessDenied _) {
+                    // The endpoint responds. If the command's own requests are denied too, they report that.
                 } catch (StatusRuntimeException e) {
                     silent.add(endpoint + ": " + StoreText.reason(e.getStatus()));
                     continue;
@@ -224,7 +240,8 @@ public final class StoreClientOptions {
                 isEtcdctl ? List.of("HEADGATE_", "ETCDCTL_") : List.of("HEADGATE_"),
                 ContextCommand::own);
         try {
-            return defaults.access(new StoreDefaults.Said(endpoints, authority, certificate, key), context);
+            return defaults.access(
+                    new StoreDefaults.Said(endpoints, authority, certificate, key, user, passwordFile), context);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         } catch (ConfigRejectedException refused) {

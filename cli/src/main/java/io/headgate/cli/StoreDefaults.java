@@ -1,12 +1,14 @@
 package io.headgate.cli;
 
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +33,19 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
             @Nullable List<StoreEndpoint> endpoints,
             @Nullable Path authority,
             @Nullable Path certificate,
-            @Nullable Path key) {
+            @Nullable Path key,
+            @Nullable String user,
+            @Nullable Path passwordFile) {
         private static Said of(StoreConnectionSettings store) {
-            EtcdClientTls tls = store.tls();
-            return tls == null
-                    ? new Said(store.endpoints(), null, null, null)
-                    : new Said(store.endpoints(), tls.authority(), tls.certificate(), tls.key());
+            EtcdClientTls tls = Objects.requireNonNullElse(store.tls(), new EtcdClientTls(null, null, null));
+            EtcdLogin login = store.login();
+            return new Said(
+                    store.endpoints(),
+                    tls.authority(),
+                    tls.certificate(),
+                    tls.key(),
+                    login == null ? null : login.user(),
+                    login == null ? null : login.passwordFile());
         }
 
         /**
@@ -47,7 +56,9 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
                     endpoints == null ? other.endpoints : endpoints,
                     authority == null ? other.authority : authority,
                     certificate == null ? other.certificate : certificate,
-                    certificate == null ? other.key : key);
+                    certificate == null ? other.key : key,
+                    user == null ? other.user : user,
+                    passwordFile == null ? other.passwordFile : passwordFile);
         }
     }
 
@@ -56,7 +67,7 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
      *
      * @param given by options
      * @param context by name; null: whichever is current
-     * @throws IllegalArgumentException if a variable is not what it should be
+     * @throws IllegalArgumentException if a variable is invalid, or the login is incomplete or its file unusable
      * @throws io.headgate.configuration.error.ConfigRejectedException if there is no such context, or something is
      *     wrong with the file
      */
@@ -78,11 +89,14 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
                 said.endpoints == null ? HERE : said.endpoints,
                 said.authority == null && said.certificate == null
                         ? null
-                        : new EtcdClientTls(said.authority, said.certificate, said.key));
+                        : new EtcdClientTls(said.authority, said.certificate, said.key),
+                StoreLoginOptions.login(said.user, said.passwordFile));
     }
 
     private Said variables(String prefix) {
         String endpoints = environment.getOrDefault(prefix + "ENDPOINTS", "");
+        // The login has no ETCDCTL_ variables: those contain the password itself.
+        String user = environment.getOrDefault(StoreLoginOptions.USER_VARIABLE, "");
         return new Said(
                 endpoints.isEmpty()
                         ? null
@@ -91,7 +105,9 @@ public record StoreDefaults(Map<String, String> environment, List<String> prefix
                                 .toList(),
                 file(prefix + "CACERT"),
                 file(prefix + "CERT"),
-                file(prefix + "KEY"));
+                file(prefix + "KEY"),
+                user.isEmpty() ? null : user,
+                file(StoreLoginOptions.PASSWORD_FILE_VARIABLE));
     }
 
     private static StoreEndpoint endpoint(String prefix, String text) {

@@ -27,6 +27,8 @@ final class CommandSuggestions {
             entry("auth", "client certificates (see docs/security.md)"),
             entry("user", "client certificates (see docs/security.md)"),
             entry("role", "client certificates (see docs/security.md)"),
+            entry("--user", "--store-user NAME --store-password-file FILE"),
+            entry("--password", "--store-user NAME --store-password-file FILE"),
             entry("--write-out", "-o json"),
             entry("-w", "-o json"),
             entry("--from-key", "a range end after the key, such as headgate store get a z"),

@@ -152,6 +152,7 @@ public final class DrillCommand implements Runnable {
                 /* clientTls= */ null,
                 /* peerTls= */ null,
                 /* asClient= */ null,
+                /* joinLogin= */ null,
                 ReplicaSettings.DEFAULT,
                 EtcdServerSettings.PROGRESS_INTERVAL,
                 EtcdRequestLimits.DEFAULT);

@@ -20,6 +20,7 @@ public final class StoreCommand {
             entry("watch", () -> new CommandLine(new StoreWatchCommand())),
             entry("lease", () -> new CommandLine(new StoreLeaseCommand())),
             entry("member", () -> new CommandLine(new StoreMemberCommand())),
+            entry("grant", () -> new CommandLine(new StoreGrantCommand())),
             entry("status", () -> new CommandLine(new StoreStatusCommand())),
             entry("format", () -> new CommandLine(new StoreFormatCommand())),
             entry("compact", () -> new CommandLine(new StoreCompactCommand())),

@@ -56,12 +56,9 @@ final class StoreKeepAliveCommand implements Callable<Integer> {
         });
     }
 
-    private LeaseKeepAliveResponse renew(Session session) throws InterruptedException {
-        var stream = new BlockingResponseStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
-                session.connection().open(EtcdMethods.LEASE_KEEP_ALIVE));
-        try (stream) {
-            stream.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-            return stream.take();
-        }
+    private LeaseKeepAliveResponse renew(Session session) {
+        return session.call(
+                EtcdMethods.LEASE_KEEP_ALIVE,
+                LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
 }

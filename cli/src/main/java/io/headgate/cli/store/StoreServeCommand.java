@@ -1,9 +1,11 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.CommandSpecs;
+import io.headgate.cli.StoreLoginOptions;
 import io.headgate.cli.StoreTlsOptions;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.handover.HandoverClient;
 import io.headgate.handover.SystemdNotifier;
 import io.headgate.member.MemberSettings;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +48,7 @@ final class StoreServeCommand {
     private final URI peer;
     private final @Nullable URI reached;
     private final @Nullable URI join;
+    private final @Nullable EtcdLogin joinLogin;
     private final @Nullable StoreEndpoint metrics;
 
     private StoreServeCommand(CommandSpec spec) {
@@ -58,7 +62,23 @@ final class StoreServeCommand {
         peer = given.matchedOptionValue("--listen-peer", URI.create("http://127.0.0.1:2380"));
         reached = given.matchedOptionValue("--advertise-peer", null);
         join = given.matchedOptionValue("--join", null);
+        joinLogin = joinLogin(given);
         metrics = given.matchedOptionValue("--listen-metrics", null);
+    }
+
+    private @Nullable EtcdLogin joinLogin(ParseResult given) {
+        String user = given.matchedOptionValue(StoreLoginOptions.USER, null);
+        Path passwordFile = given.matchedOptionValue(StoreLoginOptions.PASSWORD_FILE, null);
+        if (!given.hasMatchedOption("--join") && (user != null || passwordFile != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    StoreLoginOptions.USER + " and " + StoreLoginOptions.PASSWORD_FILE + " require --join");
+        }
+        try {
+            return StoreLoginOptions.login(user, passwordFile);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** Described by calls: see {@code Main}. */
@@ -98,6 +118,13 @@ final class StoreServeCommand {
                         "URL",
                         URI.class,
                         "Client URL of a member of the cluster to join. Run `member add` first."),
+                CommandSpecs.option(
+                        StoreLoginOptions.USER,
+                        "NAME",
+                        String.class,
+                        "Log in as this user for --join, if the cluster has authentication enabled."),
+                CommandSpecs.option(
+                        StoreLoginOptions.PASSWORD_FILE, "FILE", Path.class, "File with that user's password."),
                 CommandSpecs.option(
                                 "--listen-metrics",
                                 "HOST:PORT",
@@ -185,6 +212,7 @@ final class StoreServeCommand {
                 tls.forClients(),
                 tls.betweenMembers(),
                 tls.asClient(),
+                joinLogin,
                 limits.settings(),
                 limits.progressInterval(),
                 limits.requestLimits());

@@ -1,9 +1,12 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.StoreClientOptions;
+import io.headgate.cli.StoreClientOptions.Session;
 import io.headgate.cli.StoreOutputFormat;
 import io.headgate.configuration.yaml.Json;
+import io.headgate.etcd.EtcdAccessDenied;
 import io.headgate.etcd.EtcdMethods;
+import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
@@ -12,6 +15,7 @@ import io.headgate.etcd.KvProto.Event.EventType;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,6 +32,9 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class StoreWatchCommand implements Callable<Integer> {
+    /** Bounds the rate of attempts if a server keeps canceling the watch. */
+    private static final long RESUME_PAUSE_MILLIS = 100;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -46,6 +53,9 @@ final class StoreWatchCommand implements Callable<Integer> {
     @Option(names = "--prev", description = "Also print the previous value of each changed key.")
     private boolean withPrevious;
 
+    /** The revision at which the watch resumes after a new login; 0 until the server has reported one. */
+    private long next;
+
     @Override
     public Integer call() throws InterruptedException {
         KeyRangeOptions.Range range = keys.range();
@@ -56,27 +66,59 @@ final class StoreWatchCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "-o: yaml is not supported for a stream of events (expected: table or json)");
         }
-        WatchRequest request = WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder()
-                        .setKey(range.key())
-                        .setRangeEnd(range.end())
-                        .setStartRevision(revision)
-                        .setPrevKv(withPrevious))
-                .build();
+        next = revision;
         return client.run(session -> {
-            var stream = new BlockingResponseStream<WatchRequest, WatchResponse>(
-                    session.connection().open(EtcdMethods.WATCH));
-            try (stream) {
-                stream.send(request);
-                while (true) {
-                    WatchResponse answer = stream.take();
-                    if (answer.getCanceled()) {
-                        return client.failed(cancelled(answer));
-                    }
-                    answer.getEventsList().forEach(this::print);
+            if (client.access().login() != null) {
+                requireReadAccess(session, range);
+            }
+            while (true) {
+                WatchResponse last = watch(session, range);
+                if (!EtcdAccessDenied.isCancelReasonOf(last)) {
+                    return client.failed(cancelled(last));
                 }
+                requireReadAccess(session, range);
+                TimeUnit.MILLISECONDS.sleep(RESUME_PAUSE_MILLIS);
             }
         });
+    }
+
+    /** Reads the range, which logs in if the token is missing or stale, and fails with the permission that is missing. */
+    private static void requireReadAccess(Session session, KeyRangeOptions.Range range) {
+        session.call(
+                EtcdMethods.RANGE,
+                RangeRequest.newBuilder()
+                        .setKey(range.key())
+                        .setRangeEnd(range.end())
+                        .setKeysOnly(true)
+                        .setLimit(1)
+                        .build());
+    }
+
+    /** Prints the events from {@link #next} on, and returns the response that cancels the watch. */
+    private WatchResponse watch(Session session, KeyRangeOptions.Range range) throws InterruptedException {
+        try (var stream = new BlockingResponseStream<WatchRequest, WatchResponse>(
+                session.connection().open(EtcdMethods.WATCH))) {
+            stream.send(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder()
+                            .setKey(range.key())
+                            .setRangeEnd(range.end())
+                            .setStartRevision(next)
+                            .setPrevKv(withPrevious))
+                    .build());
+            while (true) {
+                WatchResponse response = stream.take();
+                if (response.getCanceled()) {
+                    return response;
+                }
+                if (next == 0) {
+                    next = response.getHeader().getRevision() + 1;
+                }
+                for (Event event : response.getEventsList()) {
+                    print(event);
+                    next = event.getKv().getModRevision() + 1;
+                }
+            }
+        }
     }
 
     private String cancelled(WatchResponse answer) {

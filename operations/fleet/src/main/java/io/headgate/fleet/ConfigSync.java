@@ -14,6 +14,7 @@ import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.LeaseHold;
 import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -172,14 +173,18 @@ public final class ConfigSync implements AutoCloseable {
     }
 
     /**
-     * Takes note of who has come and who has gone. An etcd whose roles were made for an earlier release may not let
-     * this node write that down: then it does without, as it needs the list for nothing.
+     * Records which nodes have joined and left. This node does not need the registry itself, so it continues if its role
+     * does not allow that.
      */
     public void keepRoster(List<NodeReport> nodes, Instant now) {
         try {
             roster.look(nodes, now);
         } catch (IllegalStateException _) {
-            // Other nodes may be allowed to.
+            // Another node may be able to update it.
+        } catch (Unavailable failed) {
+            if (failed.reason() != Unavailable.Reason.DENIED) {
+                throw failed;
+            }
         }
     }
 

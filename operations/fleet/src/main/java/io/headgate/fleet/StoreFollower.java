@@ -92,8 +92,15 @@ public final class StoreFollower implements AutoCloseable {
         FleetSecrets.Known known();
     }
 
-    /** Whether the store answers, and if not why. */
-    record Link(boolean isUp, String why) {}
+    /**
+     * The state of the connection to the store.
+     *
+     * @param isDenied whether the store responds, but rejects the node's login or one of its requests
+     * @param why the reason why it is not up
+     */
+    record Link(boolean isUp, boolean isDenied, String why) {
+        static final Link UP = new Link(/* isUp= */ true, /* isDenied= */ false, "");
+    }
 
     /**
      * Begins.
@@ -174,7 +181,7 @@ public final class StoreFollower implements AutoCloseable {
                     follow(store);
                 } catch (IOException | RuntimeException | Error e) {
                     // Whatever it is, the node serves on, and the store is asked again.
-                    tell(new Link(/* isUp= */ false, why(e)));
+                    tell(new Link(/* isUp= */ false, isDenial(e), why(e)));
                 }
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
             }
@@ -183,8 +190,14 @@ public final class StoreFollower implements AutoCloseable {
         }
     }
 
+    private static boolean isDenial(Throwable failed) {
+        return failed instanceof Unavailable unavailable && unavailable.reason() == Unavailable.Reason.DENIED;
+    }
+
     private String why(Throwable failed) {
-        String majority = failed instanceof Unavailable ? node.store().leaderless() : null;
+        String majority = failed instanceof Unavailable && !isDenial(failed)
+                ? node.store().leaderless()
+                : null;
         return majority != null ? majority : failed.getMessage() == null ? failed.toString() : failed.getMessage();
     }
 
@@ -249,7 +262,11 @@ public final class StoreFollower implements AutoCloseable {
             ConfigRepository.WatchUpdate told = heard.getAndSet(null);
             if (isDue || told != null) {
                 take(visit.newest(newest, told));
-                tell(new Link(/* isUp= */ true, ""));
+                Link last = link;
+                // A node that may read but not write gets this far on every attempt, so a denial ends further down.
+                if (last == null || !last.isDenied()) {
+                    tell(Link.UP);
+                }
             }
             boolean isListed = isSilent || visit.report(report.knowing(owner.known()));
             if (isDue) {
@@ -262,6 +279,7 @@ public final class StoreFollower implements AutoCloseable {
                 } else {
                     runLoops(visit);
                 }
+                tell(Link.UP);
                 dueNanos = System.nanoTime() + PERIOD.toNanos();
             }
             if (news.tryAcquire(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
@@ -344,7 +362,7 @@ public final class StoreFollower implements AutoCloseable {
     private void tell(Link now) {
         Link before = link;
         link = now;
-        if (before != null && before.isUp() == now.isUp()) {
+        if (before != null && before.isUp() == now.isUp() && before.isDenied() == now.isDenied()) {
             return;
         }
         LocalConfigCopy found = newest;

@@ -80,6 +80,11 @@ public final class StoreTables {
                     0,
                     "a store revision that has not been compacted");
         } catch (Unavailable unavailable) {
+            if (unavailable.reason() == Unavailable.Reason.DENIED) {
+                throw new SqlRefused(
+                        SqlState.INSUFFICIENT_PRIVILEGE,
+                        "the store denies this node access: " + unavailable.getMessage());
+            }
             throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the store is unavailable: " + unavailable.getMessage());
         }
     }

@@ -1,6 +1,7 @@
 package io.headgate.failover;
 
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdLogin;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
@@ -144,10 +145,12 @@ public sealed interface DataStoreSpec {
      *
      * @param endpoints where its members serve clients, by site
      * @param tls null for plain text
+     * @param login null for none; moving the leader and taking a copy need the root role
      */
     record Headgate(
             SequencedMap<String, List<URI>> endpoints,
-            @Nullable EtcdClientTls tls) implements DataStoreSpec {
+            @Nullable EtcdClientTls tls,
+            @Nullable EtcdLogin login) implements DataStoreSpec {
         public Headgate {
             endpoints = ordered(endpoints);
             endpoints.forEach((site, there) -> {

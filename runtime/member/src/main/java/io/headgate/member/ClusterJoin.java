@@ -3,6 +3,7 @@ package io.headgate.member;
 import io.grpc.StatusRuntimeException;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.Member;
 import io.headgate.etcd.EtcdProto.MemberListRequest;
@@ -31,9 +32,15 @@ public final class ClusterJoin {
      * @param peer where others were told that this member is reached
      * @throws IOException if there is no answer, or this member is not among them, or has been started before
      */
-    static MemberIdentity ask(URI endpoint, @Nullable EtcdClientTls tls, String name, URI peer, List<String> clientUrls)
+    static MemberIdentity ask(
+            URI endpoint,
+            @Nullable EtcdClientTls tls,
+            @Nullable EtcdLogin login,
+            String name,
+            URI peer,
+            List<String> clientUrls)
             throws IOException {
-        try (EtcdConnection connection = EtcdConnection.to(endpoint.getHost(), endpoint.getPort(), tls)) {
+        try (EtcdConnection connection = EtcdConnection.to(endpoint.getHost(), endpoint.getPort(), tls, login)) {
             MemberListResponse answer = connection.call(
                     EtcdMethods.MEMBER_LIST,
                     MemberListRequest.newBuilder().setLinearizable(true).build(),

@@ -1,6 +1,7 @@
 package io.headgate.member;
 
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerTls;
 import io.headgate.pki.PrivateFiles;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *     with it
  * @param clientTls null for plain text
  * @param peerTls likewise
- * @param asClient how it speaks to {@code join}
+ * @param asClient the TLS files for the connection to {@code join}
+ * @param joinLogin the login at {@code join}; null for none
  * @param replica its sizes and times
  * @param progressInterval time between progress notifications for an idle watch
  * @param limits on the size of client requests
@@ -41,6 +43,7 @@ public record MemberSettings(
         @Nullable EtcdServerTls clientTls,
         @Nullable TlsFiles peerTls,
         @Nullable EtcdClientTls asClient,
+        @Nullable EtcdLogin joinLogin,
         ReplicaSettings replica,
         Duration progressInterval,
         EtcdRequestLimits limits) {
@@ -71,7 +74,8 @@ public record MemberSettings(
         ClusterBootstrap founding = origin.founding(reached, "");
         MemberIdentity identity = join == null
                 ? founding.identity(name, clientUrls)
-                : ClusterJoin.ask(join, "https".equals(join.getScheme()) ? asClient : null, name, reached, clientUrls);
+                : ClusterJoin.ask(
+                        join, "https".equals(join.getScheme()) ? asClient : null, joinLogin, name, reached, clientUrls);
         PrivateFiles.createFolders(folder);
         PrivateFiles.close(folder);
         MemberFile.of(identity, join == null ? founding.origin() : "joined " + join)

@@ -2,6 +2,7 @@ package io.headgate.member;
 
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdStore;
 import io.headgate.fleet.StoreAddress;
 import java.io.IOException;
@@ -11,13 +12,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints and TLS settings for connecting to a store, Headgate's or etcd's.
+ * The endpoints, TLS files and login for connecting to a store, Headgate's or etcd's.
  *
  * @param endpoints where its members serve clients; at least one
  * @param tls null: plain text, unless an endpoint says otherwise
+ * @param login null: anonymous, or the user that the client certificate names
  */
 public record StoreConnectionSettings(
-        List<StoreEndpoint> endpoints, @Nullable EtcdClientTls tls) implements StoreAddress {
+        List<StoreEndpoint> endpoints,
+        @Nullable EtcdClientTls tls,
+        @Nullable EtcdLogin login) implements StoreAddress {
     private static final EtcdClientTls TRUSTING_THE_SYSTEM = new EtcdClientTls(null, null, null);
 
     public StoreConnectionSettings {
@@ -25,6 +29,16 @@ public record StoreConnectionSettings(
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("endpoints: none (expected: at least one)");
         }
+    }
+
+    /** Settings without a login. */
+    public StoreConnectionSettings(List<StoreEndpoint> endpoints, @Nullable EtcdClientTls tls) {
+        this(endpoints, tls, /* login= */ null);
+    }
+
+    /** Returns these settings with another login. */
+    public StoreConnectionSettings withLogin(@Nullable EtcdLogin other) {
+        return new StoreConnectionSettings(endpoints, tls, other);
     }
 
     /** Whether TLS is spoken with all of them. */
@@ -39,7 +53,7 @@ public record StoreConnectionSettings(
      */
     public EtcdConnection connection(StoreEndpoint endpoint) throws IOException {
         return EtcdConnection.to(
-                endpoint.host(), endpoint.port(), tls == null && endpoint.isTls() ? TRUSTING_THE_SYSTEM : tls);
+                endpoint.host(), endpoint.port(), tls == null && endpoint.isTls() ? TRUSTING_THE_SYSTEM : tls, login);
     }
 
     @Override
@@ -54,7 +68,7 @@ public record StoreConnectionSettings(
         List<URI> members = endpoints.stream()
                 .map(endpoint -> URI.create(scheme + endpoint))
                 .toList();
-        return EtcdStore.connect(members, isTls && tls == null ? TRUSTING_THE_SYSTEM : tls, timeout);
+        return EtcdStore.connect(members, isTls && tls == null ? TRUSTING_THE_SYSTEM : tls, login, timeout);
     }
 
     @Override

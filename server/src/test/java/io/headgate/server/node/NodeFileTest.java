@@ -9,6 +9,7 @@ import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlReader;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.node.config.NodeFile;
 import io.headgate.process.HostName;
 import java.io.IOException;
@@ -47,6 +48,23 @@ class NodeFileTest {
     }
 
     @Test
+    void aNodeLogsInToItsOwnMemberAndNeverServesThePasswordFile() throws IOException {
+        Path password = Files.writeString(folder.resolve("password"), "secret");
+        String text = """
+                node: { name: a }
+                member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", user: a, password-file: password }
+                store: %s
+                """;
+
+        NodeFile inherited = ((NodeFile.Result.Valid) read(text.formatted("{}")).orElseThrow()).node();
+        NodeFile own = ((NodeFile.Result.Valid) read(text.formatted("{ user: b, password-file: password }")).orElseThrow()).node();
+
+        assertThat(inherited.store().login()).isEqualTo(new EtcdLogin("a", password));
+        assertThat(own.store().login()).isEqualTo(new EtcdLogin("b", password));
+        assertThat(own.exposure().keys()).contains(password);
+    }
+
+    @Test
     void aConfigurationIsNone() throws IOException {
         assertThat(NodeFile.read(Path.of("../docs/examples/front.yaml"))).isEmpty();
         assertThat(read("hosts: { store.example.com: {} }")).isEmpty();
@@ -71,6 +89,9 @@ class NodeFileTest {
                 "store: {}, member: { max-request-bytes: 10485761 } | max-request-bytes: 10485761 (expected:"
                         + " 1..10485760",
                 "store: {}, member: { max-txn-ops: 0 } | max-txn-ops: 0 (expected: 1..16384",
+                "node: { name: a }, store: { endpoints: ['a:1'], user: a } | store.user: requires password-file. Set both",
+                "node: { name: a }, store: { endpoints: ['a:1'], user: a, password-file: none } | none. Check that the file exists",
+                "store: {}, member: { password-file: node.yaml } | member.password-file: requires user. Set both",
                 "node: { nam: a }, store: { endpoints: ['a:1'] } | node.nam: unknown key, did you mean name?",
                 "node: { name: a }, store: { endpoints: ['a:1'] }, pools: {} | pools: unknown key (expected: node,"
                         + " member, store,",

@@ -8,6 +8,7 @@ import io.headgate.cli.StoreDefaults;
 import io.headgate.cli.StoreDefaults.Said;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.server.testing.NodeProcess;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the store's address can be configured once instead of being passed to each command. */
 @Tag("system-store")
 class StoreDefaultsTest {
-    private static final Said NOTHING = new Said(null, null, null, null);
+    private static final Said NOTHING = new Said(null, null, null, null, null, null);
 
     @TempDir
     Path folder;
@@ -55,6 +56,24 @@ class StoreDefaultsTest {
     }
 
     @Test
+    void aLoginComesFromOptionsVariablesOrTheContext() throws IOException {
+        Path password = Files.writeString(folder.resolve("password"), "secret\n");
+        contexts("contexts: { shop: { endpoints: ['a:1'], user: context, password-file: password } }");
+        var environment =
+                Map.of("HEADGATE_STORE_USER", "variable", "HEADGATE_STORE_PASSWORD_FILE", password.toString());
+        var option = new Said(null, null, null, null, "option", null);
+
+        assertThat(access(environment, option, null).login()).isEqualTo(new EtcdLogin("option", password));
+        assertThat(access(environment, NOTHING, null).login()).isEqualTo(new EtcdLogin("variable", password));
+        assertThat(access(environment, NOTHING, "shop").login()).isEqualTo(new EtcdLogin("context", password));
+        assertThatThrownBy(() -> access(Map.of(), option, null))
+                .hasMessageEndingWith("--store-password-file is missing");
+        assertThatThrownBy(() -> access(Map.of("HEADGATE_STORE_USER", "root:secret"), NOTHING, null))
+                .hasMessageContaining("contains a colon")
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
     void optionsCountMoreThanOurVariablesAndTheseMoreThanThoseOfEtcdctl() {
         var environment = Map.of(
                 "ETCDCTL_ENDPOINTS", "https://etcd:1,https://etcd:2",
@@ -69,8 +88,13 @@ class StoreDefaultsTest {
                 .as("a key belongs to the certificate that it was named with")
                 .isEqualTo(new EtcdClientTls(Path.of("etcd-ca.pem"), Path.of("ours.pem"), null));
 
-        var given =
-                new Said(List.of(new StoreEndpoint("given", 1, false)), null, Path.of("mine.pem"), Path.of("mine.key"));
+        var given = new Said(
+                List.of(new StoreEndpoint("given", 1, false)),
+                null,
+                Path.of("mine.pem"),
+                Path.of("mine.key"),
+                null,
+                null);
         StoreConnectionSettings told = access(environment, given, null);
         assertThat(told.endpoints()).isEqualTo(given.endpoints());
         assertThat(told.tls())
@@ -83,11 +107,11 @@ class StoreDefaultsTest {
     @Test
     void aContextSaysItAllUnlessTheStoreIsNamedOtherwise() throws IOException {
         Path file = contexts("""
-                # My stores.
-                contexts:
-                  lab: { endpoints: ["127.0.0.1:1"] }
-                  shop: { endpoints: ["https://shop:1"], ca: ca.pem, cert: me.pem }
-                """);
+            # My stores.
+            contexts:
+              lab: { endpoints: ["127.0.0.1:1"] }
+              shop: { endpoints: ["https://shop:1"], ca: ca.pem, cert: me.pem }
+            """);
         assertThat(access(Map.of(), NOTHING, null).endpoints())
                 .extracting(StoreEndpoint::port)
                 .containsExactly(2379);
@@ -115,10 +139,10 @@ class StoreDefaultsTest {
     @Test
     void aCertificateThatIsNotThereIsAMatterOfItsOwnContext() throws IOException {
         Path file = contexts("""
-                contexts:
-                  lab: { endpoints: ["127.0.0.1:1"] }
-                  shop: { endpoints: ["https://shop:1"], ca: moved.pem }
-                """);
+            contexts:
+              lab: { endpoints: ["127.0.0.1:1"] }
+              shop: { endpoints: ["https://shop:1"], ca: moved.pem }
+            """);
         StoreContexts contexts = StoreContexts.read(file);
         assertThat(contexts.store("lab").toString()).isEqualTo("127.0.0.1:1");
         assertThatThrownBy(() -> contexts.store("shop"))

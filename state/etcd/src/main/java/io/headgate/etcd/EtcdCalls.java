@@ -6,8 +6,10 @@ import io.grpc.Channel;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.headgate.etcd.EtcdAuthProto.AuthenticateRequest;
 import io.headgate.etcd.EtcdProto.CompactionRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantResponse;
@@ -29,11 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Makes blocking calls to an etcd cluster. Writes are sent once, because only the caller knows whether a retry is safe.
- * Thread-safe.
+ * Makes blocking calls to an etcd cluster. Writes are repeated only after a rejected token, because otherwise only the
+ * caller knows whether a retry is safe. Thread-safe.
  *
- * <p>What fails is told as {@link EtcdFailure} says. It surely was not done if no byte of it was written to a
- * connection.
+ * <p>{@link EtcdFailure} translates errors. A call definitely had no effect if none of it was written to a connection.
  */
 final class EtcdCalls implements RenewedLease.Grantor {
     /** A stream, of which one question and one answer are used: on the wire that is a unary call. */
@@ -45,20 +46,30 @@ final class EtcdCalls implements RenewedLease.Grantor {
     /** Between two reads of the same: a member without a leader says so at once, and is without for about a second. */
     private static final long READ_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final Channel channel;
+    private final AuthenticatedChannel channel;
     private final Duration timeout;
 
     /** The newest revision any answer has told. Only grows. */
     private final AtomicLong newest = new AtomicLong(1);
 
     /** @param timeout how long one call may take; after it nobody knows whether it was done */
-    EtcdCalls(Channel channel, Duration timeout) {
+    EtcdCalls(AuthenticatedChannel channel, Duration timeout) {
         this.channel = channel;
         this.timeout = timeout;
     }
 
+    /** Returns a channel for streams, which sends the current token. */
     Channel channel() {
-        return channel;
+        return channel.current();
+    }
+
+    /** @throws Unavailable if there is a login and it fails */
+    void logIn() {
+        try {
+            channel.logIn(options(timeout.toNanos()));
+        } catch (StatusRuntimeException failed) {
+            throw EtcdFailure.of(failed, AuthenticateRequest.getDefaultInstance(), /* hasLeft= */ false, newest());
+        }
     }
 
     /** A revision that contains all that these calls have been told of. */
@@ -80,6 +91,9 @@ final class EtcdCalls implements RenewedLease.Grantor {
                 saw(answer.getHeader());
                 return answer;
             } catch (Unavailable failed) {
+                if (failed.reason() == Unavailable.Reason.DENIED) {
+                    throw failed;
+                }
                 if (deadlineNanos - System.nanoTime() <= READ_PAUSE_NANOS || !pause()) {
                     throw new Unavailable(
                             failed.reason(),
@@ -160,18 +174,21 @@ final class EtcdCalls implements RenewedLease.Grantor {
     private <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, long withinNanos) {
         EtcdFailure.requireSendable(request);
         var departure = new Departure();
-        CallOptions options = CallOptions.DEFAULT
-                .withWaitForReady()
-                .withDeadlineAfter(withinNanos, TimeUnit.NANOSECONDS)
-                .withStreamTracerFactory(departure);
+        CallOptions options = options(withinNanos);
+        CallOptions traced = options.withStreamTracerFactory(departure);
         try {
-            return ClientCalls.blockingUnaryCall(channel, method, options, request);
+            return channel.call(
+                    method, request, options, next -> ClientCalls.blockingUnaryCall(next, method, traced, request));
         } catch (StatusRuntimeException failed) {
             throw EtcdFailure.of(failed, request, departure.hasLeft, newest());
         }
     }
 
-    /** Whether a call has reached a connection. */
+    private static CallOptions options(long withinNanos) {
+        return CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(withinNanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Tracks whether a call may have been executed: it reached a connection, and authentication did not reject it. */
     private static final class Departure extends ClientStreamTracer.Factory {
         /** Written by the connection's thread before the call ends. */
         private volatile boolean hasLeft;
@@ -182,6 +199,13 @@ final class EtcdCalls implements RenewedLease.Grantor {
                 @Override
                 public void outboundHeaders() {
                     hasLeft = true;
+                }
+
+                @Override
+                public void streamClosed(Status status) {
+                    if (AuthRejection.of(status.getDescription()) != null) {
+                        hasLeft = false;
+                    }
                 }
             };
         }

@@ -19,26 +19,40 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one etcd v3 endpoint, opened at the first call and reopened after a failure. It never retries a
- * request, because only the caller knows whether that is safe. Thread-safe.
+ * A connection to one etcd v3 endpoint, opened at the first call and reopened after a failure. It repeats a
+ * request only after a rejected token, because otherwise only the caller knows whether that is safe. Thread-safe.
  */
 public final class EtcdConnection implements AutoCloseable {
     /** A range may be as large as all that is stored: who asks for one wants it. */
     private static final int MOST_ANSWER_BYTES = Integer.MAX_VALUE;
 
     private final ManagedChannel channel;
+    private final AuthenticatedChannel authenticated;
 
-    private EtcdConnection(ManagedChannel channel) {
+    private EtcdConnection(ManagedChannel channel, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login) {
         this.channel = channel;
+        this.authenticated = new AuthenticatedChannel(channel, login, tls);
     }
 
     /**
-     * A connection that is not made yet.
+     * Creates a connection without a login.
      *
      * @param tls null for plain text
      * @throws IOException naming the file of TLS that cannot be used
      */
     public static EtcdConnection to(String host, int port, @Nullable EtcdClientTls tls) throws IOException {
+        return to(host, port, tls, /* login= */ null);
+    }
+
+    /**
+     * Creates a connection that logs in when a call needs it.
+     *
+     * @param tls null for plain text
+     * @param login null for none
+     * @throws IOException naming the TLS file that is unusable
+     */
+    public static EtcdConnection to(String host, int port, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login)
+            throws IOException {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(host, port).maxInboundMessageSize(MOST_ANSWER_BYTES);
         if (tls == null) {
@@ -46,31 +60,41 @@ public final class EtcdConnection implements AutoCloseable {
         } else {
             builder.sslContext(tls.context());
         }
-        return new EtcdConnection(builder.build());
+        return new EtcdConnection(builder.build(), tls, login);
     }
 
     /**
-     * Asks, and waits for the answer.
+     * Sends a request and waits for its response.
      *
-     * @throws StatusRuntimeException what the server, or the way there, had against it
+     * @param timeout includes the time for a login
+     * @throws EtcdAccessDenied if the login fails or the user lacks a permission
+     * @throws StatusRuntimeException for any other error from the server or the connection
      */
     public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
-        return ClientCalls.blockingUnaryCall(
-                channel,
-                method,
-                CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS),
-                request);
+        CallOptions options = within(timeout);
+        return authenticated.call(
+                method, request, options, next -> ClientCalls.blockingUnaryCall(next, method, options, request));
+    }
+
+    private static CallOptions within(Duration timeout) {
+        return CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**
-     * Asks, and waits for each of many answers as it is taken: what is not taken stays with the server.
+     * Sends a request and waits for the first of many responses. The others stay on the server until they are taken.
      *
-     * @param patience for each of them; all together may take as long as they like
-     * @return throws {@link StatusRuntimeException} where the stream breaks or stops
+     * @param patience the timeout for each response; the whole stream has none
+     * @return an iterator that throws {@link StatusRuntimeException} if the stream breaks or stalls
+     * @throws StatusRuntimeException if that happens before the first response
      */
     public <Q, R> Iterator<R> stream(MethodDescriptor<Q, R> method, Q request, Duration patience) {
-        return new Answers<>(
-                ClientCalls.blockingV2ServerStreamingCall(channel, method, CallOptions.DEFAULT, request), patience);
+        return authenticated.call(method, request, within(patience), next -> {
+            var answers = new Answers<R>(
+                    ClientCalls.blockingV2ServerStreamingCall(next, method, CallOptions.DEFAULT, request), patience);
+            // A rejected token shows at the first read.
+            boolean _ = answers.hasNext();
+            return answers;
+        });
     }
 
     /** Confined to one thread. */
@@ -123,9 +147,9 @@ public final class EtcdConnection implements AutoCloseable {
         }
     }
 
-    /** A call for whoever drives it. */
+    /** Creates a call that the caller drives. It has the token of the last {@link #call}, and does not log in. */
     public <Q, R> ClientCall<Q, R> open(MethodDescriptor<Q, R> method) {
-        return channel.newCall(method, CallOptions.DEFAULT);
+        return authenticated.current().newCall(method, CallOptions.DEFAULT);
     }
 
     /** Breaks off what is under way. */

@@ -97,6 +97,7 @@ enum EtcdError {
             case LEARNER -> LEARNER;
             case DISK -> DISK;
             case FORMAT -> OLD_FORMAT;
+            case DENIED -> PERMISSION_DENIED;
         };
     }
 }

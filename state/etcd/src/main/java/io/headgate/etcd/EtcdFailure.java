@@ -39,6 +39,10 @@ final class EtcdFailure {
      */
     static RuntimeException of(Exception failed, Message request, boolean hasLeft, long newest) {
         Status status = Status.fromThrowable(failed);
+        if (failed instanceof EtcdAccessDenied) {
+            return new Unavailable(
+                    Unavailable.Reason.DENIED, /* definite= */ true, String.valueOf(status.getDescription()), failed);
+        }
         EtcdError error = error(status);
         Refusal refusal = error == null ? null : refusal(error, request, newest);
         return refusal == null ? unavailable(error, status, failed, hasLeft) : new RefusedException(refusal);
@@ -92,7 +96,7 @@ final class EtcdFailure {
             return new IllegalStateException("unexpected error from etcd: " + status, failed);
         }
         boolean isRefusedAtTheDoor = switch (reason) {
-            case NO_LEADER, OVERLOADED, LEARNER, FORMAT -> true;
+            case NO_LEADER, OVERLOADED, LEARNER, FORMAT, DENIED -> true;
             case LEADER_CHANGED, TIMEOUT, STOPPED, DISK -> false;
         };
         return new Unavailable(

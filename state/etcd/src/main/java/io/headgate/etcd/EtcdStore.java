@@ -72,6 +72,12 @@ import org.jspecify.annotations.Nullable;
  * <p>An addition reads and compares the key it adds to, and does that again if somebody else was faster, 64 times at
  * most; so it may end as a conflict.
  *
+ * <h2>Authentication</h2>
+ *
+ * <p>The client logs in with an {@link EtcdLogin}, or else is the user that its certificate's common name names. Besides
+ * its own keys, that user needs access to the reserved prefix: read access to read and watch, and write access to commit
+ * and to hold leases. A failed login or a missing permission is an {@link Unavailable} with the reason {@code DENIED}.
+ *
  * <h2>jetcd</h2>
  *
  * <p>jetcd finds, connects to and balances over the members. The calls themselves are etcd's own messages over its
@@ -98,7 +104,8 @@ public final class EtcdStore implements Store {
     /** Guarded by this. */
     private MarkerLease markers = new MarkerLease(System.nanoTime());
 
-    private EtcdStore(Client client, Channel channel, Duration timeout, @Nullable FileReloader<SslContext> tls) {
+    private EtcdStore(
+            Client client, AuthenticatedChannel channel, Duration timeout, @Nullable FileReloader<SslContext> tls) {
         this.client = client;
         this.tls = tls;
         this.calls = new EtcdCalls(channel, timeout);
@@ -108,20 +115,35 @@ public final class EtcdStore implements Store {
     /**
      * Connects to a cluster.
      *
-     * @param settings where it is and how to speak to it: endpoints, TLS. Users with passwords and namespaces are not
-     *     served. Keep-alive pings are sent only while a call is in flight
-     * @param timeout how long one question to the cluster may take; after it nobody knows whether it was done
+     * @param settings the endpoints and TLS settings. jetcd's own user and namespace are not supported. Keep-alive
+     *     pings are sent only while a call is in flight
+     * @param timeout the limit for one request, after which its outcome is unknown
      * @throws IllegalArgumentException if the settings name a user or a namespace
      * @throws Unavailable if the cluster does not answer
      */
     public static EtcdStore connect(ClientBuilder settings, Duration timeout) {
-        return connect(settings, timeout, /* tls= */ null);
+        return connect(settings, /* login= */ null, timeout);
     }
 
-    private static EtcdStore connect(ClientBuilder settings, Duration timeout, @Nullable FileReloader<SslContext> tls) {
+    /**
+     * Connects to a cluster as {@link #connect(ClientBuilder, Duration)} does, and logs in.
+     *
+     * @param login null for none
+     * @throws Unavailable if the cluster does not respond, or the login fails
+     */
+    public static EtcdStore connect(ClientBuilder settings, @Nullable EtcdLogin login, Duration timeout) {
+        return connect(settings, login, timeout, /* tlsFiles= */ null, /* tls= */ null);
+    }
+
+    private static EtcdStore connect(
+            ClientBuilder settings,
+            @Nullable EtcdLogin login,
+            Duration timeout,
+            @Nullable EtcdClientTls tlsFiles,
+            @Nullable FileReloader<SslContext> tls) {
         if (settings.user() != null || !settings.namespace().isEmpty()) {
-            throw new IllegalArgumentException("users and namespaces are not supported (user: " + settings.user()
-                    + ", namespace: " + settings.namespace() + ")");
+            throw new IllegalArgumentException("jetcd's users and namespaces are not supported (user: "
+                    + settings.user() + ", namespace: " + settings.namespace() + "). To log in, pass an EtcdLogin.");
         }
         var captured = new CapturedChannel();
         // A range comes as one list, whatever it holds: gRPC's 4 MiB would only make the error less clear.
@@ -130,8 +152,14 @@ public final class EtcdStore implements Store {
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
         try {
-            client.getClusterClient().listMember().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return new EtcdStore(client, captured.channel.join(), timeout, tls);
+            awaitResponse(client, timeout);
+            var channel = new AuthenticatedChannel(captured.channel.join(), login, tlsFiles);
+            var store = new EtcdStore(client, channel, timeout, tls);
+            store.calls.logIn();
+            return store;
+        } catch (RuntimeException failed) {
+            client.close();
+            throw failed;
         } catch (TimeoutException | ExecutionException failed) {
             boolean isLate = failed instanceof TimeoutException;
             Throwable met = isLate ? captured.obstacle() : failed.getCause();
@@ -150,6 +178,18 @@ public final class EtcdStore implements Store {
         }
     }
 
+    /** Waits until a member responds. The request has no token, so a rejection counts as a response. */
+    private static void awaitResponse(Client client, Duration timeout)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            client.getClusterClient().listMember().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException failed) {
+            if (AuthRejection.of(failed.getMessage()) == null) {
+                throw failed;
+            }
+        }
+    }
+
     /**
      * Returns a copy of the settings whose keep-alive pings a server with etcd's defaults accepts. jetcd pings idle
      * connections by default, and both etcd and Headgate respond with GOAWAY {@code too_many_pings}.
@@ -159,21 +199,33 @@ public final class EtcdStore implements Store {
     }
 
     /**
-     * As above, by addresses and files.
+     * Connects to a cluster by its members' addresses.
      *
-     * @param members where members serve clients, such as {@code https://10.0.0.1:2379}; all with the same scheme
-     * @param tls null for plain text; new connections go by the files as they are then
-     * @throws IOException naming the file that is not what it should be
+     * @param members the client URLs, such as {@code https://10.0.0.1:2379}; all with the same scheme
+     * @param tls null for plain text; the files are reloaded when they change
+     * @throws IOException naming the TLS file that is unusable
      */
     public static EtcdStore connect(List<URI> members, @Nullable EtcdClientTls tls, Duration timeout)
             throws IOException {
+        return connect(members, tls, /* login= */ null, timeout);
+    }
+
+    /**
+     * Connects to a cluster as {@link #connect(List, EtcdClientTls, Duration)} does, and logs in.
+     *
+     * @param login null for none; it takes precedence over the name in a client certificate
+     * @throws Unavailable if the cluster does not respond, or the login fails
+     */
+    public static EtcdStore connect(
+            List<URI> members, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login, Duration timeout)
+            throws IOException {
         ClientBuilder settings = Client.builder().endpoints(members);
         if (tls == null) {
-            return connect(settings, timeout);
+            return connect(settings, login, timeout);
         }
         FileReloader<SslContext> renewed = tls.renewed();
         try {
-            return connect(settings.sslContext(new ReloadingSslContext(renewed)), timeout, renewed);
+            return connect(settings.sslContext(new ReloadingSslContext(renewed)), login, timeout, tls, renewed);
         } catch (RuntimeException failed) {
             renewed.close();
             throw failed;

@@ -9,6 +9,7 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.store.Bytes;
 import io.headgate.store.Event;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A pull-based subscription on an etcd watch: events that the subscriber has not taken stay on the server, held back by
- * gRPC flow control. A broken stream resumes after the last delivered event.
+ * gRPC flow control. A broken stream resumes after the last delivered event, and so does a watch that the server
+ * cancels for its token.
  */
 final class EtcdSubscription implements Subscription {
     private static final MethodDescriptor<EtcdProto.WatchRequest, EtcdProto.WatchResponse> WATCH =
@@ -44,7 +46,7 @@ final class EtcdSubscription implements Subscription {
     }
 
     private final EtcdCalls calls;
-    private final Channel channel;
+    private final Metadata requireLeader = new Metadata();
     private final WatchRequest request;
     private final Consumer<AutoCloseable> onClose;
     private final Pause pause;
@@ -72,10 +74,7 @@ final class EtcdSubscription implements Subscription {
         this.onClose = onClose;
         this.pause = pause;
         // A member that lost its leader ends the stream, and another one may know more.
-        var requireLeader = new Metadata();
         requireLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-        this.channel =
-                ClientInterceptors.intercept(calls.channel(), MetadataUtils.newAttachHeadersInterceptor(requireLeader));
     }
 
     @Override
@@ -103,6 +102,8 @@ final class EtcdSubscription implements Subscription {
             return null;
         }
         if (stream == null) {
+            Channel channel = ClientInterceptors.intercept(
+                    calls.channel(), MetadataUtils.newAttachHeadersInterceptor(requireLeader));
             stream = ClientCalls.blockingBidiStreamingCall(channel, WATCH, CallOptions.DEFAULT.withWaitForReady());
             isAsked = false;
         }
@@ -171,16 +172,46 @@ final class EtcdSubscription implements Subscription {
 
     private void abandon(StatusException broken) throws InterruptedException {
         synchronized (this) {
+            if (stream != null) {
+                // The server keeps the stream of a canceled watch open.
+                stream.cancel("abandoned", /* cause= */ null);
+            }
             stream = null;
             if (isClosed) {
                 return;
             }
         }
-        RuntimeException failure = EtcdFailure.of(broken, create(), /* hasLeft= */ true, calls.newest());
-        if (!(failure instanceof Unavailable)) {
-            throw failure;
+        if (AuthRejection.of(broken.getStatus().getDescription()) != null) {
+            requireReadAccess();
+        } else {
+            RuntimeException failure = EtcdFailure.of(broken, create(), /* hasLeft= */ true, calls.newest());
+            if (!(failure instanceof Unavailable)) {
+                throw failure;
+            }
         }
         pause.take();
+    }
+
+    /**
+     * Reads the watched range, which renews a stale token. The cancel reason cannot decide that: etcd 3.4 reports a
+     * stale token as "permission denied".
+     *
+     * @throws Unavailable if the login fails or the user may not read the range
+     */
+    private void requireReadAccess() {
+        WatchCreateRequest watch = create().getCreateRequest();
+        try {
+            calls.range(RangeRequest.newBuilder()
+                    .setKey(watch.getKey())
+                    .setRangeEnd(watch.getRangeEnd())
+                    .setKeysOnly(true)
+                    .setLimit(1)
+                    .build());
+        } catch (Unavailable failed) {
+            if (failed.reason() == Unavailable.Reason.DENIED) {
+                throw failed;
+            }
+        }
     }
 
     @Override

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusRuntimeException;
 import io.headgate.etcd.EtcdProto.SnapshotRequest;
-import io.headgate.etcd.EtcdProto.SnapshotResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.Iterator;
 import org.junit.jupiter.api.Test;
 
 class EtcdConnectionTest {
@@ -18,9 +16,8 @@ class EtcdConnectionTest {
         InetAddress here = InetAddress.getLoopbackAddress();
         try (var silent = new ServerSocket(0, 1, here);
                 EtcdConnection connection = EtcdConnection.to(here.getHostAddress(), silent.getLocalPort(), null)) {
-            Iterator<SnapshotResponse> answers = connection.stream(
-                    EtcdMethods.SNAPSHOT, SnapshotRequest.getDefaultInstance(), Duration.ofMillis(50));
-            assertThatThrownBy(answers::hasNext)
+            assertThatThrownBy(() -> connection.stream(
+                            EtcdMethods.SNAPSHOT, SnapshotRequest.getDefaultInstance(), Duration.ofMillis(50)))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("no response within 50 ms");
         }

@@ -42,7 +42,9 @@ class EtcdSubscriptionTest {
                     .usePlaintext()
                     .build();
             try (var subscription = new EtcdSubscription(
-                    new EtcdCalls(ClientInterceptors.intercept(channel, new Ill(3)), Duration.ofSeconds(30)),
+                    new EtcdCalls(
+                            new AuthenticatedChannel(ClientInterceptors.intercept(channel, new Ill(3)), null, null),
+                            Duration.ofSeconds(30)),
                     WatchRequest.of(KeyRange.ALL, 1),
                     /* from= */ 1,
                     closed -> {},

@@ -63,6 +63,10 @@ final class StoreRefusals {
     }
 
     static SqlRefused of(Unavailable unavailable) {
+        if (unavailable.reason() == Unavailable.Reason.DENIED) {
+            return new SqlRefused(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "the store denies this node access: " + unavailable.getMessage());
+        }
         return new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the store does not answer: " + unavailable.getMessage());
     }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Signals that a member could not complete a request, or could not confirm that it did. The cause lies in the cluster
- * or the network, not with the caller.
+ * or the network, or in the access that the cluster grants, not in the request.
  */
 public final class Unavailable extends RuntimeException {
     @Serial
@@ -28,7 +28,9 @@ public final class Unavailable extends RuntimeException {
         /** The disk failed. */
         DISK,
         /** Some members are of a release that does not know this, or an operator holds the format. Definite. */
-        FORMAT
+        FORMAT,
+        /** The store rejected the client's login, or its user lacks a permission. Definite. */
+        DENIED
     }
 
     private final Reason reason;

@@ -3,7 +3,10 @@ package io.headgate.fleet.config;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the store's history of overwritten and deleted values, which nodes never read and which would fill the
@@ -11,6 +14,7 @@ import java.util.Objects;
  * Thread-safe; blocks.
  */
 public final class StoreCompactor {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreCompactor.class);
     private static final KeyRange BEFORE_OURS = new KeyRange(Bytes.EMPTY, ConfigStoreKeys.HEADGATE.from());
     private static final KeyRange AFTER_OURS =
             new KeyRange(Objects.requireNonNull(ConfigStoreKeys.HEADGATE.to()), null);
@@ -21,10 +25,22 @@ public final class StoreCompactor {
         this.store = store;
     }
 
-    /** Gives back what was superseded at a revision of the store or before, if there are no keys but Headgate's. */
+    /**
+     * Discards the history before {@code revision}, if the store has no keys but Headgate's. With authentication that
+     * needs the root role; without it, this logs a warning. Callers compact rarely, which bounds those warnings.
+     */
     public void giveBack(long revision) {
-        if (store.range(BEFORE_OURS, 1).isEmpty() && store.range(AFTER_OURS, 1).isEmpty()) {
-            store.compact(revision);
+        try {
+            if (store.range(BEFORE_OURS, 1).isEmpty()
+                    && store.range(AFTER_OURS, 1).isEmpty()) {
+                store.compact(revision);
+            }
+        } catch (Unavailable failed) {
+            if (failed.reason() != Unavailable.Reason.DENIED) {
+                throw failed;
+            }
+            LOG.warn("The store's history was not compacted, because that needs the root role. Make sure that its"
+                    + " members have auto-compaction-retention set.");
         }
     }
 }

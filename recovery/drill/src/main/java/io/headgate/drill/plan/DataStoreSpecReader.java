@@ -6,6 +6,7 @@ import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.failover.CommandHost;
 import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.PatroniAccess;
@@ -198,11 +199,19 @@ record DataStoreSpecReader(Path folder) {
         Path cert = section.read("cert", this::path);
         Path key = section.read("key", this::path);
         boolean isTls = ca != null || cert != null;
+        String user = section.read("user", PlanValues::any);
+        Path password = section.read("password", this::path);
+        if (section.has("user") != section.has("password")) {
+            section.conflict(section.has("user") ? "user" : "password", "a login needs both user and password");
+        }
         return endpoints == null
                 ? null
                 : PlanValues.made(
                         at,
-                        () -> new DataStoreSpec.Headgate(endpoints, isTls ? new EtcdClientTls(ca, cert, key) : null));
+                        () -> new DataStoreSpec.Headgate(
+                                endpoints,
+                                isTls ? new EtcdClientTls(ca, cert, key) : null,
+                                user == null || password == null ? null : new EtcdLogin(user, password)));
     }
 
     private static @Nullable URI url(YamlValue value) {

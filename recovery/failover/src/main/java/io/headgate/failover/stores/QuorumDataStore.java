@@ -3,6 +3,7 @@ package io.headgate.failover.stores;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.headgate.etcd.EtcdAccessDenied;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.MemberListRequest;
@@ -111,7 +112,7 @@ final class QuorumDataStore implements DataStore {
 
     private EtcdConnection connect(URI endpoint) {
         try {
-            return EtcdConnection.to(endpoint.getHost(), endpoint.getPort(), spec.tls());
+            return EtcdConnection.to(endpoint.getHost(), endpoint.getPort(), spec.tls(), spec.login());
         } catch (IOException e) {
             throw new DataStoreException(Kind.SETUP, name + ": " + e.getMessage(), e);
         }
@@ -120,9 +121,16 @@ final class QuorumDataStore implements DataStore {
     private <Q, R> R ask(URI endpoint, MethodDescriptor<Q, R> method, Q question) {
         try (EtcdConnection connection = connect(endpoint)) {
             return connection.call(method, question, ANSWER);
+        } catch (EtcdAccessDenied e) {
+            throw denied(endpoint, e);
         } catch (StatusRuntimeException e) {
             throw new DataStoreException(Kind.UNREACHABLE, endpoint + ": " + reason(e.getStatus()), e);
         }
+    }
+
+    private static DataStoreException denied(URI endpoint, EtcdAccessDenied denial) {
+        return new DataStoreException(
+                Kind.SETUP, endpoint + ": " + denial.getStatus().getDescription(), denial);
     }
 
     /** Formats a gRPC status on one line; its own {@code toString} includes the cause's stack trace. */
@@ -379,6 +387,8 @@ final class QuorumDataStore implements DataStore {
                 bytes += piece.size();
                 progress.accept(new CopyProgress(bytes, estimate.bytes()));
             }
+        } catch (EtcdAccessDenied e) {
+            throw denied(member.endpoint(), e);
         } catch (StatusRuntimeException e) {
             throw new DataStoreException(Kind.UNREACHABLE, member.endpoint() + ": " + reason(e.getStatus()), e);
         } catch (IOException e) {

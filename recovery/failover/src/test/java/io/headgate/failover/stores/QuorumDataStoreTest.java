@@ -47,7 +47,7 @@ class QuorumDataStoreTest {
         var endpoints = new LinkedHashMap<String, List<URI>>();
         endpoints.put("east", List.of(cluster.endpoint(1)));
         endpoints.put("west", List.of(cluster.endpoint(2)));
-        return (QuorumDataStore) DataStores.open("state", new DataStoreSpec.Headgate(endpoints, null), own);
+        return (QuorumDataStore) DataStores.open("state", new DataStoreSpec.Headgate(endpoints, null, null), own);
     }
 
     @Test
@@ -105,7 +105,7 @@ class QuorumDataStoreTest {
                     "east",
                     List.of(URI.create("http://127.0.0.1:" + server.address().getPort())));
             endpoints.put("west", List.of(URI.create("http://127.0.0.1:" + portOfOneThatHasEnded(anywhere))));
-            DataStore store = DataStores.open("state", new DataStoreSpec.Headgate(endpoints, null), own);
+            DataStore store = DataStores.open("state", new DataStoreSpec.Headgate(endpoints, null, null), own);
             assertThat(store.standing("east").role()).isEqualTo(Role.PRIMARY);
             assertThat(store.standing("west").role()).isEqualTo(Role.UNREACHABLE);
             assertThat(store.findings("east", "west"))

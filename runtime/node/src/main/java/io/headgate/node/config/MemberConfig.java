@@ -1,5 +1,6 @@
 package io.headgate.node.config;
 
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.MemberSettings;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster all members that the cluster began with; null: this one alone, or {@code join}
  * @param join where a member of a cluster that is there serves clients, if this one was added
  * @param files of TLS, for clients and members alike
+ * @param login for {@code join} and for the node's requests to this member; null for none
  * @param data where it keeps the store; null: below the node's folder
  * @param quotaBytes what the store may take; 0: what the heap has room for
  * @param retention which history is forgotten without being asked
@@ -42,6 +44,7 @@ public record MemberConfig(
         @Nullable Map<String, URI> cluster,
         @Nullable URI join,
         TlsFiles files,
+        @Nullable EtcdLogin login,
         @Nullable Path data,
         long quotaBytes,
         HistoryRetention retention,
@@ -54,7 +57,8 @@ public record MemberConfig(
         boolean isTls = isTls(client);
         return new StoreConnectionSettings(
                 List.of(new StoreEndpoint(client.getHost().replaceAll("[\\[\\]]", ""), client.getPort(), isTls)),
-                isTls ? files.asClient() : null);
+                isTls ? files.asClient() : null,
+                login);
     }
 
     /**
@@ -76,6 +80,7 @@ public record MemberConfig(
                 isTls(client) ? files.forClients() : null,
                 isTls(peer) ? files : null,
                 files.asClient(),
+                login,
                 ReplicaSettings.DEFAULT.keeping(quotaBytes, retention),
                 progressInterval,
                 limits);

@@ -23,6 +23,7 @@ import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.fleet.NodeIdentity;
@@ -42,6 +43,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +89,9 @@ public record NodeFile(
 
     private static final String STORE = "store";
     private static final String MEMBER = "member";
+
+    private static final TextRule USER_NAME =
+            new TextRule(Pattern.compile("[^:\\p{Cntrl}]+"), 256, "a user name without a colon");
 
     /** Top-level keys that are the node's own business wherever its configuration comes from. */
     private static final Set<String> OWN = Set.of("admin", "sql", "access-log");
@@ -319,17 +325,52 @@ public record NodeFile(
 
         /** @param member of this node, which is asked if nothing else is said */
         private @Nullable StoreConnectionSettings store(YamlSection section, @Nullable MemberConfig member) {
+            EtcdLogin login = login(section);
             if (member != null && !section.has("endpoints")) {
-                return member.access();
+                return login == null ? member.access() : member.access().withLogin(login);
             }
             List<StoreEndpoint> endpoints = section.require("endpoints", Reader::endpoints);
             TlsFiles files = files(section);
             if (endpoints == null || endpoints.isEmpty() || files == null) {
                 return null;
             }
-            var access = new StoreConnectionSettings(endpoints, files.asClient());
+            var access = new StoreConnectionSettings(endpoints, files.asClient(), login);
             warnOfPlainText(section, access);
             return access;
+        }
+
+        /** Reads {@code user} and {@code password-file}; null if they are absent or invalid. */
+        private @Nullable EtcdLogin login(YamlSection section) {
+            String user = section.read("user", value -> value.text(USER_NAME));
+            Path passwordFile = section.read("password-file", this::passwordFile);
+            if (section.has("user") != section.has("password-file")) {
+                boolean hasUser = section.has("user");
+                section.conflict(
+                        hasUser ? "user" : "password-file",
+                        "requires " + (hasUser ? "password-file" : "user") + ". Set both, or neither.");
+            }
+            if (user == null || passwordFile == null) {
+                return null;
+            }
+            var login = new EtcdLogin(user, passwordFile);
+            try {
+                login.checkFile();
+            } catch (IOException e) {
+                // Only a warning: a node serves without the store, and reads the file again at each login.
+                section.warn("password-file", String.valueOf(e.getMessage()));
+            }
+            return login;
+        }
+
+        private @Nullable Path passwordFile(YamlValue value) {
+            String name = value.text(TextRule.FILE);
+            if (name == null) {
+                return null;
+            }
+            Path file = files.folder().resolve(name).normalize();
+            return Files.isReadable(file)
+                    ? file
+                    : value.error(Kind.FILE, "cannot read " + file + ". Check that the file exists and is readable.");
         }
 
         /** It may be a network that nobody else is in. */
@@ -342,7 +383,9 @@ public record NodeFile(
                         .ifPresent(endpoint -> endpoints.warning(
                                 Kind.VALUE,
                                 "the connection to " + endpoint
-                                        + " is not encrypted, which exposes the configuration and the nodes' secret."
+                                        + " is not encrypted, which exposes "
+                                        + (access.login() == null ? "" : "the password, ")
+                                        + "the configuration and the nodes' secret."
                                         + " Use https:// or set ca."));
             }
         }
@@ -378,6 +421,7 @@ public record NodeFile(
 
         private @Nullable MemberConfig member(YamlSection section) {
             TlsFiles files = files(section);
+            EtcdLogin login = login(section);
             URI client = section.require("client", value -> url(value, files));
             URI peer = section.require("peer", value -> url(value, files));
             URI advertisedClient = section.read("advertise-client", Reader::url);
@@ -410,6 +454,7 @@ public record NodeFile(
                             cluster,
                             join,
                             files,
+                            login,
                             data,
                             quotaBytes == null ? 0 : quotaBytes,
                             retention == null ? new HistoryRetention.All() : retention,
@@ -539,6 +584,11 @@ public record NodeFile(
         }
         if (member != null) {
             addKey(keys, member.files().certificate(), member.files().key());
+        }
+        for (EtcdLogin login : Arrays.asList(store.login(), member == null ? null : member.login())) {
+            if (login != null) {
+                keys.add(login.passwordFile());
+            }
         }
         if (sealingKeys != null) {
             keys.add(sealingKeys.file());
