@@ -42,8 +42,8 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * The options and connection logic shared by commands that talk to a store: endpoints, TLS, login, timeout and output
- * format. It tries the endpoints in turn and then stays with the first that responds, because a missing response does not mean
- * that a request had no effect.
+ * format. It tries the endpoints in turn and then stays with the first that responds, because a missing response does
+ * not mean that a request had no effect.
  */
 public final class StoreClientOptions {
     /** How long an endpoint may take to say how it is before the next is tried. */

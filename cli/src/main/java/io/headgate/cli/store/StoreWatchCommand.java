@@ -82,7 +82,7 @@ final class StoreWatchCommand implements Callable<Integer> {
         });
     }
 
-    /** Reads the range, which logs in if the token is missing or stale, and fails with the permission that is missing. */
+    /** Reads the range, which renews a stale token or reports the missing permission. */
     private static void requireReadAccess(Session session, KeyRangeOptions.Range range) {
         session.call(
                 EtcdMethods.RANGE,

@@ -173,8 +173,8 @@ public final class ConfigSync implements AutoCloseable {
     }
 
     /**
-     * Records which nodes have joined and left. This node does not need the registry itself, so it continues if its role
-     * does not allow that.
+     * Records which nodes have joined and left. This node does not need the registry itself, so it continues if its
+     * role does not allow that.
      */
     public void keepRoster(List<NodeReport> nodes, Instant now) {
         try {

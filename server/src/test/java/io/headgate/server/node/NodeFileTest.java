@@ -51,17 +51,19 @@ class NodeFileTest {
     void aNodeLogsInToItsOwnMemberAndNeverServesThePasswordFile() throws IOException {
         Path password = Files.writeString(folder.resolve("password"), "secret");
         String text = """
-                node: { name: a }
-                member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", user: a, password-file: password }
-                store: %s
-                """;
+            node: { name: a }
+            member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", user: a, password-file: password }
+            store: %s
+            """;
 
         NodeFile inherited = ((NodeFile.Result.Valid) read(text.formatted("{}")).orElseThrow()).node();
-        NodeFile own = ((NodeFile.Result.Valid) read(text.formatted("{ user: b, password-file: password }")).orElseThrow()).node();
+        NodeFile own = ((NodeFile.Result.Valid) read(text.formatted("{ user: b, password-file: password }"))
+                        .orElseThrow())
+                .node();
 
         assertThat(inherited.store().login()).isEqualTo(new EtcdLogin("a", password));
         assertThat(own.store().login()).isEqualTo(new EtcdLogin("b", password));
-        assertThat(own.exposure().keys()).contains(password);
+        assertThat(own.exposure().secrets()).contains(password);
     }
 
     @Test

@@ -37,12 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system-store")
 @Tag("exhaustive")
 class StoreLoginTest {
-    private static final String CONFIGURATION = """
-        sites: { east: {}, west: {} }
-        listeners: { web: { bind: "127.0.0.1:1" } }
-        hosts: { "*": { routes: [{ respond: { status: 200, body: "%s" } }] } }
-        """;
-
     @TempDir
     Path directory;
 
@@ -290,7 +284,11 @@ class StoreLoginTest {
     }
 
     private Path configuration(String body) throws IOException {
-        return Files.writeString(directory.resolve("front.yaml"), CONFIGURATION.formatted(body));
+        return Files.writeString(directory.resolve("front.yaml"), """
+            sites: { east: {}, west: {} }
+            listeners: { web: { bind: "127.0.0.1:1" } }
+            hosts: { "*": { routes: [{ respond: { status: 200, body: "%s" } }] } }
+            """.formatted(body));
     }
 
     private Path passwordFile(String user) {

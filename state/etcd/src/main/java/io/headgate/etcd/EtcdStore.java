@@ -74,9 +74,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Authentication</h2>
  *
- * <p>The client logs in with an {@link EtcdLogin}, or else is the user that its certificate's common name names. Besides
- * its own keys, that user needs access to the reserved prefix: read access to read and watch, and write access to commit
- * and to hold leases. A failed login or a missing permission is an {@link Unavailable} with the reason {@code DENIED}.
+ * <p>The user is that of the {@link EtcdLogin}, or else the common name of the client certificate. Besides its own
+ * keys, it needs read access to the reserved prefix to begin a transaction or a watch, and write access to commit and
+ * to hold leases. A failed login or a missing permission is an {@link Unavailable} with the reason {@code DENIED}.
  *
  * <h2>jetcd</h2>
  *

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 
 /** Describes the permissions that a request needs, because "permission denied" from the server names no key. */
@@ -79,7 +80,7 @@ final class RequiredAccess {
         if (end.equals(KvRequests.LEAST_KEY)) {
             return "all keys from " + quoted(key);
         }
-        return KvRequests.bytes(end).equals(KeyRange.prefix(from).to())
+        return Objects.equals(KeyRange.prefix(from).to(), KvRequests.bytes(end))
                 ? "the prefix " + quoted(key)
                 : "the keys from " + quoted(key) + " to " + quoted(end);
     }

@@ -86,7 +86,7 @@ public final class CallStore {
         return cause(failure) instanceof Unavailable unavailable
                 && switch (unavailable.reason()) {
                     case NO_LEADER, LEADER_CHANGED, TIMEOUT, OVERLOADED -> true;
-                    case STOPPED, LEARNER, DISK, FORMAT -> false;
+                    case STOPPED, LEARNER, DISK, FORMAT, DENIED -> false;
                 };
     }
 
