@@ -91,8 +91,10 @@ class NodeFileTest {
                 "store: {}, member: { max-request-bytes: 10485761 } | max-request-bytes: 10485761 (expected:"
                         + " 1..10485760",
                 "store: {}, member: { max-txn-ops: 0 } | max-txn-ops: 0 (expected: 1..16384",
-                "node: { name: a }, store: { endpoints: ['a:1'], user: a } | store.user: requires password-file. Set both",
-                "node: { name: a }, store: { endpoints: ['a:1'], user: a, password-file: none } | none. Check that the file exists",
+                "node: { name: a }, store: { endpoints: ['a:1'], user: a } | store.user: requires password-file. Set"
+                        + " both",
+                "node: { name: a }, store: { endpoints: ['a:1'], user: a, password-file: none } | none. Check that the"
+                        + " file exists",
                 "store: {}, member: { password-file: node.yaml } | member.password-file: requires user. Set both",
                 "node: { nam: a }, store: { endpoints: ['a:1'] } | node.nam: unknown key, did you mean name?",
                 "node: { name: a }, store: { endpoints: ['a:1'] }, pools: {} | pools: unknown key (expected: node,"

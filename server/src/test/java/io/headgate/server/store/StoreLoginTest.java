@@ -210,12 +210,13 @@ class StoreLoginTest {
                 "diff " + configuration("a"),
                 "why site east",
                 "nodes",
+                "drill status",
                 "wait",
                 "store status",
                 "store member list")) {
             ok("read-only", command);
         }
-        ok("node", "secret status");
+        ok("node", "store get /headgate/secret/ --prefix");
         ok("root", "store backup " + directory.resolve("backup"));
         var ledger = new FailoverLedger(connect("guard"), "orders");
         ledger.keepGuarded("east");
