@@ -72,6 +72,9 @@ public final class EntryStream {
     public static void load(ByteBuffer part, PageEditor editor) {
         while (part.hasRemaining()) {
             int tree = part.get();
+            if (tree < 0 || tree >= PageFile.TREES) {
+                throw new IllegalArgumentException("tree: " + tree + " (expected: 0.." + (PageFile.TREES - 1) + ")");
+            }
             byte[] key = bytes(part);
             long tag = Varints.get(part);
             editor.put(tree, TreeEntry.of(key, bytes(part), tag >>> 1, (tag & 1) != 0));

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class NodePacking {
     /** A larger node has a single entry, or two children. */
-    private static final int MAX_NODE_BYTES = 8 * PageExtent.PAGE_BYTES;
+    static final int MAX_NODE_BYTES = 8 * PageExtent.PAGE_BYTES;
 
     private static final int WASTE_DIVISOR = 8;
 
@@ -34,8 +34,8 @@ final class NodePacking {
             uncompressed += PageNode.cellBytes(cell, /* prefix= */ 0);
             long grown = uncompressed - (long) (end - start) * PageNode.commonPrefix(first, cell.key());
             long capacity = (long) PageExtent.pagesFor(bytes) * PageExtent.PAGE_BYTES;
-            boolean isFull = bytes >= capacity - capacity / WASTE_DIVISOR || grown > MAX_NODE_BYTES;
-            if (end - start >= minCells && grown > capacity && isFull) {
+            boolean isFull = bytes >= capacity - capacity / WASTE_DIVISOR && grown > capacity;
+            if (end - start >= minCells && (isFull || grown > MAX_NODE_BYTES)) {
                 return end;
             }
             bytes = grown;
@@ -43,14 +43,43 @@ final class NodePacking {
         return cells.size();
     }
 
-    /** Gives the last two nodes equally many cells, which leaves room for insertions in both. */
-    static void balanceLast(List<Integer> ends, int level) {
+    /**
+     * Joins the last two nodes if that saves a page. Otherwise makes their sizes as similar as is possible without
+     * another page, which leaves room for insertions in both.
+     */
+    static void balanceLast(List<TreeEntry> cells, List<Integer> ends, int level) {
         int nodes = ends.size();
         if (nodes < 2) {
             return;
         }
         int start = nodes == 2 ? 0 : ends.get(nodes - 3);
-        int middle = Math.max(start + (level == 0 ? 1 : 2), (start + ends.getLast() + 1) / 2);
-        ends.set(nodes - 2, Math.min(middle, ends.get(nodes - 2)));
+        List<TreeEntry> both = cells.subList(start, ends.getLast());
+        int boundary = ends.get(nodes - 2) - start;
+        int splitPages = pages(both, boundary);
+        int joinedBytes = PageNode.length(both);
+        if (joinedBytes <= MAX_NODE_BYTES && PageExtent.pagesFor(joinedBytes) < splitPages) {
+            ends.remove(/* index */ nodes - 2);
+            return;
+        }
+        int prefix = PageNode.commonPrefix(both.getFirst().key(), both.getLast().key());
+        long excess = 0;
+        for (int i = 0; i < both.size(); i++) {
+            long bytes = PageNode.cellBytes(both.get(i), prefix);
+            excess += i < boundary ? bytes : -bytes;
+        }
+        int middle = boundary;
+        while (middle > (level == 0 ? 1 : 2) && excess > PageNode.cellBytes(both.get(middle - 1), prefix)) {
+            excess -= 2L * PageNode.cellBytes(both.get(--middle), prefix);
+        }
+        while (pages(both, middle) > splitPages) {
+            middle++;
+        }
+        ends.set(nodes - 2, start + middle);
+    }
+
+    /** Returns the pages of two nodes that divide these cells at an index. */
+    private static int pages(List<TreeEntry> cells, int boundary) {
+        return PageExtent.pagesFor(PageNode.length(cells.subList(0, boundary)))
+                + PageExtent.pagesFor(PageNode.length(cells.subList(boundary, cells.size())));
     }
 }

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * or misses the cache. Confined to one thread at a time.
  */
 public final class PageEditor extends PageReader implements AutoCloseable {
+    private boolean isClosed;
+
     PageEditor(TreeGeneration generation, WriteBuffer buffer, PageAccess access) {
         super(generation.retain(), buffer, access);
     }
@@ -64,6 +66,9 @@ public final class PageEditor extends PageReader implements AutoCloseable {
 
     @Override
     public void close() {
-        generation.release();
+        if (!isClosed) {
+            isClosed = true;
+            generation.release();
+        }
     }
 }

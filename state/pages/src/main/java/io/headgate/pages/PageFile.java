@@ -53,6 +53,9 @@ public final class PageFile implements AutoCloseable {
     private boolean isCommitting;
     private boolean isClosed;
 
+    /** Set by a failed sync. The kernel may have dropped the writes, so a later sync would prove nothing. */
+    private boolean hasSyncFailed;
+
     private PageFile(DiskFile file, PageSettings settings) {
         this.file = file;
         this.settings = settings;
@@ -77,7 +80,7 @@ public final class PageFile implements AutoCloseable {
 
     /**
      * Opens the last commit, without changing the file. Reads only the root blocks and the manifest. Call {@link
-     * #confirm} before the first merge.
+     * #confirm} before the first merge or trim.
      *
      * @param file from {@link io.headgate.disk.Disk#openConcurrent}
      * @return empty if the file has no intact root block
@@ -91,7 +94,7 @@ public final class PageFile implements AutoCloseable {
         var opened = new PageFile(file, settings);
         CommitManifest manifest = CommitManifest.read(opened.storage, root);
         opened.root = root;
-        opened.recoverable.add(opened.storage.register(manifest.roots, manifest.allPages));
+        opened.recoverable.add(opened.storage.registerCommit(manifest.pages, manifest.allPages));
         var snapshot = new PageSnapshot(opened.storage.first(manifest.roots, manifest.pages), WriteBuffer.EMPTY);
         return Optional.of(new Opened(opened, snapshot, ByteBuffer.wrap(manifest.metadata)));
     }
@@ -101,10 +104,10 @@ public final class PageFile implements AutoCloseable {
      * kernel's cache, and the previous commit, whose pages look free, could return with a power failure.
      */
     public void confirm(Consumer<CommitResult> completion) {
-        if (root == null) {
-            throw new IllegalStateException("the file has no commit");
+        if (root == null || isCommitting) {
+            throw new IllegalStateException("the file has no commit, or one is in progress");
         }
-        writeRoots(root, /* copy= */ 0, completion);
+        writeRoots(root, /* copy= */ 0, begin(completion));
     }
 
     /**
@@ -117,19 +120,24 @@ public final class PageFile implements AutoCloseable {
         if (isCommitting || merged.bufferedBytes() > 0 || !storage.equals(merged.generation.storage())) {
             throw new IllegalStateException("a commit needs a merged snapshot of this file, and no other commit");
         }
-        isCommitting = true;
         long sequence = root == null ? 1 : root.sequence() + 1;
-        Consumer<CommitResult> end = result -> {
+        Consumer<CommitResult> end = begin(completion);
+        worker.offload(
+                () -> prepare(merged.generation, metadata, sequence),
+                prepared -> prepared.ifPresentOrElse(
+                        manifest -> makeDurable(manifest, end), () -> end.accept(CommitResult.DISK_FULL)));
+    }
+
+    /** Marks a commit as in progress, and returns the callback that ends it. */
+    private Consumer<CommitResult> begin(Consumer<CommitResult> completion) {
+        isCommitting = true;
+        return result -> {
             isCommitting = false;
             if (isClosed) {
                 releaseCommits(recoverable);
             }
             completion.accept(result);
         };
-        worker.offload(
-                () -> prepare(merged.generation, metadata, sequence),
-                prepared -> prepared.ifPresentOrElse(
-                        manifest -> makeDurable(manifest, end), () -> end.accept(CommitResult.DISK_FULL)));
     }
 
     private Optional<Prepared> prepare(TreeGeneration generation, byte[] metadata, long sequence) {
@@ -138,7 +146,7 @@ public final class PageFile implements AutoCloseable {
             return storage.write(pages, writer -> {
                 var block = new RootBlock(sequence, CommitManifest.write(generation, metadata, writer));
                 writer.flush();
-                return Optional.of(new Prepared(block, storage.register(new @Nullable ChildPointer[TREES], pages)));
+                return Optional.of(new Prepared(block, storage.registerCommit(generation.pages(), pages)));
             });
         } catch (DiskException _) {
             return Optional.empty();
@@ -178,10 +186,11 @@ public final class PageFile implements AutoCloseable {
 
     private void syncThen(Consumer<CommitResult> failure, Runnable next) {
         file.sync(outcome -> {
-            if (outcome == SyncOutcome.DURABLE) {
-                next.run();
-            } else {
+            hasSyncFailed |= outcome != SyncOutcome.DURABLE;
+            if (hasSyncFailed) {
                 failure.accept(CommitResult.SYNC_FAILED);
+            } else {
+                next.run();
             }
         });
     }
@@ -200,7 +209,10 @@ public final class PageFile implements AutoCloseable {
         storage.trim(current.generation);
     }
 
-    /** Returns whether merges would shrink the file even without changes, as of the last trim. Thread-safe. */
+    /**
+     * Returns whether rounds of merge, commit and trim would shrink the file even without changes. Such rounds make it
+     * false eventually; closing an old snapshot can make it true. Thread-safe, and takes constant time.
+     */
     public boolean canShrink() {
         return storage.canShrink();
     }

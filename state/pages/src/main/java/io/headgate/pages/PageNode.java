@@ -40,11 +40,7 @@ final class PageNode implements TreeNode {
     static PageNode of(int level, List<TreeEntry> cells) {
         byte[] first = cells.getFirst().key();
         int prefix = commonPrefix(first, cells.getLast().key());
-        int length = HEADER_BYTES + prefix;
-        for (TreeEntry cell : cells) {
-            length += cellBytes(cell, prefix);
-        }
-        ByteBuffer into = ByteBuffer.allocate(length)
+        ByteBuffer into = ByteBuffer.allocate(length(cells))
                 .put((byte) level)
                 .putInt(cells.size())
                 .putInt(prefix)
@@ -60,6 +56,16 @@ final class PageNode implements TreeNode {
             into.put(cell.data(), cell.from(), cell.to() - cell.from());
         }
         return new PageNode(into.array());
+    }
+
+    /** Returns the size of the node that holds these cells. */
+    static int length(List<TreeEntry> cells) {
+        int prefix = commonPrefix(cells.getFirst().key(), cells.getLast().key());
+        int length = HEADER_BYTES + prefix;
+        for (TreeEntry cell : cells) {
+            length += cellBytes(cell, prefix);
+        }
+        return length;
     }
 
     /** Returns the size of a cell and its slot in a node with a prefix of this length. */

@@ -23,6 +23,7 @@ final class PageStorage {
     private final TreeNode.Loader blockingLoader = this::loadBlocking;
     private final TreeNode.Loader cachedLoader = this::loadCached;
     private final ReentrantLock writeLock = new ReentrantLock();
+    private final ShrinkPolicy shrinking = new ShrinkPolicy();
 
     /** All generations that have a reference. A page is free if none of them uses it. */
     private final List<TreeGeneration> generations = new CopyOnWriteArrayList<>();
@@ -34,13 +35,12 @@ final class PageStorage {
     private volatile long fileBytes;
     private volatile long usedBytes;
     private volatile long spillAtBytes;
+
+    /** Written under this object's monitor, read by any thread. */
     private volatile boolean canShrink;
 
     /** The first damage that a read has found. */
     private volatile @Nullable String damage;
-
-    /** The pages that the last merge wrote for its changes. Guarded by {@code writeLock}. */
-    private int recentPages;
 
     PageStorage(DiskFile file, PageSettings settings) {
         this.file = file;
@@ -136,11 +136,19 @@ final class PageStorage {
     /** Returns the generation that a file starts with, with one reference. */
     TreeGeneration first(@Nullable ChildPointer[] roots, BitSet pages) {
         usedBytes = (long) pages.cardinality() * PageExtent.PAGE_BYTES;
-        canShrink = isOversized(pages);
-        return register(roots, pages);
+        shrinking.treesAre(pages);
+        TreeGeneration first = register(roots, pages);
+        updateCanShrink();
+        return first;
     }
 
-    TreeGeneration register(@Nullable ChildPointer[] roots, BitSet pages) {
+    /** Returns a generation that only retains the pages of a commit, with one reference. */
+    TreeGeneration registerCommit(BitSet trees, BitSet withManifest) {
+        shrinking.committed(trees, withManifest);
+        return register(new @Nullable ChildPointer[PageFile.TREES], withManifest);
+    }
+
+    private TreeGeneration register(@Nullable ChildPointer[] roots, BitSet pages) {
         var generation = new TreeGeneration(this, roots, pages);
         generations.add(generation);
         return generation;
@@ -151,6 +159,8 @@ final class PageStorage {
         generations.remove(generation);
         if (generations.isEmpty()) {
             file.release();
+        } else {
+            updateCanShrink();
         }
     }
 
@@ -166,8 +176,9 @@ final class PageStorage {
     TreeGeneration merge(TreeGeneration base, WriteBuffer buffer) {
         writeLock.lock();
         try {
-            recentPages = buffer.heapBytes() == 0 ? 0 : recentPages;
-            int pageLimit = ShrinkPolicy.pageLimit(base.pages(), reservedPages(), recentPages);
+            boolean hasChanges = buffer.heapBytes() > 0;
+            BitSet reserved = reservedPages();
+            int pageLimit = shrinking.pageLimit(base.pages(), reserved, hasChanges);
             var pages = (BitSet) base.pages().clone();
             TreeGeneration merged = write(pages, writer -> {
                 var roots = new @Nullable ChildPointer[PageFile.TREES];
@@ -176,10 +187,11 @@ final class PageStorage {
                             .into(base.root(tree));
                 }
                 writer.flush();
-                int moved = base.pages()
-                        .get(Math.min(pageLimit, base.pages().length()), Integer.MAX_VALUE)
-                        .cardinality();
-                recentPages = buffer.heapBytes() == 0 ? 0 : Math.max(0, writer.writtenPages() - moved);
+                if (hasChanges) {
+                    shrinking.mergedChanges(base.pages(), pages, pageLimit, writer.writtenPages());
+                } else {
+                    shrinking.mergedNothing(base.pages(), pages, pageLimit, reserved);
+                }
                 return register(roots, pages);
             });
             usedBytes = (long) pages.cardinality() * PageExtent.PAGE_BYTES;
@@ -223,19 +235,20 @@ final class PageStorage {
         try {
             BitSet reserved = reservedPages();
             cache.retainAll(reserved);
-            long keptPages = Math.max(reserved.length(), reserved.cardinality() + 3L * recentPages);
+            long keptPages = shrinking.keptPages(reserved);
             if (file.size() > keptPages * PageExtent.PAGE_BYTES) {
                 file.truncate(keptPages * PageExtent.PAGE_BYTES);
             }
             fileBytes = file.size();
-            canShrink = isOversized(current.pages());
+            usedBytes = (long) current.pages().cardinality() * PageExtent.PAGE_BYTES;
+            shrinking.treesAre(current.pages());
+            updateCanShrink();
         } finally {
             writeLock.unlock();
         }
     }
 
-    private boolean isOversized(BitSet used) {
-        int pages = used.cardinality();
-        return PageExtent.pagesFor(fileBytes) > pages + ShrinkPolicy.slackPages(pages, /* recentPages= */ 0);
+    private synchronized void updateCanShrink() {
+        canShrink = shrinking.canShrink(PageExtent.pagesFor(fileBytes), reservedPages());
     }
 }

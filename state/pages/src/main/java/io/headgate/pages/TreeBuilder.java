@@ -64,11 +64,16 @@ final class TreeBuilder {
     boolean addSubtree(int level, TreeEntry pointer) {
         for (int below = 0; below <= level; below++) {
             Level pending = level(below);
-            if (!pending.cells.isEmpty() && pending.bytes < MIN_NODE_BYTES) {
+            if (pending.cells.isEmpty()) {
+                continue;
+            }
+            // A node above the size limit would not take the cells in, so rewriting it gains nothing.
+            if (PageNode.length(pending.cells) < MIN_NODE_BYTES
+                    && ChildPointer.of(pointer).extent().length() <= NodePacking.MAX_NODE_BYTES) {
                 return false;
             }
             List<Integer> ends = NodePacking.ends(pending.cells, below);
-            NodePacking.balanceLast(ends, below);
+            NodePacking.balanceLast(pending.cells, ends, below);
             write(below, ends);
         }
         add(level + 1, pointer);

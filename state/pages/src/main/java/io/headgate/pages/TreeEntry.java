@@ -43,7 +43,7 @@ public final class TreeEntry {
     /**
      * Returns an entry.
      *
-     * @param stamp 0 or more, and not below the stamp of the entry that this one replaces
+     * @param stamp 0 or more, and not below the stamp of any earlier entry of this key, even a deleted one
      */
     public static TreeEntry of(byte[] key, byte[] value, long stamp, boolean isCounted) {
         if (stamp < 0 || stamp == DELETED) {

@@ -17,7 +17,8 @@ final class TreeGeneration {
     TreeGeneration(PageStorage storage, @Nullable ChildPointer[] roots, BitSet pages) {
         this.storage = storage;
         this.roots = roots;
-        this.pages = pages;
+        // Cloning trims a set's array. It happens here, so that later clones only read the shared set.
+        this.pages = (BitSet) pages.clone();
     }
 
     PageStorage storage() {
