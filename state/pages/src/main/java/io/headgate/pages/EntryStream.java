@@ -9,7 +9,7 @@ import java.util.List;
  * densely packed. Used by one thread at a time, while the snapshot is open.
  *
  * <pre>
- * for each entry: tree 1 · length of the key (varint) · key · 2 × stamp + counted (varint) · length (varint) · value
+ * each entry: tree 1 · key length (varint) · key · 2 × stamp + counted (varint) · length (varint) · value
  * </pre>
  */
 public final class EntryStream {
