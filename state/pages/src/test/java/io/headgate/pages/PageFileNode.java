@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PageFileNode implements Node<Long>, DiskWorker {
     private static final String NAME = "pages";
+    private static final String RENAMED = "pages-renamed";
     private static final long TASK_NANOS = 500_000;
     private static final long SLOW_READ_NANOS = 30_000_000;
     private static final long RETRY_NANOS = 20_000_000;
@@ -66,12 +67,13 @@ final class PageFileNode implements Node<Long>, DiskWorker {
 
     @Override
     public void start() {
-        if (!environment.disk().exists(NAME)) {
-            environment.disk().create(NAME);
+        if (environment.disk().exists(NAME)) {
+            environment.disk().rename(NAME, RENAMED);
+        } else if (!environment.disk().exists(RENAMED)) {
+            environment.disk().create(RENAMED);
         }
         // A failed sync of a directory is not repeated, so the name is written again.
-        environment.disk().rename(NAME, NAME + ".tmp");
-        environment.disk().rename(NAME + ".tmp", NAME);
+        environment.disk().rename(RENAMED, NAME);
         environment.disk().sync(outcome -> {
             if (outcome != SyncOutcome.DURABLE) {
                 environment.halt("the directory's sync failed");

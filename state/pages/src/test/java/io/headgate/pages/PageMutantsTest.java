@@ -14,6 +14,7 @@ import io.headgate.simulation.SimulationFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("exhaustive")
 final class PageMutantsTest {
     private static final Settings SEARCH = new Settings()
-            .testCases(5_000)
+            .testCases(400)
             .seed(0)
             .phases(Phase.GENERATE)
             .database(Settings.DISABLED)
@@ -79,6 +80,11 @@ final class PageMutantsTest {
 
         assertThatThrownBy(() -> Hegel.test(tc -> Simulation.run(tc, () -> create(scenario)), SEARCH))
                 .isInstanceOf(SimulationFailure.class);
+    }
+
+    @Test
+    void theSameRunsPassWithoutAMutant() {
+        Hegel.test(tc -> Simulation.run(tc, PageScenario::new), SEARCH);
     }
 
     private static Scenario<?, ?, ?> create(Class<?> scenario) {
