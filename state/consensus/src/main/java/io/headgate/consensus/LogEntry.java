@@ -23,7 +23,7 @@ public record LogEntry(long slot, Ballot ballot, EntryKind kind, Payload payload
         return ballot.equals(other) ? this : new LogEntry(slot, other, kind, payload);
     }
 
-    int weightBytes() {
+    public int weightBytes() {
         return OVERHEAD_BYTES + payload.size();
     }
 

@@ -247,6 +247,7 @@ public final class Paxos {
                 acceptor.settle();
             }
             case PaxosInput.Compacted(var through) -> compacted(through);
+            case PaxosInput.Checkpointed(var through) -> acceptor.log.checkpointed(through);
             case PaxosInput.Shelved(var through) -> shelved(through);
             case PaxosInput.SnapshotRead(var to, var part) -> {
                 if (leadership == null || !leadership.snapshotRead(to, part)) {

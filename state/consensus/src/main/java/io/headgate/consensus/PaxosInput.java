@@ -36,6 +36,12 @@ public sealed interface PaxosInput {
     record Compacted(long throughSlot) implements PaxosInput {}
 
     /**
+     * A checkpoint that covers the log up to this slot is durable, but the entries are retained for lagging members. A
+     * start does not read them, so those that are {@linkplain Shelved shelved} stop counting against {@code logBytes}.
+     */
+    record Checkpointed(long throughSlot) implements PaxosInput {}
+
+    /**
      * The shell can read the entries up to this slot, which it was handed, from its disk: their commands are kept here
      * no longer. Messages may hold entries that are {@linkplain Payload#isShelved shelved} from then on. The shell
      * fills them in; or, if it cannot, drops the message and makes a checkpoint.

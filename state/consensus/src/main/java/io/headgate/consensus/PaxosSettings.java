@@ -37,8 +37,8 @@ public record PaxosSettings(
      * What is bounded.
      *
      * @param windowSlots slots proposed and not chosen: what a new leader has to propose again
-     * @param logSlots entries that are not compacted; a start has all of them in memory
-     * @param logBytes their weight
+     * @param logSlots entries that are not compacted
+     * @param logBytes the weight of those after the last checkpoint, which a start reads into memory
      * @param messageBytes entries in one message, where one entry may exceed it: a slow link sends a heartbeat between
      * @param flights messages with entries on their way to one member
      * @param snapshotBytes in one part of a checkpoint

@@ -23,7 +23,10 @@ final class VoteLog {
     /** No entry up to this slot has commands in memory. */
     private long shelvedThrough;
 
-    /** Weight of all entries, shelved or not: a start reads them all. */
+    /** A start reads no entry up to this slot. At most {@link #shelvedThrough}. */
+    private long checkpointedThrough;
+
+    /** The weight of the entries after {@link #checkpointedThrough}, shelved or not: a start reads them all. */
     private long bytes;
 
     VoteLog(long compactedThrough) {
@@ -126,6 +129,15 @@ final class VoteLog {
         shelvedThrough = Math.max(shelvedThrough, through);
     }
 
+    /** Stops counting the shelved entries up to a slot. */
+    void checkpointed(long through) {
+        long end = Math.min(through, shelvedThrough);
+        for (long slot = Math.max(checkpointedThrough, compactedThrough) + 1; slot <= end; slot++) {
+            bytes -= weight(ring[index(slot)]);
+        }
+        checkpointedThrough = Math.max(checkpointedThrough, end);
+    }
+
     /** The first slot whose entry cannot be read, 0 if there is none. */
     long firstFaulty() {
         for (long slot = intactThrough + 1; slot <= last; slot++) {
@@ -163,7 +175,7 @@ final class VoteLog {
         return (int) (slot & (ring.length - 1));
     }
 
-    private static int weight(@Nullable Vote vote) {
-        return vote instanceof LogEntry entry ? entry.weightBytes() : 0;
+    private int weight(@Nullable Vote vote) {
+        return vote instanceof LogEntry entry && entry.slot() > checkpointedThrough ? entry.weightBytes() : 0;
     }
 }

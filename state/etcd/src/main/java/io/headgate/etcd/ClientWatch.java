@@ -22,6 +22,9 @@ final class ClientWatch {
         record Events(List<KvProto.Event> events, long revision, boolean fragment, boolean more) implements Next {}
 
         record Compacted(long revision) implements Next {}
+
+        /** The events are being read from the disk. The watch signals when they are there. */
+        record Loading() implements Next {}
     }
 
     private final long id;
@@ -38,6 +41,11 @@ final class ClientWatch {
     private long through;
 
     private boolean closed;
+
+    /** The start of a revision whose rest is being loaded. */
+    private List<KvProto.Event> events = new ArrayList<>();
+
+    private long bytes;
     private boolean eventsSinceTick;
     private boolean progressDue;
 
@@ -75,10 +83,11 @@ final class ClientWatch {
      * @param lastRevision later events are held back
      */
     Next next(long lastRevision) {
-        List<KvProto.Event> events = new ArrayList<>();
-        long bytes = 0;
         while (true) {
-            switch (watch.poll(EtcdLimits.EVENTS_PER_ANSWER, EtcdLimits.FRAGMENT_BYTES, lastRevision)) {
+            switch (watch.pollCached(EtcdLimits.EVENTS_PER_ANSWER, EtcdLimits.FRAGMENT_BYTES, lastRevision)) {
+                case null -> {
+                    return new Next.Loading();
+                }
                 case Watch.Polled.Compacted(var revision) -> {
                     return new Next.Compacted(revision);
                 }
@@ -92,7 +101,10 @@ final class ClientWatch {
                     if (whole || fragments || bytes >= EtcdLimits.ANSWER_BYTES) {
                         eventsSinceTick |= !events.isEmpty();
                         through = polled.through();
-                        return new Next.Events(events, revision(polled), !whole && fragments, polled.more());
+                        var next = new Next.Events(events, revision(polled), !whole && fragments, polled.more());
+                        events = new ArrayList<>();
+                        bytes = 0;
+                        return next;
                     }
                 }
             }

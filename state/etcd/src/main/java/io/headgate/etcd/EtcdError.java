@@ -2,6 +2,7 @@ package io.headgate.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.headgate.store.Limits;
 import io.headgate.store.Refusal;
 import io.headgate.store.Unavailable;
 
@@ -44,6 +45,9 @@ enum EtcdError {
     PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"),
     DISK(Status.Code.UNAVAILABLE, "headgate: the member's disk failed"),
     OLD_FORMAT(Status.Code.FAILED_PRECONDITION, "headgate: the cluster's format does not have this yet"),
+    RESPONSE_TOO_LARGE(
+            Status.Code.RESOURCE_EXHAUSTED,
+            "headgate: the response is too large; read the range in pages, with a limit"),
     NOT_A_NUMBER(Status.Code.FAILED_PRECONDITION, "headgate: the value is not a decimal number"),
     BAD_TRANSACTION(Status.Code.INVALID_ARGUMENT, "headgate: bad transaction");
 
@@ -83,7 +87,8 @@ enum EtcdError {
             case Refusal.NotANumber _ -> NOT_A_NUMBER;
             case Refusal.Corrupt _ -> CORRUPT;
             case Refusal.NoSpace _ -> NO_SPACE;
-            case Refusal.TooLarge _ -> REQUEST_TOO_LARGE;
+            case Refusal.TooLarge(var what, var _, var _) ->
+                what.equals(Limits.RESPONSE_BYTES) ? RESPONSE_TOO_LARGE : REQUEST_TOO_LARGE;
         };
     }
 

@@ -197,7 +197,11 @@ public final class EtcdServer implements AutoCloseable {
                         new LeaseService(member, headers, loops).definition(),
                         new ClusterService(member, headers).definition(),
                         new MaintenanceService(
-                                        member, headers, settings.isOpenToAnybody(), () -> parts.problems(settings))
+                                        member,
+                                        headers,
+                                        loops,
+                                        settings.isOpenToAnybody(),
+                                        () -> parts.problems(settings))
                                 .definition(),
                         concurrency.lockDefinition(),
                         ServerInterceptors.intercept(concurrency.electionDefinition(), parts.answers),

@@ -124,7 +124,7 @@ public final class EtcdSnapshot {
         BoltBucket keys = bucket("key");
         long newest = keys.last().map(last -> revision(last, last.key())).orElse(1L);
         long revision = Math.max(Math.max(newest, compacted), 1);
-        var builder = new KeyspaceBuilder(revision, compacted, leases(), mostBytes);
+        var builder = new KeyspaceBuilder(new Keyspace(), revision, compacted, leases());
         keys.forEach(entry -> add(entry, builder));
         if (builder.storeBytes() > mostBytes) {
             return new Contents.TooLarge(builder.storeBytes());

@@ -24,13 +24,11 @@ import java.util.concurrent.Executor;
 final class KvService {
     private final Member member;
     private final EtcdResponseHeaders headers;
-    private final LocalReads reads;
     private final EtcdEventLoops loops;
 
     KvService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops) {
         this.member = member;
         this.headers = headers;
-        this.reads = new LocalReads(member);
         this.loops = loops;
     }
 
@@ -55,17 +53,21 @@ final class KvService {
     private CompletableFuture<RangeResponse> range(RangeRequest request) {
         Operation.Range range = KvRequests.range(request);
         if (request.getSerializable()) {
-            return CompletableFuture.completedFuture(range(range));
+            return range(range);
         }
         if (range.range().isPoint()) {
-            return member.readIndex().thenApply(_ -> range(range));
+            return member.readIndex().thenCompose(_ -> range(range));
         }
-        return member.readIndex().thenApplyAsync(_ -> range(range), longReads());
+        return member.readIndex().thenComposeAsync(_ -> range(range), longReads());
     }
 
-    private RangeResponse range(Operation.Range range) {
-        LocalReads.Read read = reads.range(range);
-        return KvResponses.range(headers.at(read.revision()), read.response());
+    private CompletableFuture<RangeResponse> range(Operation.Range range) {
+        return read(range).thenApply(reply -> KvResponses.range(headers.at(reply.revision()), reply.response()));
+    }
+
+    /** Executes an operation that writes nothing on this member's state, without the log. */
+    private CompletableFuture<Reply> read(Operation operation) {
+        return member.keyspace().query(view -> view.read(operation));
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request) {
@@ -82,19 +84,29 @@ final class KvService {
 
     private CompletableFuture<TxnResponse> txn(TxnRequest request) {
         Operation.Txn txn = KvRequests.txn(request);
-        if (!LocalReads.isReadOnly(txn)) {
+        if (!isReadOnly(txn)) {
             return execute(request, txn)
                     .thenApply(reply -> KvResponses.txn(headers.at(reply.revision()), reply.response()));
         }
         if (isSerializable(request)) {
-            return CompletableFuture.completedFuture(txn(txn));
+            return txn(txn);
         }
-        return member.readIndex().thenApplyAsync(_ -> txn(txn), longReads());
+        return member.readIndex().thenComposeAsync(_ -> txn(txn), longReads());
     }
 
-    private TxnResponse txn(Operation.Txn txn) {
-        LocalReads.Read read = reads.txn(txn);
-        return KvResponses.txn(headers.at(read.revision()), read.response());
+    private CompletableFuture<TxnResponse> txn(Operation.Txn txn) {
+        return read(txn).thenApply(reply -> KvResponses.txn(headers.at(reply.revision()), reply.response()));
+    }
+
+    /** Returns whether no branch of an operation can change anything. */
+    private static boolean isReadOnly(Operation operation) {
+        return switch (operation) {
+            case Operation.Range _ -> true;
+            case Operation.Put _, Operation.DeleteRange _ -> false;
+            case Operation.Txn txn ->
+                txn.success().stream().allMatch(KvService::isReadOnly)
+                        && txn.failure().stream().allMatch(KvService::isReadOnly);
+        };
     }
 
     /** Whether every range of it, and there is one at least, is content with what this member knows. */
@@ -110,7 +122,7 @@ final class KvService {
                 : operation.getRequestRange().getSerializable();
     }
 
-    /** What is compacted is gone at once, so that {@code physical} asks for nothing more. */
+    /** Compacted versions are unreadable at once and freed in the background, also with {@code physical}. */
     private CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
         return member.submit(new Command.Compact(request.getRevision())).thenApply(reply -> {
             KvResponses.orThrow(reply.response());

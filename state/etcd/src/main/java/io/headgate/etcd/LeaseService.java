@@ -84,19 +84,20 @@ final class LeaseService {
     }
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
-        return member.timeToLive(request.getID()).thenApply(seconds -> {
-            var answer = LeaseTimeToLiveResponse.newBuilder()
-                    .setHeader(headers.now())
-                    .setID(request.getID())
-                    .setTTL(-1);
-            member.keyspace().lease(request.getID()).filter(_ -> seconds >= 0).ifPresent(lease -> {
-                answer.setTTL(seconds).setGrantedTTL(lease.ttlSeconds());
-                if (request.getKeys()) {
-                    lease.keys().stream().map(KvResponses::bytes).forEach(answer::addKeys);
-                }
-            });
-            return answer.build();
-        });
+        return member.timeToLive(request.getID())
+                .thenCompose(seconds -> member.keyspace().query(view -> {
+                    var answer = LeaseTimeToLiveResponse.newBuilder()
+                            .setHeader(headers.now())
+                            .setID(request.getID())
+                            .setTTL(-1);
+                    view.lease(request.getID()).filter(_ -> seconds >= 0).ifPresent(lease -> {
+                        answer.setTTL(seconds).setGrantedTTL(lease.ttlSeconds());
+                        if (request.getKeys()) {
+                            lease.keys().stream().map(KvResponses::bytes).forEach(answer::addKeys);
+                        }
+                    });
+                    return answer.build();
+                }));
     }
 
     private CompletableFuture<LeaseLeasesResponse> leases() {

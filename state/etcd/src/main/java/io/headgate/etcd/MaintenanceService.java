@@ -36,14 +36,20 @@ final class MaintenanceService {
 
     private final Member member;
     private final EtcdResponseHeaders headers;
+    private final EtcdEventLoops loops;
     private final boolean isOpenToAnybody;
     private final Supplier<Stream<String>> problems;
 
     /** @param problems what is wrong beside what the member knows */
     MaintenanceService(
-            Member member, EtcdResponseHeaders headers, boolean isOpenToAnybody, Supplier<Stream<String>> problems) {
+            Member member,
+            EtcdResponseHeaders headers,
+            EtcdEventLoops loops,
+            boolean isOpenToAnybody,
+            Supplier<Stream<String>> problems) {
         this.member = member;
         this.headers = headers;
+        this.loops = loops;
         this.isOpenToAnybody = isOpenToAnybody;
         this.problems = problems;
     }
@@ -65,17 +71,17 @@ final class MaintenanceService {
                         "Hash",
                         HashRequest.getDefaultInstance(),
                         HashResponse.getDefaultInstance(),
-                        _ -> CompletableFuture.completedFuture(hash()))
+                        _ -> member.keyspace().offload(this::hash))
                 .unary(
                         "HashKV",
                         HashKVRequest.getDefaultInstance(),
                         HashKVResponse.getDefaultInstance(),
-                        request -> CompletableFuture.completedFuture(hashKv(request)))
+                        request -> member.keyspace().offload(() -> hashKv(request)))
                 .method(
                         "Snapshot",
                         SnapshotRequest.getDefaultInstance(),
                         SnapshotResponse.getDefaultInstance(),
-                        new SnapshotHandler(member, headers))
+                        new SnapshotHandler(member, headers, loops))
                 .unary(
                         "MoveLeader",
                         MoveLeaderRequest.getDefaultInstance(),

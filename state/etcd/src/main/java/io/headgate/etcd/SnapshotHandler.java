@@ -10,6 +10,10 @@ import io.headgate.etcd.EtcdProto.SnapshotResponse;
 import io.headgate.store.BackupWriter;
 import io.headgate.store.Member;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +22,19 @@ import org.jspecify.annotations.Nullable;
  * one chunk in memory. The length is unknown in advance, so {@code remaining_bytes} stays 0.
  */
 final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, SnapshotResponse> {
+    /** The pieces that one task of a reader thread provides: 512 KiB. */
+    private static final int PIECES_PER_READ = 16;
+
     private final Member member;
+    private final EtcdEventLoops loops;
     private final EtcdResponseHeaders headers;
 
     /** Backups under way. */
     private final AtomicInteger open = new AtomicInteger();
 
-    SnapshotHandler(Member member, EtcdResponseHeaders headers) {
+    SnapshotHandler(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops) {
         this.member = member;
+        this.loops = loops;
         this.headers = headers;
     }
 
@@ -36,11 +45,29 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         return new Download(call);
     }
 
+    private record Pieces(List<ByteString> blobs, boolean hasMore) {}
+
+    /** Blocks on the disk. */
+    private static Pieces readPieces(BackupWriter source) {
+        List<ByteString> blobs = new ArrayList<>();
+        ByteBuffer piece = ByteBuffer.allocate(EtcdLimits.SNAPSHOT_PIECE_BYTES);
+        boolean hasMore = true;
+        while (hasMore && blobs.size() < PIECES_PER_READ) {
+            hasMore = source.write(piece.clear());
+            blobs.add(ByteString.copyFrom(piece.flip()));
+        }
+        return new Pieces(blobs, hasMore);
+    }
+
     /** Guarded by itself: the member gives the backup on a thread of its own. */
     private final class Download extends ServerCall.Listener<SnapshotRequest> {
         private final ServerCall<SnapshotRequest, SnapshotResponse> call;
+        private final Executor loop = loops.current();
         private @Nullable BackupWriter backup;
         private boolean isOver;
+
+        /** Whether a reader thread is using the backup. */
+        private boolean isReading;
 
         Download(ServerCall<SnapshotRequest, SnapshotResponse> call) {
             this.call = call;
@@ -79,14 +106,31 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         }
 
         private void send() {
-            while (backup != null && !isOver && call.isReady()) {
-                ByteBuffer piece = ByteBuffer.allocate(EtcdLimits.SNAPSHOT_PIECE_BYTES);
-                boolean hasMore = backup.write(piece);
-                call.sendMessage(SnapshotResponse.newBuilder()
-                        .setHeader(headers.at(backup.revision()))
-                        .setBlob(ByteString.copyFrom(piece.flip()))
-                        .build());
-                if (!hasMore) {
+            BackupWriter source = backup;
+            if (source != null && !isOver && !isReading && call.isReady()) {
+                isReading = true;
+                member.keyspace()
+                        .offload(() -> readPieces(source))
+                        .whenCompleteAsync((pieces, failure) -> deliver(source, pieces, failure), loop);
+            }
+        }
+
+        private synchronized void deliver(BackupWriter source, @Nullable Pieces pieces, @Nullable Throwable failure) {
+            isReading = false;
+            if (isOver) {
+                release();
+            } else if (pieces == null) {
+                end(UnaryHandler.statusOf(Objects.requireNonNull(failure)));
+            } else {
+                for (ByteString piece : pieces.blobs()) {
+                    call.sendMessage(SnapshotResponse.newBuilder()
+                            .setHeader(headers.at(source.revision()))
+                            .setBlob(piece)
+                            .build());
+                }
+                if (pieces.hasMore()) {
+                    send();
+                } else {
                     end(Status.OK);
                 }
             }
@@ -107,7 +151,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         }
 
         private void release() {
-            if (backup != null) {
+            if (backup != null && !isReading) {
                 backup.close();
                 backup = null;
                 open.decrementAndGet();

@@ -8,19 +8,13 @@ import org.jspecify.annotations.Nullable;
  * last result. Thread-safe.
  */
 final class WatchEventEncoder {
-    private record Encoded(Event event, KvProto.Event encoded) {
-        /** The store gives every watch the same versions. */
-        @SuppressWarnings("ReferenceEquality")
-        boolean isOf(Event other) {
-            return event.current() == other.current() && event.previous() == other.previous();
-        }
-    }
+    private record Encoded(Event event, KvProto.Event encoded) {}
 
     private volatile @Nullable Encoded last;
 
     KvProto.Event encode(Event event) {
         Encoded kept = last;
-        if (kept == null || !kept.isOf(event)) {
+        if (kept == null || !kept.event().equals(event)) {
             kept = new Encoded(event, encoded(event));
             last = kept;
         }

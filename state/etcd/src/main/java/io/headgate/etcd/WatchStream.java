@@ -9,15 +9,18 @@ import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
+import io.headgate.store.Unavailable;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -63,6 +66,9 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
 
     /** Whether the loop has been asked to look at {@link #signalled} and has not begun to. */
     private final AtomicBoolean pumpAsked = new AtomicBoolean();
+
+    /** Watches that wait for the disk. A progress response waits for them. */
+    private final Set<ClientWatch> loading = new HashSet<>();
 
     private long nextId;
     private boolean asked;
@@ -212,7 +218,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             if (watch != null) {
                 watch.due = false;
                 answer(watch);
-            } else if (progressRevision != 0) {
+            } else if (progressRevision != 0 && loading.isEmpty()) {
                 call.sendMessage(progressOf(NO_WATCH, progressRevision));
                 progressRevision = 0;
                 paused.forEach(this::makeDue);
@@ -236,10 +242,22 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     }
 
     private void answer(ClientWatch watch) {
+        loading.remove(watch);
         if (watch.closed()) {
             return;
         }
-        switch (watch.next(progressRevision == 0 ? Long.MAX_VALUE : progressRevision)) {
+        try {
+            send(watch, watch.next(progressRevision == 0 ? Long.MAX_VALUE : progressRevision));
+        } catch (Unavailable unreadable) {
+            // The client resumes its watches, perhaps on another member.
+            call.close(UnaryHandler.statusOf(unreadable), new Metadata());
+            end();
+        }
+    }
+
+    private void send(ClientWatch watch, ClientWatch.Next next) {
+        switch (next) {
+            case ClientWatch.Next.Loading() -> loading.add(watch);
             case ClientWatch.Next.Events(var events, var revision, var fragment, var more) -> {
                 boolean tellProgress = watch.takeProgressDue();
                 if (events.isEmpty()) {
@@ -320,6 +338,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         watches.clear();
         due.clear();
         paused.clear();
+        loading.clear();
         if (progressTimer != null) {
             progressTimer.cancel(false);
         }

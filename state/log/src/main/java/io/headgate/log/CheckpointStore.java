@@ -87,6 +87,14 @@ public final class CheckpointStore {
         }
     }
 
+    /** Deletes the checkpoint, for a caller whose state is durable elsewhere. None may be in progress. */
+    public void delete() {
+        newest = null;
+        if (disk.exists(CheckpointFormat.NAME)) {
+            disk.delete(CheckpointFormat.NAME);
+        }
+    }
+
     /** The newest one, or empty if there is none or it is corrupt. */
     public Optional<Checkpoint> newest() {
         return Optional.ofNullable(newest);

@@ -9,13 +9,13 @@ import io.headgate.disk.Disk;
  * Failures?", ATC 2020). The two renames are new changes to the directory. A crash between them leaves the temporary
  * name, which is treated as the original one.
  */
-final class DirectoryEntryRenewal {
+public final class DirectoryEntryRenewal {
     private static final String SUFFIX = "-renewed";
 
     private DirectoryEntryRenewal() {}
 
     /** Renames a file to and fro; to be followed by a sync of the folder. */
-    static void renew(Disk disk, String name) {
+    public static void renew(Disk disk, String name) {
         disk.rename(name, name + SUFFIX);
         disk.rename(name + SUFFIX, name);
     }
@@ -26,12 +26,12 @@ final class DirectoryEntryRenewal {
     }
 
     /** The name under which a file is there, or the one it is meant to have. */
-    static String actual(Disk disk, String name) {
+    public static String actual(Disk disk, String name) {
         return !disk.exists(name) && disk.exists(name + SUFFIX) ? name + SUFFIX : name;
     }
 
     /** Gives a file its own name if a crash left it with the other. */
-    static void restore(Disk disk, String name) {
+    public static void restore(Disk disk, String name) {
         String actual = actual(disk, name);
         if (!actual.equals(name)) {
             disk.rename(actual, name);

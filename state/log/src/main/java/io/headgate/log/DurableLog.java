@@ -32,7 +32,7 @@ public final class DurableLog {
      * The newest version of its segments that this release reads. They are begun in the first one until {@link #raise}
      * says otherwise.
      */
-    public static final int NEWEST_VERSION = 2;
+    public static final int NEWEST_VERSION = 3;
 
     /** Given for "no slot". */
     public static final long NO_SLOT = 0;
@@ -51,6 +51,9 @@ public final class DurableLog {
 
     /** The version in which the next segment is begun, at least that of {@link #current}. */
     private int version;
+
+    /** The version of the newest segment that is durable. */
+    private int durableVersion;
 
     /** The number of the next batch. */
     private long nextSequence;
@@ -96,6 +99,7 @@ public final class DurableLog {
         segments.forEach(segment -> this.segments.put(segment.number, segment));
         this.current = segments.getLast();
         this.version = current.version;
+        this.durableVersion = current.version;
         this.reader = new EntryReader(checksum, this.segments);
     }
 
@@ -364,6 +368,7 @@ public final class DurableLog {
             return;
         }
         underWay = null;
+        durableVersion = current.version;
         writeNext();
         completions.forEach(completion -> completion.accept(SyncOutcome.DURABLE));
     }
@@ -399,6 +404,11 @@ public final class DurableLog {
             version = wanted;
             maintain();
         }
+    }
+
+    /** Returns the version that a release needs to open this directory, also after a power failure. */
+    public int durableVersion() {
+        return durableVersion;
     }
 
     /** Whether the next segment is to be begun although the current one has room. Without a spare one that can wait. */
@@ -455,14 +465,10 @@ public final class DurableLog {
     }
 
     /**
-     * Forgets all entries that a checkpoint covers; those above stay. Takes a {@link Checkpoint} because only a durable
-     * one may stand in for a log. Files are deleted later, when that is durable.
+     * Drops all entries up to a slot, which a durable checkpoint must cover, and takes back a released reserve. Files
+     * are deleted later, when the truncation is durable.
      */
-    public void truncate(Checkpoint checkpoint) {
-        truncateThrough(checkpoint.header().slot());
-    }
-
-    void truncateThrough(long slot) {
+    public void truncateThrough(long slot) {
         checkAlive();
         // What it was released for is done. To wait until there is less might be for ever: if the last segment has
         // no room left, not even the truncation can be written.
@@ -534,7 +540,7 @@ public final class DurableLog {
 
     /**
      * Has somebody told when the log dies, before all completions: its own syncs, of {@link #maintain} and {@link
-     * #truncate}, may fail as well.
+     * #truncateThrough}, may fail as well.
      *
      * @param told called once, with the reason; at once if it is dead already. It ends the process
      */

@@ -59,7 +59,7 @@
  *   <caption>Segment header: one block, written twice</caption>
  *   <tr><th>offset</th><th>bytes</th><th>field</th></tr>
  *   <tr><td>0</td><td>8</td><td>{@code HGATELOG}</td></tr>
- *   <tr><td>8</td><td>4</td><td>format version, 1 or 2</td></tr>
+ *   <tr><td>8</td><td>4</td><td>format version, 1 to 3</td></tr>
  *   <tr><td>12</td><td>4</td><td>checksum of the rest of the block</td></tr>
  *   <tr><td>16</td><td>8</td><td>cluster</td></tr>
  *   <tr><td>24</td><td>8</td><td>member</td></tr>

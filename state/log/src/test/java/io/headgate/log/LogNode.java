@@ -131,7 +131,7 @@ final class LogNode implements Node<LogNodeMessage> {
                 switch (end) {
                     case CheckpointWriter.End.Failed(String reason) -> environment.halt(reason);
                     case CheckpointWriter.End.Durable(Checkpoint checkpoint) -> {
-                        open.truncate(checkpoint);
+                        open.truncateThrough(checkpoint.header().slot());
                         if (slot % 2 == 0) {
                             open.raise(DurableLog.NEWEST_VERSION);
                         }

@@ -29,6 +29,11 @@ public final class PageEditor extends PageReader implements AutoCloseable {
         buffer = buffer.with(tree, entry, (entry.isCounted() ? 1 : 0) - removed);
     }
 
+    /** Deletes an entry that {@link #get} has returned. */
+    public void remove(int tree, TreeEntry current) {
+        buffer = buffer.with(tree, TreeEntry.deletion(current.key()), current.isCounted() ? -1 : 0);
+    }
+
     /** Deletes a key that has no counted entry. It need not exist. */
     public void delete(int tree, byte[] key) {
         buffer = buffer.with(tree, TreeEntry.deletion(key), 0);

@@ -21,6 +21,10 @@ public sealed class PageReader permits PageEditor {
         loader = generation.storage().loader(access);
     }
 
+    public final PageAccess access() {
+        return access;
+    }
+
     /** Returns the entry of a key, or null. */
     public final @Nullable TreeEntry get(int tree, byte[] key) {
         TreeEntry change = buffer.find(tree, key);

@@ -4,7 +4,6 @@ import io.headgate.consensus.Membership;
 import io.headgate.replica.CommandBatch.Content;
 import io.headgate.store.Keyspace;
 import io.headgate.store.MemberInfo;
-import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * which other threads read.
  */
 final class AppliedState {
-    private static final Response NOTHING = new Response.AlarmSet();
 
     private final Keyspace keyspace;
 
@@ -60,6 +58,9 @@ final class AppliedState {
         this.membership = membership;
         this.directory = new TreeMap<>(directory);
         this.lastBatches = new TreeMap<>(lastBatches);
+        if (keyspace.isUsable()) {
+            keyspace.useFormat(format);
+        }
     }
 
     Keyspace keyspace() {
@@ -71,10 +72,21 @@ final class AppliedState {
         return slot;
     }
 
-    /** The same state in a store that others hold already: that one becomes this one's. */
-    AppliedState in(Keyspace held) {
-        held.become(keyspace);
-        return new AppliedState(format, slot, held, membership, directory, lastBatches);
+    /** Replaces this state with a later one, which the caller does not use afterwards. */
+    void become(AppliedState later) {
+        keyspace.become(later.keyspace);
+        directory.clear();
+        directory.putAll(later.directory);
+        lastBatches.clear();
+        lastBatches.putAll(later.lastBatches);
+        membership = later.membership;
+        slot = later.slot;
+        format = later.format;
+    }
+
+    /** Returns whether the cluster's format keeps checkpoints in the page file. */
+    boolean isPaged() {
+        return format >= ClusterFormats.PAGED;
     }
 
     /** What members write and send after {@link #slot}. */
@@ -122,40 +134,35 @@ final class AppliedState {
         return Collections.unmodifiableSortedMap(lastBatches);
     }
 
-    /** What applying a batch gave. */
-    sealed interface Applied {
-        /** One reply for each content, in order. */
-        record Done(List<Reply> replies) implements Applied {}
-
-        /** A later batch of the same origin, or this one, came before; or the origin is no member any more. */
-        record Overtaken() implements Applied {}
-    }
-
-    /** Applies the batch in the next slot. */
-    Applied apply(long next, CommandBatch batch) {
-        advance(next);
+    /**
+     * Starts to apply the batch in the next slot.
+     *
+     * @return null if the slot is already complete, because this batch or a later one of its origin has been applied,
+     *     or its origin is not a member
+     */
+    @Nullable
+    BatchExecution begin(long next, CommandBatch batch) {
+        checkNext(next);
         BatchId last = lastBatches.get(batch.name().origin());
         boolean isLate = last != null && !batch.name().isAfter(last);
         if (isLate || !directory.containsKey(batch.name().origin())) {
-            return new Applied.Overtaken();
+            advance(next);
+            return null;
         }
+        return new BatchExecution(keyspace, next, batch, format);
+    }
+
+    /** Completes the slot of a batch whose contents have all been executed. */
+    void complete(BatchExecution execution) {
+        advance(execution.slot());
+        CommandBatch batch = execution.batch();
         lastBatches.put(batch.name().origin(), batch.name());
-        List<Reply> replies = new ArrayList<>(batch.contents().size());
+        format = execution.format();
         for (Content content : batch.contents()) {
-            replies.add(
-                    switch (content) {
-                        case Content.ForStore(var command) -> keyspace.apply(next, batch.timeMillis(), command);
-                        case Content.ForDirectory(var entry) -> {
-                            directory.merge(entry.member().id(), entry, MemberDirectoryEntry::replacedBy);
-                            yield new Reply(next, keyspace.revision(), NOTHING);
-                        }
-                        case Content.ForFormat(var later) -> {
-                            format = ClusterFormats.isHeld(keyspace) ? format : Math.max(format, later);
-                            yield new Reply(next, keyspace.revision(), NOTHING);
-                        }
-                    });
+            if (content instanceof Content.ForDirectory(var entry)) {
+                directory.merge(entry.member().id(), entry, MemberDirectoryEntry::replacedBy);
+            }
         }
-        return new Applied.Done(replies);
     }
 
     /** Applies the next slot, which holds nothing to apply. */
@@ -179,9 +186,13 @@ final class AppliedState {
     }
 
     private void advance(long next) {
+        checkNext(next);
+        slot = next;
+    }
+
+    private void checkNext(long next) {
         if (next != slot + 1) {
             throw new IllegalStateException("slot " + next + " after slot " + slot);
         }
-        slot = next;
     }
 }

@@ -4,8 +4,13 @@ import io.headgate.consensus.Membership;
 import io.headgate.consensus.Payload;
 import io.headgate.log.Checkpoint;
 import io.headgate.log.CheckpointChunk;
+import io.headgate.log.CheckpointHeader;
+import io.headgate.log.CheckpointStore;
+import io.headgate.log.CheckpointWriter;
+import io.headgate.pages.PageSnapshot;
 import io.headgate.store.CodecException;
 import io.headgate.store.Keyspace;
+import io.headgate.store.KeyspaceView;
 import io.headgate.store.StateReader;
 import io.headgate.store.StateWriter;
 import java.nio.BufferUnderflowException;
@@ -13,43 +18,90 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes an {@link AppliedState} as the chunks of a checkpoint, and reads it back. The first chunk holds everything
- * except the store: the format version (1 byte, see {@link ClusterFormats}), the number of members (4) and each as
- * encoded by {@link DirectoryCodec}, the number of origins (4) and the id of each one's last batch (3 × 8). The other
- * chunks hold the store. The membership is in the checkpoint's header.
+ * Serializes an {@link AppliedState}. Its <i>cluster part</i> is the format version (1 byte, see {@link
+ * ClusterFormats}), the number of members (4) and each as encoded by {@link DirectoryCodec}, the number of origins (4)
+ * and the id of each one's last batch (3 × 8).
  *
- * <p>Confined to the replica's thread. While it is open the store frees nothing of what it shows.
+ * <p>A checkpoint file has the membership in its header, the cluster part in its first chunk, and the store in the
+ * others. An instance produces these chunks, on one thread at a time. The metadata of a commit of the page file is:
+ *
+ * <pre>
+ * cluster 8 · slot 8 · length 4 · membership · length 4 · cluster part · the store's summary
+ * </pre>
  */
 final class AppliedStateCodec implements AutoCloseable {
-    /** What a turn of the loop can spare: a chunk of this size is made and written in less than a millisecond. */
+    /** The replica's thread writes a chunk of this size in less than a millisecond. */
     static final int CHUNK_BYTES = 128 << 10;
 
     private static final int NAME_BYTES = 3 * Long.BYTES;
 
     private final StateWriter store;
-    private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+    private @Nullable ByteBuffer first;
     private boolean hasMore = true;
-
-    /** What is to be written next, if the disk was full. */
-    private ByteBuffer next;
 
     private AppliedStateCodec(StateWriter store, ByteBuffer first) {
         this.store = store;
-        next = first;
+        this.first = first;
     }
 
-    /** The state as it is now. */
+    /** Starts to serialize the current state for a checkpoint file. Called between slots. */
     static AppliedStateCodec of(AppliedState state) {
-        return new AppliedStateCodec(
-                state.keyspace().snapshot(),
-                encode(
-                        state.format(),
-                        state.directory().values(),
-                        state.lastBatches().values()));
+        return new AppliedStateCodec(state.keyspace().snapshot(), encodeClusterPart(state));
+    }
+
+    /** Returns the metadata for a commit of a view of the state's store. Called between slots. */
+    static byte[] encodeMetadata(long clusterId, AppliedState state, KeyspaceView view) {
+        ByteBuffer membership = state.membership().toPayload().buffer();
+        ByteBuffer cluster = encodeClusterPart(state);
+        byte[] summary = view.encodeSummary();
+        int size = 2 * Long.BYTES + 2 * Integer.BYTES + membership.remaining() + cluster.remaining() + summary.length;
+        return ByteBuffer.allocate(size)
+                .putLong(clusterId)
+                .putLong(state.slot())
+                .putInt(membership.remaining())
+                .put(membership)
+                .putInt(cluster.remaining())
+                .put(cluster)
+                .put(summary)
+                .array();
+    }
+
+    /**
+     * Opens the state of a commit. Blocks.
+     *
+     * @param pages closed by the state's keyspace
+     * @throws MalformedDataException if the commit is of another cluster or a newer release
+     */
+    static AppliedState open(long clusterId, PageSnapshot pages, ByteBuffer metadata, Executor readers) {
+        try {
+            long cluster = metadata.getLong();
+            if (cluster != clusterId) {
+                throw new MalformedDataException("the page file is of cluster " + Long.toHexString(cluster)
+                        + " (expected: " + Long.toHexString(clusterId) + ")");
+            }
+            long slot = metadata.getLong();
+            Membership membership = Membership.of(Payload.of(field(metadata)));
+            ByteBuffer clusterPart = ByteBuffer.wrap(field(metadata));
+            checkFormat(clusterPart.get(0));
+            return decode(slot, Keyspace.open(pages, metadata, readers), membership, clusterPart);
+        } catch (BufferUnderflowException | CodecException e) {
+            throw new MalformedDataException("malformed metadata in the page file: " + e);
+        }
+    }
+
+    private static byte[] field(ByteBuffer from) {
+        byte[] field = new byte[from.getInt()];
+        from.get(field);
+        return field;
+    }
+
+    private static ByteBuffer encodeClusterPart(AppliedState state) {
+        return encode(
+                state.format(), state.directory().values(), state.lastBatches().values());
     }
 
     private static ByteBuffer encode(
@@ -68,20 +120,43 @@ final class AppliedStateCodec implements AutoCloseable {
         return into.flip();
     }
 
+    boolean hasMore() {
+        return hasMore;
+    }
+
     /**
-     * Gives the next chunk to whoever writes it. Returns whether there is more; if writing throws it may be tried
-     * again.
+     * Returns the next chunk. Blocks.
+     *
+     * @throws io.headgate.store.Unavailable if a page is damaged
      */
-    boolean writeNext(Consumer<ByteBuffer> writer) {
-        if (next.hasRemaining()) {
-            writer.accept(next.duplicate());
+    ByteBuffer nextChunk() {
+        ByteBuffer chunk = first;
+        first = null;
+        if (chunk == null) {
+            chunk = ByteBuffer.allocate(CHUNK_BYTES);
+            hasMore = store.write(chunk);
+            chunk.flip();
         }
-        if (hasMore) {
-            hasMore = store.write(chunk.clear());
-            next = chunk.flip();
-            return next.hasRemaining() || hasMore;
+        return chunk;
+    }
+
+    /** Writes a whole checkpoint file on this thread. The caller finishes the returned writer. */
+    static CheckpointWriter writeAll(long clusterId, AppliedState state, CheckpointStore checkpoints) {
+        CheckpointWriter writer = checkpoints.write(header(clusterId, state));
+        try (AppliedStateCodec stream = of(state)) {
+            while (stream.hasMore()) {
+                writer.add(stream.nextChunk());
+            }
         }
-        return false;
+        return writer;
+    }
+
+    static CheckpointHeader header(long clusterId, AppliedState state) {
+        return new CheckpointHeader(
+                clusterId,
+                state.slot(),
+                /* ballot= */ 0,
+                state.membership().toPayload().buffer());
     }
 
     @Override
@@ -90,12 +165,12 @@ final class AppliedStateCodec implements AutoCloseable {
     }
 
     /**
-     * The state that a checkpoint shows.
+     * Reads a checkpoint file into an empty store. Blocks.
      *
      * @throws MalformedDataException if its bytes, which are whole, show none
      */
-    static AppliedState read(Checkpoint checkpoint) {
-        Reading reading = new Reading();
+    static AppliedState read(Checkpoint checkpoint, Keyspace target) {
+        Reading reading = new Reading(target);
         for (int index = 0; index < checkpoint.totals().chunks(); index++) {
             reading.take(checkpoint.read(index));
         }
@@ -104,17 +179,16 @@ final class AppliedStateCodec implements AutoCloseable {
 
     /** Makes a state of the chunks of a checkpoint while they come. Confined to the replica's thread. */
     static final class Reading {
-        /** Made while there is memory. */
-        private final StateReader nothing = new StateReader();
-
-        private StateReader store = new StateReader();
-        private long bytes;
+        private final StateReader store;
         private ByteBuffer first = ByteBuffer.allocate(0);
         private @Nullable CodecException failure;
 
+        Reading(Keyspace target) {
+            store = new StateReader(target);
+        }
+
         /** Takes the next chunk, whose bytes may be others afterwards; what is wrong in it is told at the end. */
         void take(CheckpointChunk chunk) {
-            bytes += chunk.bytes().remaining();
             if (chunk.index() == 0) {
                 ByteBuffer bytes = chunk.bytes();
                 first = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
@@ -125,12 +199,6 @@ final class AppliedStateCodec implements AutoCloseable {
                     failure = e;
                 }
             }
-        }
-
-        /** Forgets all that it was given, for want of memory. Returns how many bytes it had taken. */
-        long giveUp() {
-            store = nothing;
-            return bytes;
         }
 
         /**
@@ -157,15 +225,20 @@ final class AppliedStateCodec implements AutoCloseable {
         return Membership.of(Payload.of(bytes));
     }
 
+    /** Returns the format that a version stands for. */
+    private static int checkFormat(byte version) {
+        int format = Byte.toUnsignedInt(version) - ClusterFormats.version(0);
+        if (format < 0 || format > ClusterFormats.NEWEST) {
+            throw new MalformedDataException("unsupported checkpoint format " + Byte.toUnsignedInt(version)
+                    + " (expected: " + ClusterFormats.version(0) + ".." + ClusterFormats.version(ClusterFormats.NEWEST)
+                    + "). It needs a newer release of headgate.");
+        }
+        return format;
+    }
+
     private static AppliedState decode(long slot, Keyspace keyspace, Membership membership, ByteBuffer from) {
         try {
-            int version = Byte.toUnsignedInt(from.get());
-            int format = version - ClusterFormats.version(0);
-            if (format < 0 || format > ClusterFormats.NEWEST) {
-                throw new MalformedDataException("unsupported checkpoint format " + version + " (expected: "
-                        + ClusterFormats.version(0) + ".." + ClusterFormats.version(ClusterFormats.NEWEST)
-                        + "). It needs a newer release of headgate.");
-            }
+            int format = checkFormat(from.get());
             Map<Long, MemberDirectoryEntry> directory = new TreeMap<>();
             for (int left = from.getInt(); left > 0; left--) {
                 MemberDirectoryEntry entry = DirectoryCodec.decode(from);

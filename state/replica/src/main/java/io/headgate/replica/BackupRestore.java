@@ -5,7 +5,6 @@ import io.headgate.consensus.Membership;
 import io.headgate.consensus.QuorumSystem;
 import io.headgate.disk.Disk;
 import io.headgate.disk.SyncOutcome;
-import io.headgate.log.CheckpointHeader;
 import io.headgate.log.CheckpointStore;
 import io.headgate.log.CheckpointWriter;
 import io.headgate.log.DurableLog;
@@ -70,12 +69,12 @@ public final class BackupRestore {
      * What a store may take, see {@link Keyspace#storeBytes}, to be served by a process with such a heap as this one's.
      */
     public static long mostStoreBytes() {
-        return StoreCapacity.quotaBytes(0, HeapUsage.now().mostBytes());
+        return StoreCapacity.quotaBytes(0, HeapUsage.now().mostBytes(), /* format= */ 0);
     }
 
     /** What to say of a store that would take more than that. */
     public static String tooLarge(long storeBytes) {
-        long heapMebibytes = StoreCapacity.heapBytes(storeBytes) >> 20;
+        long heapMebibytes = ((storeBytes + storeBytes / 5) >> 20) + 65;
         return "the data does not fit in the heap of " + (HeapUsage.now().mostBytes() >> 20)
                 + " MiB. This command and the members need about " + heapMebibytes + " MiB: set HEADGATE_OPTS=-Xmx"
                 + heapMebibytes + "m";
@@ -105,16 +104,7 @@ public final class BackupRestore {
 
     private void writeState(CheckpointStore checkpoints) {
         try {
-            CheckpointWriter writer = checkpoints.write(new CheckpointHeader(
-                    identity.clusterId(),
-                    state.slot(),
-                    /* ballot= */ 0,
-                    state.membership().toPayload().buffer()));
-            try (AppliedStateCodec stream = AppliedStateCodec.of(state)) {
-                while (stream.writeNext(writer::add)) {
-                    // Nobody else uses this thread.
-                }
-            }
+            CheckpointWriter writer = AppliedStateCodec.writeAll(identity.clusterId(), state, checkpoints);
             writer.finish(end -> {
                 switch (end) {
                     case CheckpointWriter.End.Durable _ -> done.complete(null);

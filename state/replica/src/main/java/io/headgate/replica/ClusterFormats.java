@@ -5,12 +5,7 @@ import io.headgate.log.DurableLog;
 import io.headgate.replica.CommandBatch.Content;
 import io.headgate.replica.PeerMessage.Answer;
 import io.headgate.replica.PeerMessage.Question;
-import io.headgate.store.Bytes;
 import io.headgate.store.Command;
-import io.headgate.store.KeyRange;
-import io.headgate.store.Keyspace;
-import io.headgate.store.Operation;
-import io.headgate.store.Response;
 
 /**
  * The versions of the disk and wire format, on one of which a cluster agrees so that it can be upgraded member by
@@ -22,8 +17,8 @@ import io.headgate.store.Response;
  * Each member says twice a second which format it knows ({@link PeerMessage.Hears}). When the leader hears at one time
  * that all members know a later one that is of use ({@link #USEFUL}), it puts {@link Content.ForFormat} into the log.
  * Whoever applies that goes by it: the format is part of the replicated state, the same on every member after the same
- * slot. {@link #HOLD} keeps it from rising: it is looked at when the entry is applied, so that who was told that the
- * format is held can rely on it.
+ * slot. {@link io.headgate.store.Keyspace#FORMAT_HOLD} keeps it from rising: it is looked at when the entry is applied,
+ * so that who was told that the format is held can rely on it.
  *
  * <h2>What stops a release that is too old</h2>
  *
@@ -41,28 +36,20 @@ final class ClusterFormats {
     /** The newest format that this release knows. */
     static final int NEWEST = DurableLog.NEWEST_VERSION - 1;
 
+    /** The format that keeps checkpoints in the page file, and has users and roles. */
+    static final int PAGED = 2;
+
     /**
      * How far a cluster rises: to the newest format that brings more than the rise itself. Each rise ends the way back
      * to older releases, and begins another segment of the log.
      */
-    static final int USEFUL = 0;
-
-    /**
-     * Whoever has written this key holds the format where it is. It is a key like any other, since the members that it
-     * is for have nothing else that is replicated and that older ones understand.
-     */
-    static final Bytes HOLD = Bytes.of("/headgate/store/format");
+    static final int USEFUL = PAGED;
 
     private ClusterFormats() {}
 
     /** As which version a format is written. */
     static int version(int format) {
         return format + 1;
-    }
-
-    static boolean isHeld(Keyspace keyspace) {
-        return keyspace.range(Operation.Range.of(KeyRange.of(HOLD))) instanceof Response.Ranged(var found, var _, var _)
-                && !found.isEmpty();
     }
 
     /** Why a member ends that is too old for its cluster. */
@@ -99,6 +86,7 @@ final class ClusterFormats {
             case PeerMessage.Ask(var _, var question) -> since(question);
             case PeerMessage.Tell(var _, var answer) -> since(answer);
             case PeerMessage.Detour(var _, var _, var inner) -> since(inner);
+            case PeerMessage.PagesFull _, PeerMessage.FetchState _, PeerMessage.FetchedState _ -> PAGED;
             case PeerMessage.Forward _, PeerMessage.Hears _, PeerMessage.Full _, PeerMessage.Removed _ -> 0;
         };
     }

@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     private final FileChannel folderChannel;
     private final FileChannel lockChannel;
     private final FileLock lock;
+    private final Executor completions;
     private final DiskSyncer syncer;
+    private final List<ConcurrentDiskFile> concurrentFiles = new ArrayList<>();
 
     /** Files that were opened, by the names they have now. */
     private final Map<String, FileDiskFile> files = new HashMap<>();
@@ -60,7 +63,8 @@ public final class FileDisk implements Disk, AutoCloseable {
         this.folderChannel = folderChannel;
         this.lockChannel = lockChannel;
         this.lock = lock;
-        this.syncer = new DiskSyncer(folder, task -> owner.execute(() -> guard.accept(task)));
+        this.completions = task -> owner.execute(() -> guard.accept(task));
+        this.syncer = new DiskSyncer(folder, completions);
     }
 
     /**
@@ -134,6 +138,30 @@ public final class FileDisk implements Disk, AutoCloseable {
         return open == null ? open(name, "open") : open;
     }
 
+    @Override
+    public DiskFile openConcurrent(String name) {
+        try {
+            concurrentFiles.removeIf(file -> !file.isOpen());
+            // A handle from create would keep the file's blocks after it is deleted.
+            FileDiskFile created = files.remove(name);
+            if (created != null) {
+                created.close();
+            }
+            concurrentFiles.add(new ConcurrentDiskFile(path(name), completions));
+            return concurrentFiles.getLast();
+        } catch (NoSuchFileException _) {
+            throw missing("open", name);
+        } catch (IOException failed) {
+            throw lacking("open", name, failed);
+        }
+    }
+
+    private DiskException lacking(String what, String name, IOException failed) {
+        ResourceShortage lacking = ResourceShortage.of(failed).orElseThrow(() -> new UncheckedIOException(failed));
+        shortage = lacking;
+        return new DiskException(Reason.FULL, what + " " + path(name) + ": " + lacking.complaint);
+    }
+
     private DiskFile open(String name, String what, StandardOpenOption... more) {
         StandardOpenOption[] options = Stream.concat(
                         Stream.of(StandardOpenOption.READ, StandardOpenOption.WRITE), Stream.of(more))
@@ -149,9 +177,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         } catch (NoSuchFileException _) {
             throw missing(what, name);
         } catch (IOException failed) {
-            ResourceShortage lacking = ResourceShortage.of(failed).orElseThrow(() -> new UncheckedIOException(failed));
-            shortage = lacking;
-            throw new DiskException(Reason.FULL, what + " " + path(name) + ": " + lacking.complaint);
+            throw lacking(what, name, failed);
         }
     }
 
@@ -221,6 +247,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     @Override
     public void close() {
         syncer.close();
+        concurrentFiles.forEach(ConcurrentDiskFile::close);
         try {
             for (FileDiskFile file : files.values()) {
                 file.close();

@@ -40,14 +40,12 @@ final class FormatUpgrader {
         environment.greetIn(format);
     }
 
-    /** To be called about every second by who leads: proposes the newest useful format that all know, unless held. */
+    /** To be called about every second on the leader: proposes the useful format if all know it, unless held. */
     void raise(AppliedState state, long deadlineNanos) {
         int next = environment.usefulFormat();
-        while (next > state.format()
-                && !peers.withoutFormat(next, state.membership()).isEmpty()) {
-            next--;
-        }
-        if (next > state.format() && !ClusterFormats.isHeld(state.keyspace())) {
+        if (next > state.format()
+                && !state.keyspace().isFormatHeld()
+                && peers.withoutFormat(next, state.membership()).isEmpty()) {
             batches.closeAsLeader(List.of(new Content.ForFormat(next)), Integer.BYTES, deadlineNanos);
         }
     }

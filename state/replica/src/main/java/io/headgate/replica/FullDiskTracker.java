@@ -41,4 +41,9 @@ final class FullDiskTracker {
         writing.removeAll(fullNanos.keySet());
         return members.quorums().decides(writing, members.voters());
     }
+
+    /** Returns whether a member counts as full, as of the last call of {@link #isThere}. */
+    boolean isFull(long member) {
+        return fullNanos.containsKey(member);
+    }
 }

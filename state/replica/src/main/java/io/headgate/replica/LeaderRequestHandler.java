@@ -177,6 +177,17 @@ final class LeaderRequestHandler {
 
     // Reads and leases.
 
+    /** Returns whether the answer to a confirmed request depends on the entries that were chosen before it. */
+    boolean needsAppliedState(long tag) {
+        Confirmed confirmed = reads.get(tag);
+        return confirmed != null && !(confirmed.question instanceof Question.ReadIndex);
+    }
+
+    /** Replaces the leases' deadlines, after the applied state was replaced. */
+    void restartLeases(LeaseClock running) {
+        leases = running;
+    }
+
     void readReady(long tag, long slot, long nowNanos) {
         Confirmed confirmed = reads.remove(tag);
         if (confirmed == null) {
@@ -365,14 +376,18 @@ final class LeaderRequestHandler {
         return new Answer.Failed(reason, /* definite= */ true, why);
     }
 
-    /** An entry was applied, which has led to this state. */
-    void chosen(AppliedState state, LogEntry entry) {
+    /** Records that an entry was applied. */
+    void chosen(LogEntry entry) {
         Change change = proposed.remove(entry.slot());
         if (change != null
                 && entry.kind() == EntryKind.MEMBERSHIP
                 && change.next.equals(MembershipEntry.of(entry.payload()))) {
             change.asker.accept(new Answer.Done(entry.slot(), 0));
         }
+    }
+
+    /** Retries the membership changes that wait for another one. The state has the newest chosen membership. */
+    void retryChanges(AppliedState state) {
         if (!waiting.isEmpty()) {
             List<PutOff> again = List.copyOf(waiting);
             waiting.clear();

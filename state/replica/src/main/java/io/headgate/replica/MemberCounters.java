@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.pages.PageStatistics;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -15,7 +16,32 @@ public final class MemberCounters {
     private final AtomicLong pendingBatches = new AtomicLong();
     private final AtomicLong logBytes = new AtomicLong();
 
+    private final AtomicLong damages = new AtomicLong();
+    private final AtomicLong installedStates = new AtomicLong();
+    private final SyncLatencyHistogram checkpointTimes = new SyncLatencyHistogram();
+    private volatile PageStatistics pages = new PageStatistics(0, 0, 0, 0, 0);
+
     MemberCounters() {}
+
+    /** Returns the sizes and counters of the page file, as of a second ago. */
+    public PageStatistics pages() {
+        return pages;
+    }
+
+    /** Returns the durations of the commits of the page file, including their merges. */
+    public SyncLatencyHistogram checkpointTimes() {
+        return checkpointTimes;
+    }
+
+    /** Returns how often the page file was found damaged. */
+    public long damages() {
+        return damages.get();
+    }
+
+    /** Returns how often the state was replaced by that of another member. */
+    public long installedStates() {
+        return installedStates.get();
+    }
 
     /** How often it followed another leader than before, or none. */
     public long leaderChanges() {
@@ -44,6 +70,22 @@ public final class MemberCounters {
 
     void leaderChanged() {
         add(leaderChanges);
+    }
+
+    void pages(PageStatistics statistics) {
+        pages = statistics;
+    }
+
+    void checkpointed(long nanos) {
+        checkpointTimes.add(nanos);
+    }
+
+    void damaged() {
+        add(damages);
+    }
+
+    void installed() {
+        add(installedStates);
     }
 
     void command() {

@@ -1,15 +1,17 @@
 package io.headgate.replica;
 
 import io.headgate.disk.Disk;
+import io.headgate.pages.DiskWorker;
 import io.headgate.store.MemberInfo;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
  * The clock, disk, network and randomness that a {@link Replica} uses, either real or simulated. Confined to the
  * replica's thread, as are all callbacks.
  */
-interface MemberEnvironment {
+interface MemberEnvironment extends DiskWorker {
     /** The member's folder. */
     Disk disk();
 
@@ -37,6 +39,9 @@ interface MemberEnvironment {
     long nanoTime();
 
     RandomGenerator random();
+
+    /** Returns the executor for clients' reads that miss the cache. Any thread may use it. */
+    Executor readers();
 
     /**
      * Runs a task once, not before this call returns and not before {@code delayNanos} are over. Even if that is 0,

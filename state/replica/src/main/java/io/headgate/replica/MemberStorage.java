@@ -9,7 +9,6 @@ import io.headgate.consensus.Payload;
 import io.headgate.consensus.RecoveredState;
 import io.headgate.consensus.Vote;
 import io.headgate.log.AppendResult;
-import io.headgate.log.Checkpoint;
 import io.headgate.log.DurableLog;
 import io.headgate.log.FaultyRange;
 import io.headgate.log.HardStateValue;
@@ -237,9 +236,21 @@ final class MemberStorage {
         log.releaseReserve();
     }
 
-    /** Forgets what a checkpoint covers. */
-    void truncate(Checkpoint checkpoint) {
-        log.truncate(checkpoint);
+    /** Takes back the room that {@link #releaseReserve} gave. */
+    void reclaimReserve() {
+        truncate(log.truncatedThrough());
+    }
+
+    /** Drops the entries through a slot, which a durable checkpoint covers. */
+    void truncate(long slot) {
+        if (!isDead()) {
+            log.truncateThrough(slot);
+        }
+    }
+
+    /** Returns whether the log on disk makes releases that do not know a format reject the directory. */
+    boolean rejectsReleasesBefore(int format) {
+        return log.durableVersion() >= ClusterFormats.version(format);
     }
 
     /** A hard state that is one number; 0 if it is not there or cannot be read. */

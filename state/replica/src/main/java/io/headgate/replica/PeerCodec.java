@@ -68,6 +68,9 @@ final class PeerCodec {
     private static final byte DETOUR = 24;
     private static final byte REMOVED = 25;
     private static final byte FULL = 26;
+    private static final byte FETCH_STATE = 27;
+    private static final byte FETCHED_STATE = 28;
+    private static final byte PAGES_FULL = 29;
 
     private static final byte READ_INDEX = 1;
     private static final byte KEEP_ALIVE = 2;
@@ -138,6 +141,10 @@ final class PeerCodec {
             }
             case PeerMessage.Removed() -> into.writeByte(REMOVED);
             case PeerMessage.Full() -> into.writeByte(FULL);
+            case PeerMessage.PagesFull() -> into.writeByte(PAGES_FULL);
+            case PeerMessage.FetchState(var slot, var offset) ->
+                into.writeByte(FETCH_STATE).writeLong(slot).writeLong(offset);
+            case PeerMessage.FetchedState(var part) -> encode(part, into.writeByte(FETCHED_STATE));
             case PeerMessage.Detour(var from, var to, var inner) -> {
                 into.writeByte(DETOUR).writeLong(from).writeLong(to);
                 encodeContent(inner, into);
@@ -325,6 +332,9 @@ final class PeerCodec {
             case HEARS -> hears(members(frame), members(frame));
             case REMOVED -> new PeerMessage.Removed();
             case FULL -> new PeerMessage.Full();
+            case PAGES_FULL -> new PeerMessage.PagesFull();
+            case FETCH_STATE -> new PeerMessage.FetchState(frame.readLong(), frame.readLong());
+            case FETCHED_STATE -> new PeerMessage.FetchedState(part(frame));
             case DETOUR -> {
                 long from = frame.readLong();
                 long to = frame.readLong();

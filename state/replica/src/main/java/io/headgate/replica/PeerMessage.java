@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
+import io.headgate.consensus.SnapshotPart;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Unavailable;
@@ -55,6 +56,22 @@ sealed interface PeerMessage {
      * The sender's disk has no room for what it would write. Said again and again while that is so; goes directly only.
      */
     record Full() implements PeerMessage {}
+
+    /**
+     * The sender's page file cannot grow, though its log may still have room. Repeated while that is so, and never
+     * relayed.
+     */
+    record PagesFull() implements PeerMessage {}
+
+    /**
+     * Requests a part of the receiver's state, to replace the sender's damaged one.
+     *
+     * @param slot the state that the sender has started on; 0 for the newest
+     */
+    record FetchState(long slot, long offset) implements PeerMessage {}
+
+    /** The reply to {@link FetchState}. */
+    record FetchedState(SnapshotPart part) implements PeerMessage {}
 
     /** A message to pass on, or passed on, where the link between two members is cut. */
     record Detour(long from, long to, PeerMessage message) implements PeerMessage {

@@ -24,6 +24,7 @@ final class PeerTracker {
     private final BiConsumer<Long, PeerMessage> reader;
     private final PeerRoutes routes;
     private final FullDiskTracker room;
+    private final FullDiskTracker pageRoom;
     private final long silenceNanos;
 
     /** The newest format that each member has said it knows, and when it did last. */
@@ -31,6 +32,8 @@ final class PeerTracker {
 
     /** As of the last repeat. */
     private boolean isRoomThere = true;
+
+    private boolean canStoreGrow = true;
 
     private record Known(int format, long atNanos) {}
 
@@ -55,6 +58,7 @@ final class PeerTracker {
         silenceNanos = SILENT_REPEATS * settings.repeatAfter().toNanos();
         routes = new PeerRoutes(identity.memberId(), silenceNanos);
         room = new FullDiskTracker(silenceNanos);
+        pageRoom = new FullDiskTracker(silenceNanos);
         environment.greetWith(disk);
         identity.others().forEach(member -> reach(new MemberDirectoryEntry(member, 0)));
     }
@@ -83,6 +87,7 @@ final class PeerTracker {
                 known.put(from, new Known(format, now));
             }
             case PeerMessage.Full() -> room.isFullAt(from, now);
+            case PeerMessage.PagesFull() -> pageRoom.isFullAt(from, now);
             case PeerMessage.Detour(var sender, var to, var inner)
             when to == identity.memberId() -> {
                 routes.detoured(sender, now);
@@ -98,6 +103,8 @@ final class PeerTracker {
                     PeerMessage.Forward _,
                     PeerMessage.Ask _,
                     PeerMessage.Tell _,
+                    PeerMessage.FetchState _,
+                    PeerMessage.FetchedState _,
                     PeerMessage.Removed _ -> reader.accept(from, message);
         }
     }
@@ -111,17 +118,24 @@ final class PeerTracker {
     }
 
     /** Says what has to be said again and again. */
-    void repeat(AppliedState state, boolean isFull) {
+    void repeat(AppliedState state, boolean isFull, boolean arePagesFull) {
         long now = environment.nanoTime();
         if (isFull) {
             room.isFullAt(identity.memberId(), now);
         }
+        if (arePagesFull) {
+            pageRoom.isFullAt(identity.memberId(), now);
+        }
         isRoomThere = room.isThere(state.membership(), now);
+        canStoreGrow = pageRoom.isThere(state.membership(), now);
         PeerMessage hears = new PeerMessage.Hears(routes.heard(now), routes.reached(now), environment.newestFormat());
         for (long member : others(state)) {
             environment.send(member, hears);
             if (isFull) {
                 environment.send(member, new PeerMessage.Full());
+            }
+            if (arePagesFull && state.isPaged()) {
+                environment.send(member, new PeerMessage.PagesFull());
             }
         }
     }
@@ -158,5 +172,15 @@ final class PeerTracker {
     /** Whether, as far as is known, a quorum has room on its disks. */
     boolean isRoomThere() {
         return isRoomThere;
+    }
+
+    /** Returns whether the page files of a quorum have room, as far as is known. */
+    boolean canStoreGrow() {
+        return canStoreGrow;
+    }
+
+    /** Returns whether a member has recently reported that its page file has no room. */
+    boolean arePagesFullAt(long member) {
+        return pageRoom.isFull(member);
     }
 }

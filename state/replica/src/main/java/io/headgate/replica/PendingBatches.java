@@ -1,7 +1,6 @@
 package io.headgate.replica;
 
 import io.headgate.replica.CommandBatch.Content;
-import io.headgate.store.Keyspace;
 import io.headgate.store.Reply;
 import io.headgate.store.Unavailable;
 import java.util.ArrayDeque;
@@ -115,7 +114,7 @@ final class PendingBatches {
                     "command: " + bytes + " bytes (expected: up to " + MOST_COMMAND_BYTES + ")"));
             return future;
         }
-        long taken = Keyspace.footprint(bytes);
+        long taken = HeapFootprint.ofValue(bytes);
         if (heapBytes + taken > mostBytes) {
             future.completeExceptionally(Unavailable.answer(
                     Unavailable.Reason.OVERLOADED,
@@ -169,7 +168,7 @@ final class PendingBatches {
         }
         contents.addAll(wanted);
         wanted.forEach(content -> futures.add(new CompletableFuture<>()));
-        fill(bytes, Keyspace.footprint(bytes));
+        fill(bytes, HeapFootprint.ofValue(bytes));
         close(deadlineNanos, /* isLeaders= */ true);
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.consensus.EntryKind;
 import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.MembershipEntry;
@@ -13,7 +14,6 @@ import io.headgate.consensus.Payload;
 import io.headgate.replica.CommandBatch.Content;
 import io.headgate.replica.PeerMessage.Answer;
 import io.headgate.replica.PeerMessage.Question;
-import io.headgate.store.CodecException;
 import io.headgate.store.Command;
 import io.headgate.store.CommandCodec;
 import io.headgate.store.Keyspace;
@@ -53,6 +53,11 @@ import org.jspecify.annotations.Nullable;
  * Reads need nobody but a place in the log that is recent enough: all reads of one turn ask the leader for one together
  * ({@link LeaderRequestHandler}), and are done when this member has applied up to there.
  *
+ * <h2>The disk</h2>
+ *
+ * Consensus never waits for the page file. Chosen entries pass through an {@link ApplyQueue}, so the applied state may
+ * lag behind them while a worker reads a page.
+ *
  * <p>Confined to the owner's thread, but for the keyspace, which others read.
  */
 final class Replica {
@@ -79,7 +84,9 @@ final class Replica {
     private final Paxos paxos;
     private final MemberStorage storage;
     private final AppliedEntryReader shelf = new AppliedEntryReader(this::readShelved);
-    private final Checkpointer checkpointing;
+    private final ApplyQueue queue = new ApplyQueue(this::mustWaitToApply);
+    private final EntryApplier applier;
+    private final StatePersistence persistence;
     private final StoreMaintenance keeper;
     private final LeaderRequestHandler desk;
     private final PendingBatches batches;
@@ -92,7 +99,9 @@ final class Replica {
     /** As in {@link MemberDirectoryEntry}. */
     private final long disk;
 
-    private AppliedState state;
+    private final long startNanos;
+
+    private final AppliedState state;
 
     /** Read by anyone: {@code state}'s, the same for ever. */
     private final Keyspace keyspace;
@@ -120,6 +129,10 @@ final class Replica {
     private volatile boolean knowsAll;
 
     private boolean turnAsked;
+
+    /** Whether consensus is emitting its effects, so that the end of a turn is about to follow. */
+    private boolean isStepping;
+
     private boolean isOver;
 
     /** Why nothing new is taken any more; empty while it is. */
@@ -144,6 +157,9 @@ final class Replica {
 
     private boolean evidenceAsked;
 
+    /** Whether a check for expired leases waits in the {@link #queue}. */
+    private boolean isExpiryQueued;
+
     Replica(
             MemberIdentity identity,
             ReplicaSettings settings,
@@ -153,6 +169,7 @@ final class Replica {
         this.settings = settings;
         this.environment = environment;
         disk = opened.disk();
+        startNanos = environment.nanoTime();
         state = opened.state();
         keyspace = state.keyspace();
         members = state.members();
@@ -178,15 +195,19 @@ final class Replica {
                 input -> inputs.add(input),
                 peers::send);
         desk = new LeaderRequestHandler(tags, this::input, this::announce);
-        keeper = new StoreMaintenance(identity.memberId(), settings, keyspace, batches, environment, this::want);
-        checkpointing =
-                new Checkpointer(settings, keeper.room(), opened.checkpoints(), storage, environment, this::input);
+        applier = new EntryApplier(state, queue, batches, environment, new AppliedEntries());
+        var links = new StatePersistence.Links(
+                queue, storage, counters, this::input, this::sendSoon, applier::chosenSlot, this::stateReplaced);
+        persistence = new StatePersistence(identity, settings, environment, opened, links);
+        keeper = new StoreMaintenance(
+                identity.memberId(), settings, state, queue, persistence, batches, environment, this::want);
         formats = new FormatUpgrader(environment, storage, peers, batches);
         formats.follow(state.format());
         formats.look(state.membership());
         state.directory().values().forEach(peers::reach);
         environment.after(settings.repeatAfter().toNanos(), "repeat", this::repeat);
         environment.after(MAINTENANCE_NANOS, "maintain", this::maintain);
+        persistence.start();
         view = look();
         leaveIfRemoved();
         turn();
@@ -203,6 +224,11 @@ final class Replica {
         if (!over.isEmpty()) {
             return CompletableFuture.failedFuture(refusal());
         }
+        if (since > state.format() && mayFormatRiseSoon(since)) {
+            var risen = new CompletableFuture<Void>();
+            environment.after(settings.repeatAfter().toNanos(), "await format", () -> risen.complete(null));
+            return risen.thenCompose(_ -> submit(command, since));
+        }
         if (since > state.format()) {
             return CompletableFuture.failedFuture(Unavailable.answer(
                     Unavailable.Reason.FORMAT,
@@ -218,11 +244,19 @@ final class Replica {
         if (hasNobodyRoomFor(bytes)) {
             return refused(new io.headgate.store.Refusal.NoSpace());
         }
-        if (keeper.refuses(command, bytes)) {
+        if (keeper.refuses(command, bytes) || (!peers.canStoreGrow() && Keyspace.needsSpace(command))) {
             return refused(new io.headgate.store.Refusal.NoSpace());
         }
         counters.command();
         return put(new Content.ForStore(command), bytes);
+    }
+
+    /** A new cluster reaches its format a few seconds after its members have started. */
+    private boolean mayFormatRiseSoon(int format) {
+        return format <= environment.usefulFormat()
+                && !keyspace.isFormatHeld()
+                && environment.nanoTime() - startNanos
+                        < settings.requestTimeout().toNanos();
     }
 
     /**
@@ -289,6 +323,7 @@ final class Replica {
     private boolean isAlone() {
         Membership membership = state.membership();
         return over.isEmpty()
+                && applier.isMembershipCurrent()
                 && membership.learners().isEmpty()
                 && membership.voters().size() == 1
                 && membership.isVoter(identity.memberId());
@@ -338,6 +373,7 @@ final class Replica {
             long appliedSlot,
             List<MemberInfo> members,
             boolean isDiskFull,
+            long quotaBytes,
             int format,
             List<Long> withoutFormat,
             List<String> errors) {}
@@ -354,18 +390,19 @@ final class Replica {
             wrong.add("the member has lost its durable state and does not vote. Replace it with headgate store member"
                     + " replace.");
         }
-        if (storage.isFull()) {
+        boolean isDiskFull = storage.isFull() || persistence.isDiskFull();
+        if (isDiskFull) {
             wrong.add(environment.shortage().complaint);
         }
-        if (keeper.isFull()) {
-            wrong.add(StoreMaintenance.COMPLAINT);
-        }
+        keeper.complaint().ifPresent(wrong::add);
+        persistence.damage().ifPresent(wrong::add);
         return new View(
                 consensus,
                 state.keyspace(),
                 state.slot(),
                 members,
-                storage.isFull(),
+                isDiskFull,
+                keeper.quotaBytes(),
                 state.format(),
                 formats.without(),
                 List.copyOf(wrong));
@@ -378,7 +415,7 @@ final class Replica {
 
     /** Writes a checkpoint now. */
     CompletableFuture<Void> checkpoint() {
-        return checkpointing.begin(state);
+        return persistence.checkpoint();
     }
 
     /** Gives up what is under way: the process is about to end. */
@@ -390,7 +427,7 @@ final class Replica {
         }
         batches.stop(Unavailable.Reason.STOPPED, over);
         questions.stop(Unavailable.Reason.STOPPED, over);
-        checkpointing.stop(over);
+        persistence.stop(over);
         if (readers != null) {
             readers.completeExceptionally(refusal());
             readers = null;
@@ -465,9 +502,11 @@ final class Replica {
                         question,
                         answer -> peers.send(from, new PeerMessage.Tell(id, answer)));
             case PeerMessage.Tell(var id, var answer) -> questions.answer(id, answer, state.slot());
+            case PeerMessage.FetchState request -> persistence.fetch(from, request);
+            case PeerMessage.FetchedState(var part) -> persistence.fetched(from, part);
             case PeerMessage.Removed() -> leave("according to member " + from);
             // These are about the ways, and go directly only.
-            case PeerMessage.Hears _, PeerMessage.Full _, PeerMessage.Detour _ -> {}
+            case PeerMessage.Hears _, PeerMessage.Full _, PeerMessage.PagesFull _, PeerMessage.Detour _ -> {}
         }
         turn();
     }
@@ -530,11 +569,13 @@ final class Replica {
             inputs.add(new PaxosInput.Tick());
         }
         if (storage.hasAll()) {
-            inputs.add(new PaxosInput.Shelved(state.slot()));
+            inputs.add(new PaxosInput.Shelved(Math.min(state.slot(), applier.chosenSlot())));
         }
         List<PaxosInput> step = inputs;
         inputs = new ArrayList<>();
+        isStepping = true;
         paxos.step(step, now, this::carryOut);
+        isStepping = false;
         proposals.stepped();
         storage.sync();
         environment.flush();
@@ -566,14 +607,14 @@ final class Replica {
         switch (effect) {
             case PaxosEffect.Persist persist -> storage.persist(persist);
             case PaxosEffect.Send(var to, var message) -> send(to, message);
-            case PaxosEffect.Chosen(var entry) -> apply(entry);
+            case PaxosEffect.Chosen(var entry) -> chosen(entry);
             case PaxosEffect.Proposed(var tag, var slot, var _) -> desk.proposed(tag, slot);
             case PaxosEffect.Refused(var tag, var reason, var _) -> refused(tag, reason);
-            case PaxosEffect.ReadReady(var tag, var slot) -> desk.readReady(tag, slot, environment.nanoTime());
+            case PaxosEffect.ReadReady(var tag, var slot) -> readReady(tag, slot);
             case PaxosEffect.LeadershipChanged(var now, var _) -> follow(now);
             case PaxosEffect.TransferEnded(var to, var isDone) -> desk.transferEnded(to, isDone);
-            case PaxosEffect.ReadSnapshot read -> checkpointing.read(read, state);
-            case PaxosEffect.StorePart(var part) -> checkpointing.store(part);
+            case PaxosEffect.ReadSnapshot read -> persistence.read(read);
+            case PaxosEffect.StorePart(var part) -> persistence.store(part);
             case PaxosEffect.InstallSnapshot(var sequence, var slot, var _) -> install(sequence, slot);
         }
     }
@@ -589,7 +630,7 @@ final class Replica {
     private @Nullable Payload readShelved(LogEntry entry) {
         Payload payload = storage.read(entry);
         if (payload == null && !storage.isTruncated(entry.slot())) {
-            checkpointing.replaceUnreadable(entry.slot(), state);
+            persistence.replaceUnreadable(entry.slot());
         }
         return payload;
     }
@@ -600,99 +641,116 @@ final class Replica {
         }
     }
 
-    private void apply(LogEntry entry) {
-        checkpointing.applied(entry.payload().size());
-        switch (entry.kind()) {
-            case NOOP -> state.skip(entry.slot());
-            case MEMBERSHIP -> {
-                adopt(entry.slot(), MembershipEntry.of(entry.payload()));
-            }
-            case COMMANDS -> applyBatch(entry);
-        }
-        desk.chosen(state, entry);
-        questions.applied(state.slot());
+    private void sendSoon(long to, PeerMessage message) {
+        peers.send(to, message);
+        turn();
     }
 
-    private void adopt(long slot, MembershipEntry change) {
-        Membership next = change.membership();
-        environment.log("members after slot " + slot + ": " + next);
-        knowsAll = false;
-        Set<Long> unmade = questions.unmade(state);
-        Payload note = change.note();
-        state.adopt(slot, next, note.size() == 0 ? null : DirectoryCodec.decode(note.buffer()));
-        followDirectory();
-        questions.adopted(unmade, state);
-        leaveIfRemoved();
-    }
-
-    private CommandBatch read(LogEntry entry) {
-        try {
-            return BatchCodec.decode(entry.payload().buffer(), batches::contents);
-        } catch (MalformedDataException | CodecException e) {
-            throw new ReleaseTooOldException("slot " + entry.slot() + " of the log: " + e.getMessage()
-                    + ". Start the member with the release that the other members run.");
+    private void readReady(long tag, long slot) {
+        if (desk.needsAppliedState(tag)) {
+            queue.add(() -> {
+                desk.readReady(tag, slot, environment.nanoTime());
+                turn();
+            });
+        } else {
+            desk.readReady(tag, slot, environment.nanoTime());
         }
     }
 
-    private void applyBatch(LogEntry entry) {
-        CommandBatch batch = read(entry);
-        AppliedState.Applied applied = state.apply(entry.slot(), batch);
-        keeper.applied();
-        boolean isOwn = batch.name().origin() == identity.memberId();
-        if (isOwn && proposals.isHoldingBack()) {
-            turn();
+    // Applying.
+
+    private void chosen(LogEntry entry) {
+        if (entry.kind() == EntryKind.MEMBERSHIP) {
+            knowsAll = false;
         }
-        switch (applied) {
-            case AppliedState.Applied.Done(var replies) -> {
-                for (int i = 0; i < replies.size(); i++) {
-                    applied(batch.contents().get(i), replies.get(i));
-                }
-                if (isOwn) {
-                    batches.applied(batch.name(), replies);
-                }
-            }
-            case AppliedState.Applied.Overtaken() -> {
-                if (isOwn) {
-                    batches.applied(batch.name(), null);
-                }
-            }
-        }
+        applier.chosen(entry);
     }
 
-    private void applied(Content content, Reply reply) {
-        switch (content) {
-            case Content.ForStore(var command) -> desk.applied(command, reply, environment.nanoTime());
-            case Content.ForDirectory(var entry) -> {
-                followDirectory();
-                desk.announced(reply.slot(), entry);
+    private boolean mustWaitToApply() {
+        return isOver || applier.isStalled() || persistence.delaysApplying();
+    }
+
+    /** Passes the effects of applied entries to the rest of the member. */
+    private final class AppliedEntries implements EntryApplier.Listener {
+        @Override
+        public void adopt(long slot, MembershipEntry change) {
+            Membership next = change.membership();
+            environment.log("members after slot " + slot + ": " + next);
+            Set<Long> unmade = questions.unmade(state);
+            Payload note = change.note();
+            state.adopt(slot, next, note.size() == 0 ? null : DirectoryCodec.decode(note.buffer()));
+            followDirectory();
+            questions.adopted(unmade, state);
+            leaveIfRemoved();
+        }
+
+        @Override
+        public void applied(CommandBatch batch, @Nullable List<Reply> replies) {
+            keeper.applied();
+            for (int i = 0; replies != null && i < replies.size(); i++) {
+                applied(batch.contents().get(i), replies.get(i));
             }
-            case Content.ForFormat(var later) -> {
-                if (state.format() >= later) {
-                    formats.follow(state.format());
-                } else {
-                    // Somebody holds it, and may go back to a release that cannot read this entry.
-                    checkpointing.cover(state);
+            if (batch.name().origin() == identity.memberId()) {
+                if (proposals.isHoldingBack()) {
+                    turn();
                 }
+                batches.applied(batch.name(), replies);
+            }
+        }
+
+        private void applied(Content content, Reply reply) {
+            switch (content) {
+                case Content.ForStore(var command) -> desk.applied(command, reply, environment.nanoTime());
+                case Content.ForDirectory(var entry) -> {
+                    followDirectory();
+                    desk.announced(reply.slot(), entry);
+                }
+                case Content.ForFormat(var later) -> {
+                    if (state.format() >= later) {
+                        formats.follow(state.format());
+                    } else {
+                        // The format is held, so the member may return to a release that cannot read this entry.
+                        persistence.coverLastEntry();
+                    }
+                }
+            }
+        }
+
+        @Override
+        public void completed(LogEntry entry) {
+            persistence.applied(entry);
+            desk.chosen(entry);
+            if (applier.isMembershipCurrent()) {
+                desk.retryChanges(state);
+            }
+            questions.applied(state.slot());
+            if (!isStepping) {
+                turn();
             }
         }
     }
 
     private void install(long sequence, long slot) {
-        AppliedState installed = checkpointing.installed();
-        if (installed.slot() < slot) {
-            throw new IllegalStateException("slot " + installed.slot() + " of the checkpoint installed for " + slot);
-        }
-        state = installed.in(keyspace);
+        applier.skipTo(slot);
+        persistence.install(slot);
+        storage.installed(sequence);
+    }
+
+    private void stateReplaced() {
+        applier.stateReplaced();
+        knowsAll = false;
         BatchId last = state.lastBatches().get(identity.memberId());
         if (last != null) {
             batches.installed(last);
         }
+        if (leads()) {
+            desk.restartLeases(LeaseClock.over(keyspace, environment.nanoTime()));
+        }
         followDirectory();
         formats.follow(state.format());
         questions.applied(state.slot());
-        storage.installed(sequence);
         leaveIfRemoved();
-        environment.log("installed a snapshot up to slot " + state.slot() + " from another member");
+        turn();
     }
 
     /** Puts a member into the directory. */
@@ -737,7 +795,9 @@ final class Replica {
     }
 
     private void answerAsLeader(LeaderRequestHandler.AskName name, Question question, Consumer<Answer> asker) {
-        if (leads()) {
+        if (question instanceof Question.Change && !applier.isMembershipCurrent()) {
+            queue.add(() -> answerAsLeader(name, question, asker));
+        } else if (leads()) {
             desk.asked(state, name, question, asker);
             turn();
         }
@@ -768,12 +828,12 @@ final class Replica {
         batches.expire(now);
         questions.expire(now);
         if (leads()) {
-            expireLeases(now);
+            queueExpiry(now);
         } else {
             questions.unanswered().forEach(this::put);
         }
         proposals.repeat();
-        peers.repeat(state, storage.isStuck());
+        peers.repeat(state, storage.isStuck(), persistence.isDiskFull());
         formats.look(state.membership());
         environment.after(settings.repeatAfter().toNanos(), "repeat", this::repeat);
         turn();
@@ -804,6 +864,19 @@ final class Replica {
         return Optional.of(new MemberDirectoryEntry(correct, disk));
     }
 
+    /** Expiry waits in the queue behind the keep-alives that have arrived, so that a slow entry expires no lease. */
+    private void queueExpiry(long nowNanos) {
+        if (!isExpiryQueued) {
+            isExpiryQueued = true;
+            queue.add(() -> {
+                isExpiryQueued = false;
+                if (leads()) {
+                    expireLeases(nowNanos);
+                }
+            });
+        }
+    }
+
     /**
      * Revokes leases whose time is over. Nobody else is asked to, should this member lead no more: the next leader may
      * have given them more time.
@@ -832,14 +905,30 @@ final class Replica {
             input(new PaxosInput.StepAside());
         }
         counters.log(storage.diskBytes());
-        checkpointing.maintain(state);
+        persistence.maintain();
+        if (leads() && (applier.isStalled() || persistence.isRepairing() || persistence.isDiskFull())) {
+            resign();
+        }
         keeper.maintain(leads());
         publish();
         if (leads()) {
-            desk.promote(state);
+            if (applier.isMembershipCurrent()) {
+                desk.promote(state);
+            }
             formats.raise(state, deadlineNanos());
         }
         environment.after(MAINTENANCE_NANOS, "maintain", this::maintain);
         turn();
+    }
+
+    /** Hands the leadership to another voter, because a leader has to apply entries and write checkpoints. */
+    private void resign() {
+        List<Long> others = state.membership().voters().stream()
+                .filter(voter -> voter != identity.memberId() && !peers.arePagesFullAt(voter))
+                .toList();
+        if (!others.isEmpty()) {
+            input(new PaxosInput.TransferLeadership(
+                    others.get(environment.random().nextInt(others.size()))));
+        }
     }
 }

@@ -5,29 +5,37 @@ import io.headgate.consensus.HardState;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.QuorumSystem;
 import io.headgate.consensus.RecoveredState;
+import io.headgate.disk.Disk;
+import io.headgate.disk.DiskException;
+import io.headgate.disk.DiskFile;
 import io.headgate.disk.SyncOutcome;
 import io.headgate.log.Checkpoint;
-import io.headgate.log.CheckpointHeader;
 import io.headgate.log.CheckpointStore;
 import io.headgate.log.CheckpointWriter;
+import io.headgate.log.DirectoryEntryRenewal;
 import io.headgate.log.DurableLog;
 import io.headgate.log.LogFormatException;
 import io.headgate.log.LogIdentity;
 import io.headgate.log.LogOpenResult;
 import io.headgate.log.LogProblem;
 import io.headgate.log.LogRecovery;
+import io.headgate.pages.DamagedPageException;
+import io.headgate.pages.PageFile;
 import io.headgate.store.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link Replica} from the checkpoint and log on disk.
+ * Builds a {@link Replica} from the log and the last checkpoint on disk: a commit of the page file if there is one,
+ * and otherwise the checkpoint file.
  *
  * <h2>The first start</h2>
  *
@@ -67,8 +75,13 @@ final class ReplicaLoader {
     private final MemberEnvironment environment;
     private final Consumer<Replica> ready;
 
-    /** What is in the checkpoint. */
-    private final AppliedStateCodec.Reading reading = new AppliedStateCodec.Reading();
+    /** The page file, and the state in it if it has a commit. */
+    private @Nullable PageFiles files;
+
+    private @Nullable AppliedState committed;
+
+    /** Without a commit: the checkpoint file's contents, as they are read into the page file. */
+    private AppliedStateCodec.@Nullable Reading reading;
 
     // Once they are open.
     private LogOpenResult.@Nullable Ready log;
@@ -104,24 +117,81 @@ final class ReplicaLoader {
         try {
             // The log asks for a sync first, so that the disk works while the checkpoint is read.
             DurableLog.open(environment.disk(), whose, settings.log(), start::opened);
-            CheckpointStore.open(environment.disk(), identity.clusterId(), start.reading::take, start::opened);
         } catch (LogFormatException e) {
             environment.fatal(String.valueOf(e.getMessage()));
-        } catch (OutOfMemoryError _) {
-            long read = start.reading.giveUp();
-            environment.fatal(tooLarge(
-                    read,
-                    CheckpointStore.size(environment.disk()),
-                    environment.heap().mostBytes()));
+            return;
+        }
+        start.openState();
+    }
+
+    private void openState() {
+        Disk directory = environment.disk();
+        try {
+            PageFiles.deleteIncoming(directory);
+            PageFile.Opened commit = openCommit(directory);
+            if (commit == null) {
+                AppliedStateCodec.Reading contents = new AppliedStateCodec.Reading(emptyKeyspace());
+                reading = contents;
+                CheckpointStore.open(directory, identity.clusterId(), contents::take, this::opened);
+                return;
+            }
+            AppliedState state = AppliedStateCodec.open(
+                    identity.clusterId(), commit.snapshot(), commit.metadata(), environment.readers());
+            committed = state;
+            files = new PageFiles(directory, commit.file(), state.slot());
+            // Opening the checkpoints syncs the directory, and with it this name.
+            DirectoryEntryRenewal.renew(directory, PageFiles.CURRENT);
+            CheckpointStore.open(directory, identity.clusterId(), opening -> confirm(commit.file(), opening));
+        } catch (LogFormatException | MalformedDataException e) {
+            environment.fatal(String.valueOf(e.getMessage()));
+        } catch (DamagedPageException e) {
+            environment.fatal("the page file cannot be rebuilt: " + e.getMessage() + ". Check the disk.");
+        } catch (DiskException full) {
+            environment.warn("waiting for space: " + full.getMessage());
+            environment.after(Replica.MAINTENANCE_NANOS, "open the state", this::openState);
         }
     }
 
-    /** If so much of a checkpoint fills the heap, all of it needs that much more, and a quarter to work with. */
-    static String tooLarge(long readBytes, long bytes, long heapBytes) {
-        double whole = (double) bytes / Math.max(1, Math.min(readBytes, bytes));
-        return "the data does not fit in the heap of " + (heapBytes >> 20) + " MiB. The member needs about "
-                + ((long) (heapBytes * whole * 1.25) >> 20) + " MiB: set HEADGATE_OPTS=-Xmx"
-                + ((long) (heapBytes * whole * 1.25) >> 20) + "m";
+    /** Returns the last commit of the page file, or null if it has none that can be opened. */
+    private PageFile.@Nullable Opened openCommit(Disk directory) {
+        DirectoryEntryRenewal.restore(directory, PageFiles.CURRENT);
+        if (!directory.exists(PageFiles.CURRENT)) {
+            return null;
+        }
+        DiskFile file = directory.openConcurrent(PageFiles.CURRENT);
+        String problem = "both root blocks are damaged";
+        try {
+            Optional<PageFile.Opened> commit = PageFile.open(file, settings.pages());
+            if (commit.isPresent()) {
+                return commit.get();
+            }
+        } catch (DamagedPageException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        boolean wasTheOnlyState = file.size() > 0 && CheckpointStore.size(directory) == 0;
+        file.release();
+        if (wasTheOnlyState) {
+            directory.rename(PageFiles.CURRENT, PageFiles.DAMAGED);
+            errors.add(PageFiles.CURRENT + ": " + problem + ". The file was renamed to " + PageFiles.DAMAGED + ".");
+        }
+        return null;
+    }
+
+    private void confirm(PageFile file, CheckpointStore.Opening opening) {
+        file.confirm(result -> {
+            switch (result) {
+                case DURABLE -> opened(opening);
+                case DISK_FULL -> environment.after(Replica.MAINTENANCE_NANOS, "confirm", () -> confirm(file, opening));
+                case SYNC_FAILED -> environment.fatal("fsync of the page file failed");
+            }
+        });
+    }
+
+    /** Empties the page file, and returns a store on it. */
+    private Keyspace emptyKeyspace() {
+        PageFile.Opened empty = PageFiles.createEmpty(environment.disk(), PageFiles.CURRENT, settings.pages());
+        files = new PageFiles(environment.disk(), empty.file(), /* committedSlot= */ 0);
+        return new Keyspace(empty.snapshot(), environment.readers());
     }
 
     private void opened(LogOpenResult opening) {
@@ -152,11 +222,19 @@ final class ReplicaLoader {
     }
 
     private void recover(DurableLog log, LogRecovery recovery, CheckpointStore checkpoints) {
-        checkpoints.finding().ifPresent(finding -> errors.add(finding.toString()));
         disk = MemberStorage.number(recovery, MemberStorage.DISK);
+        if (committed != null) {
+            startFrom(committed, log, recovery, checkpoints);
+            return;
+        }
+        checkpoints.finding().ifPresent(finding -> errors.add(finding.toString()));
         Checkpoint newest = checkpoints.newest().orElse(null);
         if (newest != null) {
-            startFrom(newest, log, recovery, checkpoints);
+            try {
+                startFrom(Objects.requireNonNull(reading).finish(newest), log, recovery, checkpoints);
+            } catch (MalformedDataException e) {
+                environment.fatal(String.valueOf(e.getMessage()));
+            }
             return;
         }
         HardState promised = errors.isEmpty() ? promisedBeforeAnyVote(log, recovery) : null;
@@ -172,16 +250,8 @@ final class ReplicaLoader {
         }
     }
 
-    private void startFrom(Checkpoint newest, DurableLog log, LogRecovery recovery, CheckpointStore checkpoints) {
-        AppliedState state;
-        try {
-            state = reading.finish(newest);
-        } catch (MalformedDataException e) {
-            environment.fatal(String.valueOf(e.getMessage()));
-            return;
-        }
-        RecoveredState recovered =
-                MemberStorage.recovered(log, recovery, newest.header().slot(), state.membership());
+    private void startFrom(AppliedState state, DurableLog log, LogRecovery recovery, CheckpointStore checkpoints) {
+        RecoveredState recovered = MemberStorage.recovered(log, recovery, state.slot(), state.membership());
         start(log, recovery, checkpoints, recovered, state);
     }
 
@@ -206,16 +276,7 @@ final class ReplicaLoader {
             return;
         }
         AppliedState state = founding();
-        CheckpointWriter writer = checkpoints.write(new CheckpointHeader(
-                identity.clusterId(),
-                FOUNDING_SLOT,
-                /* ballot= */ 0,
-                state.membership().toPayload().buffer()));
-        try (AppliedStateCodec stream = AppliedStateCodec.of(state)) {
-            while (stream.writeNext(writer::add)) {
-                // A founding state is small.
-            }
-        }
+        CheckpointWriter writer = AppliedStateCodec.writeAll(identity.clusterId(), state, checkpoints);
         writer.finish(end -> {
             switch (end) {
                 case CheckpointWriter.End.Durable _ ->
@@ -236,11 +297,13 @@ final class ReplicaLoader {
         founders.put(identity.memberId(), new MemberDirectoryEntry(identity.self(), 0));
         identity.others().forEach(member -> founders.put(member.id(), new MemberDirectoryEntry(member, 0)));
         Membership membership = Membership.of(new TreeSet<>(founders.keySet()), QuorumSystem.majority());
-        return new AppliedState(FOUNDING_SLOT, new Keyspace(), membership, founders, Map.of());
+        // Other founders may run an older release.
+        int format = identity.others().isEmpty() ? environment.usefulFormat() : 0;
+        return new AppliedState(format, FOUNDING_SLOT, emptyKeyspace(), membership, founders, Map.of());
     }
 
-    private static AppliedState nothing() {
-        return new AppliedState(0, new Keyspace(), Membership.NONE, Map.of(), Map.of());
+    private AppliedState nothing() {
+        return new AppliedState(0, emptyKeyspace(), Membership.NONE, Map.of(), Map.of());
     }
 
     private void start(
@@ -260,7 +323,15 @@ final class ReplicaLoader {
                         identity,
                         settings,
                         environment,
-                        new Opened(log, checkpoints, recovered, state, incarnation, disk, errors))));
+                        new Opened(
+                                log,
+                                checkpoints,
+                                Objects.requireNonNull(files),
+                                recovered,
+                                state,
+                                incarnation,
+                                disk,
+                                errors))));
     }
 
     /**
@@ -309,6 +380,7 @@ final class ReplicaLoader {
     record Opened(
             DurableLog log,
             CheckpointStore checkpoints,
+            PageFiles files,
             RecoveredState recovered,
             AppliedState state,
             long incarnation,

@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import io.headgate.consensus.PaxosSettings;
 import io.headgate.log.LogSettings;
+import io.headgate.pages.PageSettings;
 import java.time.Duration;
 
 /**
@@ -11,11 +12,11 @@ import java.time.Duration;
  * @param log sizes of the log's files
  * @param requestTimeout after which a client is told that nobody knows
  * @param repeatAfter how long a member waits for the leader before it says something again
- * @param checkpointBytes a checkpoint is written when the log has grown by this much, or by as much as the store has if
- *     that is more, since the last one began
- * @param quotaBytes puts are refused when the store has this much; 0 for what the heap has room for, which is the limit
- *     in any case
+ * @param checkpointBytes the amount of log that is retained behind a checkpoint for lagging members. Before format 2, a
+ *     checkpoint is written when the log has grown by this much, or by the store's size if that is more
+ * @param quotaBytes puts are rejected when the store has this size; 0 for the default, see {@link StoreCapacity}
  * @param retention which history is forgotten without being asked
+ * @param pages the sizes of the page cache and the write buffer
  */
 public record ReplicaSettings(
         PaxosSettings consensus,
@@ -24,8 +25,9 @@ public record ReplicaSettings(
         Duration repeatAfter,
         long checkpointBytes,
         long quotaBytes,
-        HistoryRetention retention) {
-    /** As etcd has them where it has them, such as seven seconds; but the quota goes by the heap. */
+        HistoryRetention retention,
+        PageSettings pages) {
+    /** The defaults. The timeouts are etcd's. */
     public static final ReplicaSettings DEFAULT = new ReplicaSettings(
             PaxosSettings.DEFAULT,
             LogSettings.DEFAULT,
@@ -33,7 +35,8 @@ public record ReplicaSettings(
             Duration.ofMillis(500),
             /* checkpointBytes= */ 64L << 20,
             /* quotaBytes= */ 0,
-            new HistoryRetention.All());
+            new HistoryRetention.All(),
+            PageSettings.DEFAULT);
 
     /** With all history. */
     public ReplicaSettings(
@@ -43,17 +46,33 @@ public record ReplicaSettings(
             Duration repeatAfter,
             long checkpointBytes,
             long quotaBytes) {
-        this(consensus, log, requestTimeout, repeatAfter, checkpointBytes, quotaBytes, new HistoryRetention.All());
+        this(
+                consensus,
+                log,
+                requestTimeout,
+                repeatAfter,
+                checkpointBytes,
+                quotaBytes,
+                new HistoryRetention.All(),
+                PageSettings.DEFAULT);
     }
 
     /** The same with another quota and another retention. */
     public ReplicaSettings keeping(long quotaBytes, HistoryRetention retention) {
-        return new ReplicaSettings(consensus, log, requestTimeout, repeatAfter, checkpointBytes, quotaBytes, retention);
+        return new ReplicaSettings(
+                consensus, log, requestTimeout, repeatAfter, checkpointBytes, quotaBytes, retention, pages);
     }
 
-    /** The same with no more of the log in memory than such a heap has room for. */
+    /** Returns the same settings with another page cache and write buffer. */
+    public ReplicaSettings withPages(PageSettings changed) {
+        return new ReplicaSettings(
+                consensus, log, requestTimeout, repeatAfter, checkpointBytes, quotaBytes, retention, changed);
+    }
+
+    /** Returns the same settings with no more of the log and the pages in memory than such a heap has room for. */
     ReplicaSettings within(long heapBytes) {
         long logBytes = Math.min(consensus.limits().logBytes(), StoreCapacity.mostLogBytes(heapBytes));
+        long maxCacheBytes = StoreCapacity.maxCacheBytes(heapBytes);
         return new ReplicaSettings(
                 consensus.withLogBytes(logBytes),
                 log,
@@ -61,7 +80,8 @@ public record ReplicaSettings(
                 repeatAfter,
                 checkpointBytes,
                 quotaBytes,
-                retention);
+                retention,
+                pages.cacheBytes() <= maxCacheBytes ? pages : PageSettings.withCache(maxCacheBytes));
     }
 
     public ReplicaSettings {

@@ -25,8 +25,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunningMember implements Member, AutoCloseable {
     /** A key of the store: while it is there the cluster's format does not rise. Its value is for people. */
-    public static final Bytes FORMAT_HOLD = ClusterFormats.HOLD;
+    public static final Bytes FORMAT_HOLD = Keyspace.FORMAT_HOLD;
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
 
@@ -49,19 +51,12 @@ public final class RunningMember implements Member, AutoCloseable {
     private final PeerNetwork network;
     private final Replica replica;
     private final LoopEnvironment environment;
-    private final long quotaBytes;
     private final long clusterId;
 
     private RunningMember(
-            EventLoop loop,
-            LoopEnvironment environment,
-            PeerNetwork network,
-            Replica replica,
-            long quotaBytes,
-            long clusterId) {
+            EventLoop loop, LoopEnvironment environment, PeerNetwork network, Replica replica, long clusterId) {
         this.loop = loop;
         this.environment = environment;
-        this.quotaBytes = quotaBytes;
         this.network = network;
         this.replica = replica;
         this.clusterId = clusterId;
@@ -106,9 +101,7 @@ public final class RunningMember implements Member, AutoCloseable {
                 ReplicaLoader.open(identity, settings.within(heapBytes), environment, replica -> {
                     environment.replica = replica;
                     var _ = replica.removed().thenRun(() -> LOG.error("the member is stopping: {}", Replica.REMOVED));
-                    long quotaBytes = StoreCapacity.quotaBytes(settings.quotaBytes(), heapBytes);
-                    RunningMember member =
-                            new RunningMember(loop, environment, network, replica, quotaBytes, identity.clusterId());
+                    RunningMember member = new RunningMember(loop, environment, network, replica, identity.clusterId());
                     if (peers == null) {
                         started.complete(member);
                         return;
@@ -202,12 +195,11 @@ public final class RunningMember implements Member, AutoCloseable {
                 keyspace.revision(),
                 keyspace.storeBytes(),
                 keyspace.liveBytes(),
-                quotaBytes,
+                view.quotaBytes(),
                 heap.mostBytes(),
                 heap.liveBytes(),
                 alarms(view),
-                new FormatStatus(
-                        view.format(), ClusterFormats.NEWEST, ClusterFormats.isHeld(keyspace), view.withoutFormat()),
+                new FormatStatus(view.format(), ClusterFormats.NEWEST, keyspace.isFormatHeld(), view.withoutFormat()),
                 view.errors());
     }
 
@@ -310,6 +302,7 @@ public final class RunningMember implements Member, AutoCloseable {
     private void stop() {
         replica.stop();
         network.close();
+        environment.stop();
     }
 
     /** The world of a replica: one event loop. */
@@ -323,6 +316,7 @@ public final class RunningMember implements Member, AutoCloseable {
         private final RandomGenerator random = new Random();
         private @Nullable PeerNetwork network;
         private @Nullable Replica replica;
+        private final DiskThreads threads = new DiskThreads();
         private boolean isDead;
 
         /** Given back when there is no memory, so that there is some to say so. */
@@ -368,6 +362,36 @@ public final class RunningMember implements Member, AutoCloseable {
         @Override
         public void soon(Runnable task) {
             loop.execute(() -> run(task));
+        }
+
+        @Override
+        public Executor readers() {
+            return threads.readers();
+        }
+
+        @Override
+        public <T> void offload(Supplier<T> task, Consumer<T> completion) {
+            if (isDead) {
+                return;
+            }
+            threads.workers().execute(() -> {
+                try {
+                    T result = task.get();
+                    soon(() -> completion.accept(result));
+                } catch (RejectedExecutionException _) {
+                    // The loop has ended, and the member with it.
+                } catch (RuntimeException | OutOfMemoryError e) {
+                    soon(() -> {
+                        throw e;
+                    });
+                }
+            });
+        }
+
+        /** Drops all further tasks and completions. */
+        void stop() {
+            isDead = true;
+            threads.close();
         }
 
         private void run(Runnable task) {

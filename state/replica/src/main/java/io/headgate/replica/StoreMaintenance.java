@@ -1,119 +1,132 @@
 package io.headgate.replica;
 
+import io.headgate.pages.DamagedPageException;
 import io.headgate.store.Alarm;
 import io.headgate.store.Command;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Reply;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Keeps a member's store within its size limit: stops writes in time, compacts history automatically, and frees
- * compacted versions.
+ * Keeps a member's store within its quota: stops writes in time, compacts history automatically, and frees
+ * compacted versions. Confined to the replica's thread.
  *
- * <p>Nobody but the member knows how full its heap is. So it says so to all through the log, by the alarm of etcd's
- * that refuses whatever would make the store larger, and takes the alarm back when it has room again.
- *
- * <p>Confined to the replica's thread.
+ * <p>Each member has its own quota. It raises etcd's no-space alarm through the log, which makes all members
+ * reject what would enlarge the store, and clears the alarm when it has room again.
  */
 final class StoreMaintenance {
-    /** What is wrong with a member whose store has reached its quota, or the end of the heap. */
-    static final String COMPLAINT =
-            "the store is full. Compact its history, delete keys, or raise the heap size or quota.";
+    /** The status error of a member whose store has reached its quota. */
+    static final String COMPLAINT = "the store is full. Compact its history, delete keys, or raise the quota.";
 
-    /** Revisions that were compacted and are freed in one turn: a millisecond of work. */
-    private static final int TIDIED_PER_TURN = 1_000;
+    /** The same while the quota depends on the heap. */
+    static final String LEGACY_COMPLAINT =
+            "the store is full. Compact its history, delete keys, or raise the heap size "
+                    + "or quota. Until the cluster has format " + ClusterFormats.PAGED
+                    + ", the data has to fit in the heap.";
 
+    /** The changes that one step of tidying visits: about two milliseconds, for which entries wait. */
+    private static final int TIDIED_PER_STEP = 1_000;
+
+    private final AppliedState state;
     private final Keyspace keyspace;
+    private final ApplyQueue queue;
+    private final StatePersistence persistence;
     private final PendingBatches batches;
     private final MemberEnvironment environment;
     private final Function<Command, CompletableFuture<Reply>> log;
-    private final StoreCapacity room;
     private final AutoCompaction compaction;
     private final Alarm alarm;
+    private final long configuredQuotaBytes;
+    private final long heapBytes;
 
     /** Whether a change of the alarm is on its way into the log. */
     private boolean isAlarmChanging;
 
     private boolean isFull;
-
-    /** Whether a task is to come that frees more. */
     private boolean isTidying;
 
-    /**
-     * Keeps this store from now on.
-     *
-     * @param batches what is on its way into the store
-     * @param log takes what the keeper wants to be applied
-     */
+    /** @param log submits the commands that maintenance needs */
     StoreMaintenance(
             long member,
             ReplicaSettings settings,
-            Keyspace keyspace,
+            AppliedState state,
+            ApplyQueue queue,
+            StatePersistence persistence,
             PendingBatches batches,
             MemberEnvironment environment,
             Function<Command, CompletableFuture<Reply>> log) {
-        this.keyspace = keyspace;
+        this.state = state;
+        this.queue = queue;
+        this.persistence = persistence;
         this.batches = batches;
         this.environment = environment;
         this.log = log;
-        room = new StoreCapacity(settings.quotaBytes(), environment.heap(), environment.nanoTime());
+        keyspace = state.keyspace();
+        configuredQuotaBytes = settings.quotaBytes();
+        heapBytes = environment.heap().mostBytes();
         compaction = new AutoCompaction(settings.retention(), environment.nanoTime());
         alarm = new Alarm(member, Alarm.Kind.NO_SPACE);
     }
 
-    StoreCapacity room() {
-        return room;
+    long quotaBytes() {
+        return StoreCapacity.quotaBytes(configuredQuotaBytes, heapBytes, state.format());
     }
 
-    boolean isFull() {
-        return isFull;
+    private boolean isLimitedByHeap() {
+        return quotaBytes() < StoreCapacity.quotaBytes(configuredQuotaBytes, heapBytes, ClusterFormats.PAGED);
     }
 
-    /** Whether a command has to be refused. */
+    /** Returns the size that counts against the quota. */
+    private long usedBytes() {
+        return keyspace.storeBytes() + (isLimitedByHeap() ? keyspace.largeValueBytes() : 0);
+    }
+
+    /** Returns the status error of a full store. */
+    Optional<String> complaint() {
+        return isFull ? Optional.of(isLimitedByHeap() ? LEGACY_COMPLAINT : COMPLAINT) : Optional.empty();
+    }
+
+    /** Returns whether a command has to be rejected, counting all commands that are in flight. */
     boolean refuses(Command command, int commandBytes) {
-        boolean isRefused = hasNoRoomFor(commandBytes) && Keyspace.needsSpace(command);
+        boolean isRefused = usedBytes() + batches.heapBytes() + HeapFootprint.ofValue(commandBytes) > quotaBytes()
+                && Keyspace.needsSpace(command);
         if (isRefused) {
             raise();
         }
         return isRefused;
     }
 
-    /** Whether the store would be too large with so much more and with all that is under way. */
-    private boolean hasNoRoomFor(int commandBytes) {
-        return room.isFull(keyspace.storeBytes() + batches.heapBytes() + Keyspace.footprint(commandBytes));
-    }
-
-    /** To be called when something was applied, whoever asked for it. */
+    /** To be called after each applied batch. */
     void applied() {
-        if (room.isFull(keyspace.storeBytes())) {
+        if (usedBytes() > quotaBytes()) {
             raise();
         }
     }
 
     /** To be called about every second. */
     void maintain(boolean leads) {
-        long now = environment.nanoTime();
-        room.measure(environment.heap(), keyspace.storeBytes(), now);
-        if (room.isFull(keyspace.storeBytes())) {
+        if (usedBytes() > quotaBytes()) {
             raise();
-        } else if (room.hasRoomAgain(keyspace.storeBytes())) {
+        } else if (StoreCapacity.hasRoomAgain(usedBytes(), quotaBytes())) {
             clear();
         }
-        long old = compaction.due(keyspace.revision(), keyspace.compactedRevision(), leads, now);
+        long old = compaction.due(keyspace.revision(), keyspace.compactedRevision(), leads, environment.nanoTime());
         if (old != 0) {
             environment.log("compacting to revision " + old);
             var _ = log.apply(new Command.Compact(old));
         }
         if (!isTidying) {
-            tidy();
+            isTidying = true;
+            queue.add(this::tidy);
         }
     }
 
     private void raise() {
         isFull = true;
         if (!isAlarmChanging && !keyspace.alarms().contains(alarm)) {
-            environment.warn(COMPLAINT + " It uses " + keyspace.storeBytes() + " of " + room.limitBytes() + " bytes.");
+            environment.warn(complaint().orElseThrow() + " It uses " + usedBytes() + " of " + quotaBytes() + " bytes.");
             change(/* raised= */ true);
         }
     }
@@ -131,11 +144,29 @@ final class StoreMaintenance {
         var _ = log.apply(new Command.SetAlarm(alarm, raised)).whenComplete((_, _) -> isAlarmChanging = false);
     }
 
-    /** Commands free some of what was compacted before them; this does it when none come. */
+    /** Frees compacted versions in steps that take turns with the entries. */
     private void tidy() {
-        isTidying = keyspace.tidy(TIDIED_PER_TURN);
-        if (isTidying) {
-            environment.after(0, "tidy", this::tidy);
+        if (!keyspace.needsTidying()) {
+            isTidying = false;
+            return;
+        }
+        queue.suspend();
+        environment.offload(this::tidyStep, hasMore -> {
+            isTidying = hasMore;
+            persistence.tidied();
+            if (hasMore) {
+                queue.add(this::tidy);
+            }
+            queue.resume();
+        });
+    }
+
+    private boolean tidyStep() {
+        try {
+            return keyspace.tidy(TIDIED_PER_STEP);
+        } catch (DamagedPageException _) {
+            // The page file has recorded the damage.
+            return false;
         }
     }
 }

@@ -190,8 +190,8 @@ final class FormatSamples {
         var state = new AppliedState(6, keyspace, MEMBERS, Map.of(2L, ADDRESS), Map.of(1L, NAME));
         var all = new ByteArrayOutputStream();
         try (AppliedStateCodec stream = AppliedStateCodec.of(state)) {
-            while (stream.writeNext(chunk -> all.writeBytes(array(chunk)))) {
-                // The store's chunks follow.
+            while (stream.hasMore()) {
+                all.writeBytes(array(stream.nextChunk()));
             }
         }
         return all.toByteArray();

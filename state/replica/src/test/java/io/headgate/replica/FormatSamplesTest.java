@@ -2,6 +2,9 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.consensus.Membership;
+import io.headgate.consensus.Payload;
+import io.headgate.consensus.SnapshotPart;
 import io.headgate.replica.CommandBatch.Content;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -29,7 +32,10 @@ final class FormatSamplesTest {
     private static final List<Content> LATER_CONTENTS = List.of(new Content.ForFormat(1));
 
     /** Likewise of messages. */
-    private static final List<PeerMessage> LATER_MESSAGES = List.of();
+    private static final List<PeerMessage> LATER_MESSAGES = List.of(
+            new PeerMessage.PagesFull(),
+            new PeerMessage.FetchState(0, 0),
+            new PeerMessage.FetchedState(new SnapshotPart(1, Membership.NONE, 0, Payload.EMPTY, /* isLast= */ false)));
 
     private static Map<String, String> recorded() {
         try (InputStream found = Objects.requireNonNull(FormatSamplesTest.class.getResourceAsStream("format-0.txt"))) {

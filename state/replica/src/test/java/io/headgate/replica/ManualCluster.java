@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -264,6 +267,16 @@ final class ManualCluster {
         @Override
         public void after(long delayNanos, String name, Runnable task) {
             tasks.add(new Task(nowNanos + delayNanos, taskNumbers++, task));
+        }
+
+        @Override
+        public <T> void offload(Supplier<T> task, Consumer<T> completion) {
+            after(0, "disk work", () -> completion.accept(task.get()));
+        }
+
+        @Override
+        public Executor readers() {
+            return task -> after(0, "disk read", task);
         }
 
         @Override

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.replica.CommandBatch.Content;
 import io.headgate.store.Command;
-import io.headgate.store.Keyspace;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
@@ -96,7 +95,7 @@ final class PendingBatchesTest {
     @Test
     void tooMuchIsRefused() {
         int bytes = PendingBatches.MOST_COMMAND_BYTES;
-        while (batches.heapBytes() + Keyspace.footprint(bytes) <= MOST_BYTES) {
+        while (batches.heapBytes() + HeapFootprint.ofValue(bytes) <= MOST_BYTES) {
             assertThat(batches.add(CONTENT, bytes, 10)).isNotDone();
         }
         assertThat(batches.heapBytes()).isPositive();

@@ -27,9 +27,10 @@ final class RollingUpgradeTest {
     /** From one look at what members know to the next. */
     private static final int LOOK_MILLIS = 1_000;
 
-    private static final Command HOLD = new Command.Execute(Operation.Put.of(ClusterFormats.HOLD, Bytes.of("me")));
-    private static final Command RELEASE =
-            new Command.Execute(new Operation.DeleteRange(KeyRange.of(ClusterFormats.HOLD), /* previous= */ false));
+    private static final Command HOLD =
+            new Command.Execute(Operation.Put.of(RunningMember.FORMAT_HOLD, Bytes.of("me")));
+    private static final Command RELEASE = new Command.Execute(
+            new Operation.DeleteRange(KeyRange.of(RunningMember.FORMAT_HOLD), /* previous= */ false));
 
     private final ManualCluster cluster = new ManualCluster(3);
     private final Member one = cluster.member(1);

@@ -24,6 +24,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -402,6 +405,23 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         }
 
         @Override
+        public <T> void offload(Supplier<T> task, Consumer<T> completion) {
+            after(diskDelayNanos(), "disk work", () -> {
+                T result = task.get();
+                after(diskDelayNanos(), "disk work done", () -> completion.accept(result));
+            });
+        }
+
+        @Override
+        public Executor readers() {
+            return task -> after(diskDelayNanos(), "disk read", task);
+        }
+
+        private long diskDelayNanos() {
+            return random().nextLong(1_000_000);
+        }
+
+        @Override
         public void soon(Runnable task) {
             var _ = environment.after(0, "turn", task);
         }
@@ -456,6 +476,9 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                         PeerMessage.Tell _,
                         PeerMessage.Hears _,
                         PeerMessage.Full _,
+                        PeerMessage.PagesFull _,
+                        PeerMessage.FetchState _,
+                        PeerMessage.FetchedState _,
                         PeerMessage.Removed _ -> {}
             }
         }

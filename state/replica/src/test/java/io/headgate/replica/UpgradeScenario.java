@@ -162,7 +162,7 @@ public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step,
 
         /** As {@code headgate store format hold} does it: whoever has written the key looks at the format there. */
         private void hold() {
-            askAny(submit(Operation.Put.of(ClusterFormats.HOLD, Bytes.of("me"))), written -> {
+            askAny(submit(Operation.Put.of(RunningMember.FORMAT_HOLD, Bytes.of("me"))), written -> {
                 if (!(written instanceof Result.Got)) {
                     environment.failed(written.toString());
                     return;
@@ -186,7 +186,7 @@ public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step,
             }
             isFinishing = true;
             askAny(
-                    submit(new Operation.DeleteRange(KeyRange.of(ClusterFormats.HOLD), /* previous= */ false)),
+                    submit(new Operation.DeleteRange(KeyRange.of(RunningMember.FORMAT_HOLD), /* previous= */ false)),
                     result -> {
                         if (result instanceof Result.Got) {
                             environment.returned(0L);

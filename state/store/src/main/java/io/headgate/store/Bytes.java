@@ -50,6 +50,11 @@ public final class Bytes implements Comparable<Bytes> {
         return ByteBuffer.wrap(array).asReadOnlyBuffer();
     }
 
+    /** Returns the array itself, which the caller must not change. */
+    byte[] array() {
+        return array;
+    }
+
     /** A copy. */
     public byte[] toArray() {
         return array.clone();

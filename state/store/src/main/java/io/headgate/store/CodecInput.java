@@ -42,6 +42,11 @@ final class CodecInput {
         return new CodecException("byte " + (at - start) + ": " + found + " (expected: " + expected + ")");
     }
 
+    /** Returns the index of the next byte in the array. */
+    int position() {
+        return at;
+    }
+
     int octet() {
         if (at == limit) {
             throw wrong("end", "more bytes");

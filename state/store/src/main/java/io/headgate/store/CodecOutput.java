@@ -1,6 +1,7 @@
 package io.headgate.store;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * The destination of encoded values. The same encoding code runs twice: first to count the bytes, then to fill a buffer
@@ -13,7 +14,20 @@ abstract sealed class CodecOutput {
 
     abstract void octet(int value);
 
-    abstract void raw(Bytes bytes);
+    abstract void raw(byte[] bytes, int from, int to);
+
+    /** Runs an encoder twice, and returns what it writes. */
+    static byte[] toArray(Consumer<CodecOutput> encoder) {
+        var counter = new Counter();
+        encoder.accept(counter);
+        byte[] bytes = new byte[Math.toIntExact(counter.size())];
+        encoder.accept(new Filler(ByteBuffer.wrap(bytes)));
+        return bytes;
+    }
+
+    final void raw(Bytes bytes) {
+        raw(bytes.array(), 0, bytes.size());
+    }
 
     final void flag(boolean value) {
         octet(value ? 1 : 0);
@@ -51,8 +65,8 @@ abstract sealed class CodecOutput {
         }
 
         @Override
-        void raw(Bytes bytes) {
-            size += bytes.size();
+        void raw(byte[] bytes, int from, int to) {
+            size += to - from;
         }
     }
 
@@ -70,8 +84,8 @@ abstract sealed class CodecOutput {
         }
 
         @Override
-        void raw(Bytes bytes) {
-            bytes.copyTo(into);
+        void raw(byte[] bytes, int from, int to) {
+            into.put(bytes, from, to - from);
         }
     }
 }

@@ -1,26 +1,37 @@
 package io.headgate.store;
 
+import io.headgate.pages.PageSnapshot;
+import io.headgate.pages.TreeEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the reads and writes of one command. Writes create versions at the next revision, which stay invisible until
- * {@link Keyspace} publishes it. Confined to the applying thread; read-only commands may run on any thread.
+ * Executes the reads and writes of one command on an edit. Writes create versions at the next revision. Confined to the
+ * applying thread.
  */
 final class CommandExecution {
-    private final Keyspace keyspace;
+    /**
+     * Beyond this many changes the list is dropped and all watches are woken, so a delete of any size fits in memory.
+     */
+    private static final int MAX_LISTED_CHANGES = Limits.MAX_COMMAND_OPERATIONS;
+
+    private final StoreEdit edit;
     private final long revision;
-    private final List<KeyValue> changes = new ArrayList<>(1);
+    private final ResponseSizeLimit responseSize;
+    private final List<KeyValue> listed = new ArrayList<>(1);
+    private int changes;
     private boolean isClaimed;
 
-    /** @param current the revision that is published */
-    CommandExecution(Keyspace keyspace, long current) {
-        this.keyspace = keyspace;
-        this.revision = current + 1;
+    CommandExecution(StoreEdit edit) {
+        this.edit = edit;
+        revision = edit.summary.revision + 1;
+        responseSize = ResponseSizeLimit.forCommand(edit.summary.format);
     }
 
-    /** The revision of its writes. */
+    /** Returns the revision of its writes. */
     long revision() {
         return revision;
     }
@@ -31,110 +42,109 @@ final class CommandExecution {
     }
 
     boolean takesRevision() {
-        return isClaimed || !changes.isEmpty();
+        return isClaimed || changes > 0;
     }
 
-    /** What has been changed so far, in order. */
-    List<KeyValue> changes() {
-        return changes;
-    }
-
-    /** The revision that reads see: the writes so far included. */
-    private long readable() {
-        return changes.isEmpty() ? revision - 1 : revision;
+    /** Wakes the watches that the changes concern. */
+    void signal(WatchIndex watches) {
+        if (changes > listed.size()) {
+            watches.missed(revision);
+        } else {
+            watches.changed(listed);
+        }
     }
 
     @Nullable
     KeyValue get(Bytes key) {
-        KeyVersions entry = keyspace.tree().find(key);
-        return entry == null ? null : entry.at(revision);
+        StoredVersion version = edit.versions.find(key, revision);
+        return version == null ? null : edit.versions.load(key, version);
     }
 
-    /** Writes a key. Returns it as it was before, or null. */
+    /** Writes a key. Returns its previous version, or null. */
     @Nullable
-    KeyValue put(Bytes key, Bytes value, long lease) {
-        KeyVersions entry = keyspace.tree().find(key);
-        KeyValue before = entry == null ? null : entry.at(revision);
-        KeyValue after = before == null
-                ? new KeyValue(entry == null ? key : entry.key, value, revision, revision, 1, lease)
-                : new KeyValue(before.key(), value, before.createRevision(), revision, before.version() + 1, lease);
-        KeyVersions written = keyspace.install(entry, before, after);
-        keyspace.leaseTable().reattach(written, before == null ? 0 : before.lease(), lease);
-        changes.add(after);
+    StoredVersion put(Bytes key, Bytes value, long lease) {
+        TreeEntry current = edit.current(key);
+        StoredVersion before = current != null && current.isCounted() ? StoredVersion.of(current) : null;
+        append(
+                current,
+                before == null
+                        ? new KeyValue(key, value, revision, revision, 1, lease)
+                        : new KeyValue(key, value, before.createRevision, revision, before.version + 1, lease));
         return before;
     }
 
-    /** Deletes a key. Returns it as it was before; null if it was not there, and then nothing is changed. */
-    @Nullable
-    KeyValue delete(Bytes key) {
-        KeyVersions entry = keyspace.tree().find(key);
-        KeyValue before = entry == null ? null : entry.at(revision);
-        if (entry == null || before == null) {
-            return null;
+    /** Deletes a key, if it exists. */
+    void delete(Bytes key) {
+        TreeEntry current = edit.current(key);
+        if (current != null && current.isCounted()) {
+            append(current, StoredVersion.tombstone(key, revision));
+            edit.pages.spillIfFull();
         }
-        KeyValue after = KeyVersions.tombstone(entry.key, revision);
-        keyspace.install(entry, before, after);
-        keyspace.leaseTable().reattach(entry, before.lease(), 0);
-        changes.add(after);
-        return before;
     }
 
-    /** Deletes the keys of a range in order. Returns them as they were before. */
-    List<KeyValue> delete(KeyRange range) {
-        if (range.isPoint()) {
-            KeyValue before = delete(range.from());
-            return before == null ? List.of() : List.of(before);
+    private void append(@Nullable TreeEntry current, KeyValue next) {
+        edit.append(current, next, changes);
+        changes = Math.incrementExact(changes);
+        if (listed.size() < MAX_LISTED_CHANGES) {
+            listed.add(next);
         }
-        var deleted = new ArrayList<KeyValue>();
-        keyspace.tree().visit(range, entry -> {
-            KeyValue before = delete(entry.key);
-            if (before != null) {
-                deleted.add(before);
-            }
-            return true;
-        });
-        return deleted;
     }
 
-    /** Carries out an operation for which {@link TxnPath#check} has found nothing. */
-    Response carryOut(Operation operation, TxnPath path) {
+    /** Deletes the keys that are attached to a lease. */
+    void deleteAttached(long lease) {
+        withStableReader(reader -> reader.visitAttached(lease, this::delete));
+    }
+
+    /** Provides a reader whose cursors stay valid when the edit spills to disk. */
+    private void withStableReader(Consumer<VersionReader> work) {
+        try (PageSnapshot before = edit.pages.snapshot()) {
+            work.accept(new VersionReader(before.reader(edit.pages.access())));
+        }
+    }
+
+    /**
+     * Executes an operation that {@link TxnPath#check} has accepted.
+     *
+     * @throws RefusedException if the response is too large; the edit must then be dropped
+     */
+    Response execute(Operation operation, TxnPath path) {
         return switch (operation) {
-            case Operation.Range range -> range(range);
+            case Operation.Range range ->
+                RangeReader.read(
+                        range,
+                        edit.versions,
+                        changes == 0 ? revision - 1 : revision,
+                        edit.summary.compactedRevision,
+                        responseSize);
             case Operation.Put put -> put(put);
-            case Operation.DeleteRange(var range, var wantsPrevious) -> {
-                List<KeyValue> deleted = delete(range);
-                yield new Response.Deleted(deleted.size(), wantsPrevious ? deleted : List.of());
-            }
-            case Operation.Txn txn -> txn(txn, path);
+            case Operation.DeleteRange delete -> delete(delete);
+            case Operation.Txn txn -> path.execute(txn, nested -> execute(nested, path));
         };
-    }
-
-    private Response range(Operation.Range range) {
-        return RangeReader.read(range, keyspace.tree(), readable(), keyspace.compactedRevision());
     }
 
     private Response put(Operation.Put put) {
         Bytes value = put.value();
         long lease = put.lease();
         if (put.ignoreValue() || put.ignoreLease()) {
-            KeyValue before = get(put.key());
-            if (before == null) {
-                throw new IllegalStateException(put.key() + " is gone (expected: there, as it was checked)");
-            }
-            value = put.ignoreValue() ? before.value() : value;
-            lease = put.ignoreLease() ? before.lease() : lease;
+            KeyValue kept = Objects.requireNonNull(get(put.key()), "TxnPath has checked that the key exists");
+            value = put.ignoreValue() ? kept.value() : value;
+            lease = put.ignoreLease() ? kept.lease() : lease;
         }
-        KeyValue before = put(put.key(), value, lease);
-        return new Response.Written(put.previous() ? before : null);
+        StoredVersion before = put(put.key(), value, lease);
+        return new Response.Written(
+                put.previous() && before != null ? responseSize.add(edit.versions.load(put.key(), before)) : null);
     }
 
-    private Response txn(Operation.Txn txn, TxnPath path) {
-        boolean succeeded = path.next();
-        List<Operation> side = succeeded ? txn.success() : txn.failure();
-        var responses = new ArrayList<Response>(side.size());
-        for (Operation operation : side) {
-            responses.add(carryOut(operation, path));
-        }
-        return new Response.Decided(succeeded, responses);
+    private Response delete(Operation.DeleteRange delete) {
+        int changesBefore = changes;
+        List<KeyValue> previous = new ArrayList<>();
+        withStableReader(reader -> reader.visit(delete.range(), revision, (key, version) -> {
+            if (delete.previous()) {
+                previous.add(responseSize.add(reader.load(key, version)));
+            }
+            delete(key);
+            return true;
+        }));
+        return new Response.Deleted((long) changes - changesBefore, previous);
     }
 }

@@ -15,16 +15,18 @@ import org.jspecify.annotations.Nullable;
  * care. Conflicts come last but for what the writes themselves need.
  */
 final class Committer {
-    private final Keyspace keyspace;
-    private final CommitOutcomeTable outcomes;
+    private final StoreEdit edit;
     private final CommandExecution execution;
+    private final LeaseTable leases;
+    private final CommitOutcomeTable outcomes;
     private final long logTimeMillis;
 
-    Committer(Keyspace keyspace, CommitOutcomeTable outcomes, CommandExecution execution, long logTimeMillis) {
-        this.keyspace = keyspace;
-        this.outcomes = outcomes;
+    Committer(StoreEdit edit, CommandExecution execution, LeaseTable leases, CommitOutcomeTable outcomes) {
+        this.edit = edit;
         this.execution = execution;
-        this.logTimeMillis = logTimeMillis;
+        this.leases = leases;
+        this.outcomes = outcomes;
+        logTimeMillis = edit.summary.logTimeMillis;
     }
 
     Response commit(Command.Commit commit) {
@@ -94,24 +96,20 @@ final class Committer {
         if (dependencies.isEmpty()) {
             return null;
         }
-        if (startedAt < keyspace.compactedRevision()) {
-            return new CommitOutcome.TooOld(startedAt, keyspace.compactedRevision());
+        if (startedAt < edit.summary.compactedRevision) {
+            return new CommitOutcome.TooOld(startedAt, edit.summary.compactedRevision);
         }
-        var check = new ConflictCheck(keyspace.tree(), keyspace.changeLog(), startedAt, execution.revision() - 1);
-        KeyValue modified = check.find(dependencies);
-        return modified == null ? null : new CommitOutcome.Conflict(modified.key(), modified.modRevision(), startedAt);
+        return ConflictCheck.find(edit.versions, dependencies, startedAt);
     }
 
     /** Why the writes cannot be done on what is there. */
     private Optional<Refusal> impossible(List<Write> writes) {
-        boolean isFull = keyspace.isRaised(Alarm.Kind.NO_SPACE);
+        boolean isFull = edit.summary.isRaised(Alarm.Kind.NO_SPACE);
         for (Write write : writes) {
             if (isFull && !(write instanceof Write.Delete)) {
                 return Optional.of(new Refusal.NoSpace());
             }
-            if (write instanceof Write.Put(var _, var _, var lease)
-                    && lease != 0
-                    && !keyspace.leaseTable().contains(lease)) {
+            if (write instanceof Write.Put(var _, var _, var lease) && lease != 0 && !leases.contains(lease)) {
                 return Optional.of(new Refusal.LeaseNotFound(lease));
             }
             if (write instanceof Write.Add(var key, var _)) {

@@ -19,6 +19,9 @@ public final class EphemeralMember implements Member, AutoCloseable {
     /** How often leases are looked at when none is known. */
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** The compacted changes that are freed with each command. */
+    private static final int TIDIED_PER_COMMAND = 1_000;
+
     private final Keyspace keyspace;
     private final LeaseClock clock;
     private final LogClock logClock;
@@ -60,6 +63,7 @@ public final class EphemeralMember implements Member, AutoCloseable {
             return new CompletableFuture<>();
         }
         Reply reply = keyspace.apply(keyspace.slot() + 1, logClock.millis(System.nanoTime()), command);
+        keyspace.tidy(TIDIED_PER_COMMAND);
         switch (reply.response()) {
             case Response.LeaseGranted(var id, var ttlSeconds, var _) -> {
                 clock.granted(id, ttlSeconds, System.nanoTime());

@@ -1,90 +1,58 @@
 package io.headgate.store;
 
-import java.util.ArrayList;
+import io.headgate.pages.EntryCursor;
+import io.headgate.pages.PageEditor;
+import io.headgate.pages.PageReader;
+import io.headgate.pages.TreeEntry;
+import io.headgate.pages.TreeScan;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.jspecify.annotations.Nullable;
 
-/** The leases and the keys attached to them. Written by the applying thread, read by any thread. */
+/**
+ * The leases of a store, cached in memory because the leader tracks the expiry of all of them. They are stored in
+ * {@link StoreTrees#LEASES}. Written by the applying thread, read by any thread.
+ */
 final class LeaseTable {
     /** A lease as it was granted. */
-    record Terms(long id, long ttlSeconds, long fencingToken) {}
-
-    private static final class Held {
-        private final Terms terms;
-        private volatile KeyTree attached = KeyTree.EMPTY;
-
-        Held(Terms terms) {
-            this.terms = terms;
+    record Terms(long id, long ttlSeconds, long fencingToken) {
+        static Terms of(TreeEntry entry) {
+            var source = new CodecInput(entry.data(), entry.from(), entry.to());
+            return new Terms(StoreTrees.numberOf(entry.key()), source.signed(), source.signed());
         }
     }
 
-    private final ConcurrentSkipListMap<Long, Held> leases = new ConcurrentSkipListMap<>();
-    private int count;
-    private long lastToken;
+    private final ConcurrentSkipListMap<Long, Terms> leases = new ConcurrentSkipListMap<>();
+
+    /** Fills this table from the trees. */
+    void load(PageReader pages) {
+        EntryCursor cursor = pages.scan(StoreTrees.LEASES, TreeScan.ALL);
+        for (TreeEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+            Terms terms = Terms.of(entry);
+            leases.put(terms.id(), terms);
+        }
+    }
 
     boolean contains(long id) {
-        return leases.containsKey(id);
+        return id != 0 && leases.containsKey(id);
     }
 
     int count() {
-        return count;
+        return leases.size();
     }
 
-    /** The fencing token that was given last, 0 for none. */
-    long lastToken() {
-        return lastToken;
+    /** Adds a lease. This cannot be undone, so it is the last step of its command. */
+    void add(Terms terms, PageEditor pages) {
+        pages.put(StoreTrees.LEASES, TreeEntry.of(StoreTrees.numberKey(terms.id()), CodecOutput.toArray(sink -> {
+            sink.signed(terms.ttlSeconds());
+            sink.signed(terms.fencingToken());
+        })));
+        leases.put(terms.id(), terms);
     }
 
-    Terms grant(long id, long ttlSeconds) {
-        var terms = new Terms(id, ttlSeconds, ++lastToken);
-        restore(terms);
-        return terms;
-    }
-
-    void restore(Terms terms) {
-        leases.put(terms.id(), new Held(terms));
-        count++;
-    }
-
-    void restoreLastToken(long token) {
-        lastToken = token;
-    }
-
-    void remove(long id) {
-        if (leases.remove(id) != null) {
-            count--;
-        }
-    }
-
-    /** Moves a key from one lease to another, 0 for none. */
-    void reattach(KeyVersions entry, long from, long to) {
-        if (from == to) {
-            return;
-        }
-        @Nullable Held before = from == 0 ? null : leases.get(from);
-        if (before != null) {
-            before.attached = before.attached.without(entry.key);
-        }
-        @Nullable Held after = to == 0 ? null : leases.get(to);
-        if (after != null) {
-            after.attached = after.attached.with(entry);
-        }
-    }
-
-    /** The keys attached to a lease, in order. */
-    KeyTree attached(long id) {
-        @Nullable Held held = leases.get(id);
-        return held == null ? KeyTree.EMPTY : held.attached;
-    }
-
-    Optional<Lease> lease(long id) {
-        return Optional.ofNullable(leases.get(id)).map(held -> {
-            var keys = new ArrayList<Bytes>();
-            held.attached.visit(KeyRange.ALL, entry -> keys.add(entry.key));
-            return new Lease(id, held.terms.ttlSeconds(), held.terms.fencingToken(), keys);
-        });
+    /** Removes a lease. This cannot be undone, so it is the last step of its command. */
+    void remove(long id, PageEditor pages) {
+        pages.delete(StoreTrees.LEASES, StoreTrees.numberKey(id));
+        leases.remove(id);
     }
 
     List<Long> ids() {
@@ -92,6 +60,6 @@ final class LeaseTable {
     }
 
     List<Terms> terms() {
-        return leases.values().stream().map(held -> held.terms).toList();
+        return List.copyOf(leases.values());
     }
 }

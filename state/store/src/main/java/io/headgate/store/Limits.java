@@ -58,5 +58,8 @@ public final class Limits {
     /** Alarms there may be: some for each member of the largest cluster, and for members that have been. */
     public static final int MAX_ALARMS = 1_024;
 
+    /** The name in {@link Refusal.TooLarge} of the limit on the keys and values that one request returns. */
+    public static final String RESPONSE_BYTES = "bytes of the response";
+
     private Limits() {}
 }

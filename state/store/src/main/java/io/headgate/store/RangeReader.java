@@ -6,22 +6,50 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes range reads exactly as etcd does, including its quirks: filters and the limit affect the returned keys but
- * not the count; and a limit with a sort target other than the key, but no sort order, takes the first keys and sorts
- * only those.
+ * Executes one range read exactly as etcd does, including its quirks: filters and the limit affect the returned keys
+ * but not the count; and a limit with a sort target other than the key, but no sort order, takes the first keys and
+ * sorts only those.
  *
- * <p>The count makes every range a walk over all its keys, about as long as a count alone. What is kept meanwhile is
- * what the limit asks for when the order is that of keys, upwards or downwards, as the walk then goes that way; any
- * other order keeps all keys of the range and sorts them.
+ * <p>In key order a read stops at its limit, and the count comes from the tree's summaries. Any other order visits the
+ * whole range, and keeps only the best keys so far.
  */
-final class RangeReader {
-    private RangeReader() {}
+final class RangeReader implements VersionReader.Visitor {
+    /** A sorted read with a limit drops its surplus keys in batches of at least this size. */
+    private static final int SURPLUS_KEYS = 256;
+
+    private final Operation.Range range;
+    private final VersionReader versions;
+    private final ResponseSizeLimit size;
+    private final boolean isFiltered;
+    private final boolean visitsAll;
+    private final boolean needsValues;
+
+    /** One more than the limit shows whether there are more keys, and takes part in the sorting. */
+    private final long wanted;
+
+    private final List<KeyValue> found = new ArrayList<>();
+    private long visited;
+
+    private RangeReader(Operation.Range range, VersionReader versions, ResponseSizeLimit size) {
+        this.range = range;
+        this.versions = versions;
+        this.size = size;
+        isFiltered = range.minModRevision() != 0
+                || range.maxModRevision() != 0
+                || range.minCreateRevision() != 0
+                || range.maxCreateRevision() != 0;
+        visitsAll = range.target() != Operation.Target.KEY && (range.order() != Operation.Order.NONE || isFiltered);
+        needsValues = !range.keysOnly() || range.target() == Operation.Target.VALUE;
+        wanted = range.limit() <= 0 || range.limit() == Long.MAX_VALUE ? Long.MAX_VALUE : range.limit() + 1;
+    }
 
     /**
      * @param current the newest revision that may be read
      * @param compacted the oldest
+     * @throws RefusedException if the response is too large
      */
-    static Response read(Operation.Range range, KeyTree tree, long current, long compacted) {
+    static Response read(
+            Operation.Range range, VersionReader versions, long current, long compacted, ResponseSizeLimit size) {
         long revision = range.revision() <= 0 ? current : range.revision();
         if (revision > current) {
             return new Response.Refused(new Refusal.FutureRevision(revision, current));
@@ -29,101 +57,55 @@ final class RangeReader {
         if (revision < compacted) {
             return new Response.Refused(new Refusal.Compacted(revision, compacted));
         }
-        var collector = new Collector(range, revision, range.countOnly() ? 0 : most(range));
-        collect(range, tree, collector);
         return range.countOnly()
-                ? new Response.Ranged(List.of(), collector.count, false)
-                : answer(range, collector.found, collector.count);
+                ? new Response.Ranged(List.of(), versions.count(range.range(), revision), /* more= */ false)
+                : new RangeReader(range, versions, size).readAt(revision);
     }
 
-    /**
-     * The first keys of a range as they were at a revision, in order. It ends with the last of them and counts no
-     * others.
-     *
-     * @param limit most keys to give, 0 for all
-     */
-    static List<KeyValue> first(KeyRange range, KeyTree tree, long revision, long limit) {
-        var found = new ArrayList<KeyValue>();
-        KeyTree.Visitor taker = taker(found, revision, limit);
-        if (range.isPoint()) {
-            KeyVersions entry = tree.find(range.from());
-            if (entry != null) {
-                taker.visit(entry);
-            }
-        } else {
-            tree.visit(range, taker);
+    private Response readAt(long revision) {
+        boolean isDescending = range.target() == Operation.Target.KEY && range.order() == Operation.Order.DESCENDING;
+        boolean isComplete = isDescending
+                ? versions.visitDescending(range.range(), revision, this)
+                : versions.visit(range.range(), revision, this);
+        long count = isComplete ? visited : versions.count(range.range(), revision);
+        sort();
+        boolean more = found.size() >= wanted;
+        List<KeyValue> keys = more ? found.subList(0, Math.toIntExact(range.limit())) : found;
+        if (range.keysOnly() && needsValues) {
+            keys.replaceAll(kv -> new KeyValue(
+                    kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease()));
         }
-        return found;
+        return new Response.Ranged(keys, count, more);
     }
 
-    /** As {@link #first}, from the last key down. */
-    static List<KeyValue> last(KeyRange range, KeyTree tree, long revision, long limit) {
-        var found = new ArrayList<KeyValue>();
-        tree.visitBackwards(range, taker(found, revision, limit));
-        return found;
-    }
-
-    private static KeyTree.Visitor taker(List<KeyValue> found, long revision, long limit) {
-        return entry -> {
-            KeyValue kv = entry.at(revision);
-            if (kv != null) {
-                found.add(kv);
-            }
-            return limit == 0 || found.size() < limit;
-        };
-    }
-
-    /** How many keys to keep: one more than the limit tells whether there is more, and takes part in the sorting. */
-    private static long most(Operation.Range range) {
-        boolean keepsAll =
-                range.target() != Operation.Target.KEY && (range.order() != Operation.Order.NONE || isFiltered(range));
-        return keepsAll || range.limit() <= 0 || range.limit() == Long.MAX_VALUE ? Long.MAX_VALUE : range.limit() + 1;
-    }
-
-    private static void collect(Operation.Range range, KeyTree tree, Collector collector) {
-        KeyRange keys = range.range();
-        if (keys.isPoint()) {
-            KeyVersions entry = tree.find(keys.from());
-            if (entry != null) {
-                collector.visit(entry);
-            }
-        } else if (range.target() == Operation.Target.KEY && range.order() == Operation.Order.DESCENDING) {
-            tree.visitBackwards(keys, collector);
-        } else {
-            tree.visit(keys, collector);
+    @Override
+    public boolean visit(Bytes key, StoredVersion version) {
+        visited++;
+        if (isFiltered && isExcluded(version)) {
+            return true;
         }
-    }
-
-    private static Response answer(Operation.Range range, List<KeyValue> found, long count) {
-        sort(range, found);
-        boolean more = range.limit() > 0 && found.size() > range.limit();
-        if (more) {
-            found = found.subList(0, Math.toIntExact(range.limit()));
+        found.add(size.add(version.toKeyValue(key, needsValues ? versions.value(version) : Bytes.EMPTY)));
+        if (visitsAll && found.size() - wanted >= Math.max(wanted, SURPLUS_KEYS)) {
+            sort();
+            List<KeyValue> surplus = found.subList((int) wanted, found.size());
+            surplus.forEach(size::remove);
+            surplus.clear();
         }
-        if (range.keysOnly()) {
-            found.replaceAll(RangeReader::withoutValue);
-        }
-        return new Response.Ranged(found, count, more);
+        return visitsAll || found.size() < wanted;
     }
 
-    private static boolean isFiltered(Operation.Range range) {
-        return range.minModRevision() != 0
-                || range.maxModRevision() != 0
-                || range.minCreateRevision() != 0
-                || range.maxCreateRevision() != 0;
+    private boolean isExcluded(StoredVersion version) {
+        return version.revision < range.minModRevision()
+                || (range.maxModRevision() != 0 && version.revision > range.maxModRevision())
+                || version.createRevision < range.minCreateRevision()
+                || (range.maxCreateRevision() != 0 && version.createRevision > range.maxCreateRevision());
     }
 
-    private static boolean isLeftOut(Operation.Range range, KeyValue kv) {
-        return kv.modRevision() < range.minModRevision()
-                || (range.maxModRevision() != 0 && kv.modRevision() > range.maxModRevision())
-                || kv.createRevision() < range.minCreateRevision()
-                || (range.maxCreateRevision() != 0 && kv.createRevision() > range.maxCreateRevision());
-    }
-
-    private static void sort(Operation.Range range, List<KeyValue> found) {
+    /** The sort is stable, so equal keys stay in key order. */
+    private void sort() {
         @Nullable
         Comparator<KeyValue> ascending = switch (range.target()) {
-            case KEY -> null; // walked in that order
+            case KEY -> null; // visited in that order
             case VERSION -> Comparator.comparingLong(KeyValue::version);
             case CREATE_REVISION -> Comparator.comparingLong(KeyValue::createRevision);
             case MOD_REVISION -> Comparator.comparingLong(KeyValue::modRevision);
@@ -131,39 +113,6 @@ final class RangeReader {
         };
         if (ascending != null) {
             found.sort(range.order() == Operation.Order.DESCENDING ? ascending.reversed() : ascending);
-        }
-    }
-
-    private static KeyValue withoutValue(KeyValue kv) {
-        return new KeyValue(kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
-    }
-
-    /** Counts the keys that are there at a revision, and takes the first of them that are not left out. */
-    private static final class Collector implements KeyTree.Visitor {
-        private final Operation.Range range;
-        private final boolean isFiltered;
-        private final long revision;
-        private final long most;
-        private final List<KeyValue> found = new ArrayList<>();
-        private long count;
-
-        Collector(Operation.Range range, long revision, long most) {
-            this.range = range;
-            this.isFiltered = isFiltered(range);
-            this.revision = revision;
-            this.most = most;
-        }
-
-        @Override
-        public boolean visit(KeyVersions entry) {
-            KeyValue kv = entry.at(revision);
-            if (kv != null) {
-                count++;
-                if (found.size() < most && !(isFiltered && isLeftOut(range, kv))) {
-                    found.add(kv);
-                }
-            }
-            return true;
         }
     }
 }

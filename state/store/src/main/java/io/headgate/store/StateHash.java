@@ -1,5 +1,10 @@
 package io.headgate.store;
 
+import io.headgate.pages.EntryCursor;
+import io.headgate.pages.TreeEntry;
+import io.headgate.pages.TreeScan;
+import java.util.Objects;
+
 /**
  * Hashes the store's versions with 64-bit FNV-1a (Fowler, Noll, Vo), to check that members agree. It does not protect
  * against forgery.
@@ -13,13 +18,24 @@ final class StateHash {
     private StateHash() {}
 
     /** Hashes all versions that can be read from one revision to another. */
-    static long of(KeyTree tree, long from, long to) {
+    static long of(VersionReader versions, long from, long to) {
         var state = new StateHash();
-        tree.visit(KeyRange.ALL, entry -> {
-            entry.visit(from, to, state::add);
-            return true;
-        });
+        EntryCursor keys = versions.pages().scan(StoreTrees.KEYS, TreeScan.ALL);
+        for (TreeEntry entry = keys.next(); entry != null; entry = keys.next()) {
+            state.addHistory(versions, Bytes.wrap(entry.key()), StoredVersion.of(entry), from, to);
+        }
         return state.hash;
+    }
+
+    private void addHistory(VersionReader versions, Bytes key, StoredVersion newest, long from, long to) {
+        VersionReader.Moment moment = versions.momentAt(newest, ChangePosition.endOf(from));
+        if (moment.version() != null && !moment.version().isTombstone()) {
+            add(versions.load(key, moment.version()));
+        }
+        for (ChangePosition next = moment.next(); next != null && next.revision() <= to; next = moment.next()) {
+            moment = versions.momentAt(newest, next);
+            add(versions.load(key, Objects.requireNonNull(moment.version())));
+        }
     }
 
     private void add(KeyValue version) {

@@ -1,8 +1,6 @@
 package io.headgate.store;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,15 +11,32 @@ import org.jspecify.annotations.Nullable;
 public final class StateReader {
     private static final int MAX_SIZE_BYTES = 5;
 
+    private final Keyspace target;
+
     /** What has come and was not read yet stands from {@link #begin} to before {@link #end}. */
     private byte[] held = new byte[4 << 10];
 
     private int begin;
     private int end;
 
-    private @Nullable Rebuilding rebuilding;
+    private @Nullable StateRestorer rebuilding;
     private long records;
     private boolean hasEnded;
+
+    /** Reads into a store in memory. */
+    public StateReader() {
+        this(new Keyspace());
+    }
+
+    /** Reads into an empty store, and blocks on its disk. */
+    public StateReader(Keyspace target) {
+        this.target = target;
+    }
+
+    /** Returns whether the target's disk was full at some point, so that the data since then is held in memory. */
+    public boolean hasRunOutOfSpace() {
+        return rebuilding != null && rebuilding.hasRunOutOfSpace();
+    }
 
     /**
      * Takes the next bytes, all that the chunk has.
@@ -89,10 +104,10 @@ public final class StateReader {
             if (rebuilding != null) {
                 throw new CodecException("a second header: " + header);
             }
-            rebuilding = new Rebuilding(header);
+            rebuilding = new StateRestorer(header, target);
             return;
         }
-        Rebuilding state = rebuilding;
+        StateRestorer state = rebuilding;
         if (state == null) {
             throw new CodecException("first record: " + record + " (expected: a header)");
         }
@@ -100,7 +115,7 @@ public final class StateReader {
             if (expected != records) {
                 throw new CodecException(records + " records (expected: " + expected + ")");
             }
-            state.end();
+            state.finish();
             hasEnded = true;
         } else {
             state.add(record);
@@ -113,105 +128,10 @@ public final class StateReader {
      * @throws CodecException if the end has not been read
      */
     public Keyspace finish() {
-        Rebuilding state = rebuilding;
+        StateRestorer state = rebuilding;
         if (!hasEnded || state == null || begin < end) {
             throw new CodecException("the state ends after " + records + " records (expected: its end record)");
         }
-        return state.keyspace;
-    }
-
-    /** A store that grows, record by record. */
-    static final class Rebuilding {
-        private final StateRecord.Header header;
-        private final Keyspace keyspace;
-        private final KeyTreeBuilder entries = new KeyTreeBuilder();
-        private final List<KeyValue> pending = new ArrayList<>();
-
-        /** The revision whose changes are being gathered. */
-        private long gathered;
-
-        Rebuilding(StateRecord.Header header) {
-            if (header.revision() < 1
-                    || header.compactedRevision() < -1
-                    || header.compactedRevision() > header.revision()
-                    || header.slot() < 0) {
-                throw new CodecException(header + " (expected: revision 1 or more, compacted up to it)");
-            }
-            this.header = header;
-            this.keyspace = Keyspace.rebuilt(header);
-            this.gathered = Math.max(1, header.compactedRevision());
-        }
-
-        void add(StateRecord record) {
-            switch (record) {
-                // Almost all are changes or, after a compaction, bases: they come first.
-                case StateRecord.Change(var version) -> {
-                    if (version.modRevision() != gathered || gathered <= header.compactedRevision()) {
-                        advance(version.modRevision());
-                    }
-                    pending.add(version);
-                    restore(version, true);
-                }
-                case StateRecord.Base(var version) ->
-                    restore(version, version.modRevision() <= header.compactedRevision());
-                case StateRecord.Trace(var version) -> {
-                    check(version, version.modRevision() == gathered && gathered == header.compactedRevision());
-                    pending.add(version);
-                }
-                case StateRecord.Raised(var alarm) -> keyspace.restore(alarm);
-                case StateRecord.Granted(var terms) -> keyspace.leaseTable().restore(terms);
-                case StateRecord.Remembered(var outcome) -> keyspace.restore(outcome);
-                case StateRecord.Nothing(var revision) -> advance(revision);
-                case StateRecord.Header _, StateRecord.End _ -> throw new CodecException("unexpected " + record);
-            }
-        }
-
-        private void restore(KeyValue version, boolean fits) {
-            // The lease of an old version may have been revoked since.
-            check(version, fits && keyspace.restore(version, entries));
-        }
-
-        private static void check(KeyValue version, boolean fits) {
-            if (!fits) {
-                throw new CodecException(
-                        version.key() + " of revision " + version.modRevision() + ", version " + version.version()
-                                + ", lease " + version.lease() + ": inconsistent with the preceding records");
-            }
-        }
-
-        /** Goes on to the next revision; none is left out. */
-        private void advance(long next) {
-            if (next != gathered + 1 || next > header.revision()) {
-                throw new CodecException("changes of revision " + next + " (expected: of " + (gathered + 1) + ", up to "
-                        + header.revision() + ")");
-            }
-            append();
-            gathered = next;
-        }
-
-        private void append() {
-            if (gathered > 1) {
-                keyspace.changeLog().append(gathered, pending);
-                pending.clear();
-            }
-        }
-
-        /** What there is so far. */
-        Keyspace keyspace() {
-            return keyspace;
-        }
-
-        /** Whether a version of this key has come. */
-        boolean has(Bytes key) {
-            return entries.find(key) != null;
-        }
-
-        void end() {
-            if (gathered != header.revision()) {
-                throw new CodecException("the last revision is " + gathered + " (expected: " + header.revision() + ")");
-            }
-            append();
-            keyspace.restored(entries);
-        }
+        return target;
     }
 }

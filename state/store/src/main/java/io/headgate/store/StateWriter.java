@@ -1,29 +1,41 @@
 package io.headgate.store;
 
+import io.headgate.pages.DamagedPageException;
+import io.headgate.pages.EntryCursor;
+import io.headgate.pages.TreeEntry;
+import io.headgate.pages.TreeScan;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes the whole store as of one slot, chunk by chunk, while the applying thread continues: all readable
- * versions, leases, alarms and commit outcomes. None of these is freed until the writer is closed. The same state
- * produces the same bytes on every member.
+ * Serializes one state of the store, chunk by chunk, while the applying thread continues: all readable versions,
+ * leases, alarms and commit outcomes. The same state produces the same bytes on every member.
  *
- * <p>Made by {@link Keyspace#snapshot}; used by one thread, whichever, at a time. Memory: one record, and 256 entries.
+ * <p>Created by {@link Keyspace#snapshot}, and used by one thread at a time. It blocks on the disk, and holds one
+ * record in memory. The state's pages are not reused until the writer is closed.
  */
 public final class StateWriter implements AutoCloseable {
-    /** Entries taken from the tree at once. */
-    private static final int TAKEN_AT_ONCE = 256;
+    /** A part of the state. */
+    @FunctionalInterface
+    private interface Section {
+        /** Returns the next record, or null at the end. */
+        @Nullable
+        StateRecord next();
+    }
 
-    private final Keyspace keyspace;
+    private final KeyspaceView view;
+    private final VersionReader versions;
     private final StateRecord.Header header;
-    private final KeyTree tree;
-    private final ChangeLog changeLog;
-    private final ArrayDeque<Iterator<? extends StateRecord>> sections = new ArrayDeque<>();
+
+    /** A section is opened when it is reached, so that creating a writer reads nothing. */
+    private final ArrayDeque<Supplier<Section>> sections = new ArrayDeque<>();
+
+    private Section section;
 
     /** The rest of a record that did not fit into the last chunk. */
     private ByteBuffer rest = ByteBuffer.allocate(0);
@@ -32,23 +44,53 @@ public final class StateWriter implements AutoCloseable {
     private boolean hasEnded;
     private boolean isClosed;
 
-    /** Called by the applying thread. */
-    StateWriter(Keyspace keyspace, StateRecord.Header header, List<CommitOutcomeTable.Outcome> outcomes) {
-        this.keyspace = keyspace;
-        this.header = header;
-        this.tree = keyspace.tree();
-        this.changeLog = keyspace.changeLog();
-        sections.add(List.of(header).iterator());
-        sections.add(mapped(keyspace.alarms(), StateRecord.Raised::new));
-        sections.add(mapped(keyspace.leaseTable().terms(), StateRecord.Granted::new));
-        sections.add(mapped(outcomes, StateRecord.Remembered::new));
-        sections.add(new BaseSection());
-        sections.add(mapped(changeLog.at(header.compactedRevision()), StateRecord.Trace::new));
-        sections.add(new ChangeSection());
+    /** Closes the view when it is closed. */
+    StateWriter(KeyspaceView view) {
+        this.view = view;
+        versions = view.versions;
+        StoreSummary summary = view.summary;
+        header = new StateRecord.Header(
+                summary.slot,
+                summary.revision,
+                summary.compactedRevision,
+                summary.logTimeMillis,
+                summary.lastFencingToken,
+                summary.forgottenThrough);
+        section = listed(List.of(header));
+        sections.add(() ->
+                listed(summary.alarms.stream().map(StateRecord.Raised::new).toList()));
+        sections.add(() -> scanned(StoreTrees.LEASES, entry -> new StateRecord.Granted(LeaseTable.Terms.of(entry))));
+        sections.add(() -> scanned(
+                StoreTrees.OUTCOMES, entry -> new StateRecord.Remembered(CommitOutcomeTable.Outcome.of(entry))));
+        if (header.compactedRevision() > 0) {
+            sections.add(() -> scanned(StoreTrees.KEYS, this::base));
+        }
+        sections.add(HistorySection::new);
     }
 
-    private static <T> Iterator<StateRecord> mapped(List<T> values, Function<T, StateRecord> record) {
-        return values.stream().map(record).iterator();
+    private static Section listed(List<? extends StateRecord> records) {
+        Iterator<? extends StateRecord> each = records.iterator();
+        return () -> each.hasNext() ? each.next() : null;
+    }
+
+    /** Returns the records of a tree, without the entries for which {@code record} returns null. */
+    private Section scanned(int tree, Function<TreeEntry, @Nullable StateRecord> record) {
+        EntryCursor cursor = versions.pages().scan(tree, TreeScan.ALL);
+        return () -> {
+            for (TreeEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+                StateRecord found = record.apply(entry);
+                if (found != null) {
+                    return found;
+                }
+            }
+            return null;
+        };
+    }
+
+    /** Returns the version that a key had at the compacted revision, or null if it was absent. */
+    private @Nullable StateRecord base(TreeEntry entry) {
+        StoredVersion version = versions.liveAt(entry, header.compactedRevision());
+        return version == null ? null : new StateRecord.Base(versions.load(Bytes.wrap(entry.key()), version));
     }
 
     /** The slot whose state it is. */
@@ -61,7 +103,11 @@ public final class StateWriter implements AutoCloseable {
         return header.revision();
     }
 
-    /** Fills a chunk, up to its limit or the state's end. Returns whether there is more. */
+    /**
+     * Fills a chunk, up to its limit or the state's end. Returns whether there is more.
+     *
+     * @throws Unavailable if a page is damaged
+     */
     public boolean write(ByteBuffer chunk) {
         if (isClosed) {
             throw new IllegalStateException("closed");
@@ -74,15 +120,22 @@ public final class StateWriter implements AutoCloseable {
     }
 
     private StateRecord next() {
-        while (!sections.isEmpty()) {
-            if (sections.getFirst().hasNext()) {
-                records++;
-                return sections.getFirst().next();
+        try {
+            StateRecord record = section.next();
+            while (record == null && !sections.isEmpty()) {
+                section = sections.remove().get();
+                record = section.next();
             }
-            sections.removeFirst();
+            hasEnded = record == null;
+            return record == null ? new StateRecord.End(records) : counted(record);
+        } catch (DamagedPageException damage) {
+            throw Keyspace.unreadable(damage);
         }
-        hasEnded = true;
-        return new StateRecord.End(records);
+    }
+
+    private StateRecord counted(StateRecord record) {
+        records++;
+        return record;
     }
 
     private void put(StateRecord record, ByteBuffer chunk) {
@@ -113,73 +166,41 @@ public final class StateWriter implements AutoCloseable {
         rest.position(rest.position() + size);
     }
 
-    /** Lets the store free what this has held. */
     @Override
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            keyspace.unpin();
+            view.close();
         }
     }
 
-    /** Of each key the version that the compacted revision left. */
-    private final class BaseSection implements Iterator<StateRecord> {
-        private final ArrayDeque<StateRecord> taken = new ArrayDeque<>();
-        private KeyRange ahead = KeyRange.ALL;
-        private boolean isThrough = header.compactedRevision() < 0;
+    /** The changes from the compacted revision on, and the revisions after it that changed nothing. */
+    private final class HistorySection implements Section {
+        private final EntryCursor cursor =
+                versions.changes(ChangePosition.startOf(Math.max(0, header.compactedRevision())), header.revision());
 
-        @Override
-        public boolean hasNext() {
-            while (taken.isEmpty() && !isThrough) {
-                take();
-            }
-            return !taken.isEmpty();
-        }
+        private @Nullable TreeEntry ahead = cursor.next();
 
-        private void take() {
-            var entries = new ArrayList<KeyVersions>(TAKEN_AT_ONCE);
-            isThrough = tree.visit(ahead, entry -> {
-                entries.add(entry);
-                return entries.size() < TAKEN_AT_ONCE;
-            });
-            for (KeyVersions entry : entries) {
-                KeyValue version = entry.at(header.compactedRevision());
-                if (version != null) {
-                    taken.add(new StateRecord.Base(version));
-                }
-            }
-            if (!isThrough) {
-                ahead = new KeyRange(KeyRange.successor(entries.getLast().key), null);
-            }
-        }
-
-        @Override
-        public StateRecord next() {
-            return taken.removeFirst();
-        }
-    }
-
-    /** What the revisions after the compacted one changed. */
-    private final class ChangeSection implements Iterator<StateRecord> {
+        /** The revision of the last record. */
         private long revision = Math.max(header.compactedRevision(), 1);
-        private Iterator<StateRecord> changes = Collections.emptyIterator();
 
         @Override
-        public boolean hasNext() {
-            return changes.hasNext() || revision < header.revision();
-        }
-
-        @Override
-        public StateRecord next() {
-            if (!changes.hasNext()) {
-                revision++;
-                List<KeyValue> of = changeLog.at(revision);
-                changes = of.isEmpty()
-                        ? List.<StateRecord>of(new StateRecord.Nothing(revision))
-                                .iterator()
-                        : mapped(of, StateRecord.Change::new);
+        public @Nullable StateRecord next() {
+            StoredChange change = ahead == null ? null : StoredChange.of(ahead);
+            long nextChanged =
+                    change == null ? header.revision() + 1 : change.position().revision();
+            if (revision + 1 < nextChanged) {
+                return new StateRecord.Nothing(++revision);
             }
-            return changes.next();
+            if (change == null) {
+                return null;
+            }
+            ahead = cursor.next();
+            revision = nextChanged;
+            KeyValue version = versions.resultOf(change);
+            return revision == header.compactedRevision()
+                    ? new StateRecord.Trace(version)
+                    : new StateRecord.Change(version);
         }
     }
 }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * the store as it was before the transaction: a nested transaction does not see earlier writes of the same request.
  */
 final class TxnPath {
-    private final KeyTree tree;
-    private final LeaseTable leases;
+    private final VersionReader versions;
+    private final LongPredicate isLease;
     private final long revision;
     private final long compacted;
     private final BitSet succeeded = new BitSet();
@@ -20,15 +22,19 @@ final class TxnPath {
     private int taken;
 
     /** @param revision what the compares look at */
-    TxnPath(KeyTree tree, LeaseTable leases, long revision, long compacted) {
-        this.tree = tree;
-        this.leases = leases;
+    TxnPath(VersionReader versions, LongPredicate isLease, long revision, long compacted) {
+        this.versions = versions;
+        this.isLease = isLease;
         this.revision = revision;
         this.compacted = compacted;
     }
 
     /** Decides all compares, and says why the operation cannot be carried out. Nothing is changed then. */
     Optional<Refusal> check(Operation operation) {
+        Optional<Refusal> malformed = operation instanceof Operation.Txn txn ? TxnRules.check(txn) : Optional.empty();
+        if (malformed.isPresent()) {
+            return malformed;
+        }
         var leaves = new ArrayList<Operation>();
         decide(operation, leaves);
         if (operation instanceof Operation.Put put && isLeaseUnknown(put)) {
@@ -57,9 +63,15 @@ final class TxnPath {
         return Optional.empty();
     }
 
-    /** Whether the next transaction's compares held. */
-    boolean next() {
-        return succeeded.get(taken++);
+    /** Executes the branch of the next transaction that {@link #check} has chosen. */
+    Response execute(Operation.Txn txn, Function<Operation, Response> executor) {
+        boolean holds = succeeded.get(taken++);
+        List<Operation> branch = holds ? txn.success() : txn.failure();
+        var responses = new ArrayList<Response>(branch.size());
+        for (Operation operation : branch) {
+            responses.add(executor.apply(operation));
+        }
+        return new Response.Decided(holds, responses);
     }
 
     private void decide(Operation operation, List<Operation> leaves) {
@@ -90,65 +102,43 @@ final class TxnPath {
      */
     private @Nullable Refusal refusal(Operation.Put put, List<KeyRange> deleted) {
         if ((put.ignoreValue() || put.ignoreLease())
-                && (at(put.key()) == null || deleted.stream().anyMatch(range -> range.contains(put.key())))) {
+                && (versions.find(put.key(), revision) == null
+                        || deleted.stream().anyMatch(range -> range.contains(put.key())))) {
             return new Refusal.KeyNotFound(put.key());
         }
         return isLeaseUnknown(put) ? new Refusal.LeaseNotFound(put.lease()) : null;
     }
 
     private boolean isLeaseUnknown(Operation.Put put) {
-        return put.lease() != 0 && !leases.contains(put.lease());
+        return put.lease() != 0 && !isLease.test(put.lease());
     }
 
-    private @Nullable KeyValue at(Bytes key) {
-        KeyVersions entry = tree.find(key);
-        return entry == null ? null : entry.at(revision);
-    }
-
+    /** A comparison holds if it does for every key of its range, or for an absent key if the range is empty. */
     private boolean holds(Compare compare) {
-        if (compare.range().isPoint()) {
-            return holds(compare, at(compare.range().from()));
-        }
-        var each = new Each(compare);
-        return tree.visit(compare.range(), each) && (each.sawKey || holds(compare, null));
+        var hasKey = new boolean[1];
+        boolean holdsForAll = versions.visit(compare.range(), revision, (_, version) -> {
+            hasKey[0] = true;
+            return holds(compare, version);
+        });
+        return holdsForAll && (hasKey[0] || holds(compare, null));
     }
 
-    /** Goes on as long as the keys that are there have the condition. */
-    private final class Each implements KeyTree.Visitor {
-        private final Compare compare;
-        private boolean sawKey;
-
-        Each(Compare compare) {
-            this.compare = compare;
-        }
-
-        @Override
-        public boolean visit(KeyVersions entry) {
-            KeyValue kv = entry.at(revision);
-            if (kv == null) {
-                return true;
-            }
-            sawKey = true;
-            return holds(compare, kv);
-        }
-    }
-
-    private static boolean holds(Compare compare, @Nullable KeyValue kv) {
+    private boolean holds(Compare compare, @Nullable StoredVersion kv) {
         return switch (compare.subject()) {
             case Compare.Subject.Version(var version) ->
-                stands(Long.compare(kv == null ? 0 : kv.version(), version), compare.relation());
+                satisfies(Long.compare(kv == null ? 0 : kv.version, version), compare.relation());
             case Compare.Subject.CreateRevision(var created) ->
-                stands(Long.compare(kv == null ? 0 : kv.createRevision(), created), compare.relation());
+                satisfies(Long.compare(kv == null ? 0 : kv.createRevision, created), compare.relation());
             case Compare.Subject.ModRevision(var modified) ->
-                stands(Long.compare(kv == null ? 0 : kv.modRevision(), modified), compare.relation());
+                satisfies(Long.compare(kv == null ? 0 : kv.revision, modified), compare.relation());
             case Compare.Subject.Lease(var lease) ->
-                stands(Long.compare(kv == null ? 0 : kv.lease(), lease), compare.relation());
+                satisfies(Long.compare(kv == null ? 0 : kv.lease, lease), compare.relation());
             case Compare.Subject.Value(var value) ->
-                kv != null && stands(kv.value().compareTo(value), compare.relation());
+                kv != null && satisfies(versions.value(kv).compareTo(value), compare.relation());
         };
     }
 
-    private static boolean stands(int order, Compare.Relation relation) {
+    private static boolean satisfies(int order, Compare.Relation relation) {
         return switch (relation) {
             case EQUAL -> order == 0;
             case GREATER -> order > 0;

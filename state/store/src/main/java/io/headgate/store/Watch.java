@@ -1,7 +1,9 @@
 package io.headgate.store;
 
-import java.util.ArrayList;
+import io.headgate.pages.PageAccess;
+import io.headgate.pages.PageMiss;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * compaction cannot overtake it.
  */
 public final class Watch implements AutoCloseable {
-    /** Revisions one poll walks, a few milliseconds, so that a poll far behind does not keep its thread for long. */
-    private static final int MAX_SCANNED_REVISIONS = 65_536;
-
     /** {@link #signal}: it is being polled, or has to be. Otherwise the first revision with a change in the range. */
     private static final long POLLING = 0;
 
@@ -35,11 +34,11 @@ public final class Watch implements AutoCloseable {
     private final long from;
     private final AtomicLong signal = new AtomicLong(POLLING);
 
-    /** The first revision that has not been given in full. Confined to the poller. */
-    private long next;
+    /** The first change that has not been returned. Confined to the poller. */
+    private ChangePosition next;
 
-    /** How many events of that revision have been given. */
-    private int given;
+    /** A poll that a reader thread has taken over after a cache miss. Confined to the poller. */
+    private @Nullable CompletableFuture<Polled> loading;
 
     Watch(Keyspace keyspace, WatchRequest request, long number, Runnable ready) {
         this.keyspace = keyspace;
@@ -47,7 +46,7 @@ public final class Watch implements AutoCloseable {
         this.number = number;
         this.ready = ready;
         this.from = request.fromRevision() == 0 ? keyspace.revision() + 1 : request.fromRevision();
-        this.next = from;
+        this.next = ChangePosition.startOf(from);
     }
 
     /** What a poll gave. */
@@ -76,7 +75,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Gives the next changes: whole revisions, unless one alone is larger than the bounds.
+     * Returns the next changes: whole revisions, unless one alone exceeds the limits. May block on the disk.
      *
      * @param maxEvents at least 1
      * @param maxBytes of keys and values; one event is given even if it is larger
@@ -91,38 +90,68 @@ public final class Watch implements AutoCloseable {
      * @param lastRevision not below any revision that an earlier poll has returned
      */
     public Polled poll(int maxEvents, long maxBytes, long lastRevision) {
+        return poll(PageAccess.BLOCKING, maxEvents, maxBytes, lastRevision);
+    }
+
+    /**
+     * Like {@link #poll(int, long, long)}, for event loops. If the changes are not cached, it returns null while a
+     * reader thread loads them with these limits. {@code ready} is then called, and the next call returns them.
+     *
+     * @throws Unavailable if they are on a damaged page
+     */
+    public @Nullable Polled pollCached(int maxEvents, long maxBytes, long lastRevision) {
+        if (loading != null) {
+            return loading.isDone() ? takeLoaded(loading) : null;
+        }
+        try {
+            return poll(PageAccess.CACHED, maxEvents, maxBytes, lastRevision);
+        } catch (PageMiss _) {
+            // The caller may pass any revision from now on as its next bound.
+            long last = Math.min(lastRevision, keyspace.revision());
+            loading = keyspace.offload(() -> poll(maxEvents, maxBytes, last));
+            loading.whenComplete((_, _) -> ready.run());
+            return null;
+        }
+    }
+
+    private Polled takeLoaded(CompletableFuture<Polled> loaded) {
+        loading = null;
+        if (loaded.isCompletedExceptionally() && loaded.exceptionNow() instanceof RuntimeException failure) {
+            throw failure;
+        }
+        // A signal that came during the load was spent on a call that returned null, so the caller has to poll again.
+        return switch (loaded.join()) {
+            case Polled.Events(var events, var through, var fragment, var _) ->
+                new Polled.Events(events, through, fragment, /* more= */ true);
+            case Polled.Compacted compacted -> compacted;
+        };
+    }
+
+    private Polled poll(PageAccess access, int maxEvents, long maxBytes, long lastRevision) {
         if (maxEvents < 1) {
             throw new IllegalArgumentException("maxEvents: " + maxEvents + " (expected: 1 or more)");
         }
         catchUpWithSignal();
-        var batch = new Batch(maxEvents, maxBytes);
-        long current = keyspace.revision();
-        long last = Math.min(current, lastRevision);
-        long end = Math.min(last, next + MAX_SCANNED_REVISIONS - 1);
-        while (next <= end && batch.take(matching(next))) {
-            next++;
-            given = 0;
-        }
-        long compacted = keyspace.compactedRevision();
-        // The change log keeps the compacted revision itself, including its deletes.
-        if (batch.first < compacted) {
-            next = batch.first;
-            given = batch.firstGiven;
-            return new Polled.Compacted(compacted);
-        }
-        given = batch.isFragment ? given + batch.events.size() : given;
-        boolean more = next <= current || !arm(current);
-        return new Polled.Events(batch.events, Math.min(next - 1, last), batch.isFragment, more);
+        return keyspace.run(access, view -> {
+            // The history keeps the compacted revision itself, including its deletes.
+            if (next.revision() < view.summary.compactedRevision) {
+                return new Polled.Compacted(view.summary.compactedRevision);
+            }
+            long last = Math.min(view.revision(), lastRevision);
+            ChangeReader.Batch batch = new ChangeReader(view, request).read(next, last, maxEvents, maxBytes);
+            next = batch.next();
+            boolean more = next.revision() <= view.revision() || !arm(view.revision());
+            return new Polled.Events(batch.events(), Math.min(next.revision() - 1, last), batch.isFragment(), more);
+        });
     }
 
     /** Passes over the revisions in which the applying thread has found nothing for this watch. */
     private void catchUpWithSignal() {
         long quiet = keyspace.signalledRevision();
         long before = signal.getAndSet(POLLING);
-        if (before == ARMED) {
-            next = Math.max(next, quiet + 1);
-        } else if (before != POLLING) {
-            next = Math.max(next, before);
+        long first = before == ARMED ? quiet + 1 : before;
+        if (before != POLLING && first > next.revision()) {
+            next = ChangePosition.startOf(first);
         }
     }
 
@@ -156,24 +185,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private boolean isWanted(KeyValue change) {
-        return KeyVersions.isTombstone(change) ? request.deletes() : request.puts();
-    }
-
-    private List<KeyValue> matching(long revision) {
-        List<KeyValue> changes = keyspace.changeLog().at(revision);
-        if (changes.size() == 1) {
-            return isMatching(changes.getFirst()) ? changes : List.of();
-        }
-        return changes.stream().filter(this::isMatching).toList();
-    }
-
-    private boolean isMatching(KeyValue change) {
-        return request.range().contains(change.key()) && isWanted(change);
-    }
-
-    private Event event(KeyValue change) {
-        KeyValue previous = request.previous() ? keyspace.before(change) : null;
-        return KeyVersions.isTombstone(change) ? new Event.Delete(change, previous) : new Event.Put(change, previous);
+        return change.version() == 0 ? request.deletes() : request.puts();
     }
 
     /** Ends it; {@code ready} is not called any more, but for a call that is under way. */
@@ -181,49 +193,5 @@ public final class Watch implements AutoCloseable {
     public void close() {
         keyspace.end(this);
         signal.set(POLLING);
-    }
-
-    /** What one poll gathers. */
-    private final class Batch {
-        private final int maxEvents;
-        private final long maxBytes;
-        private final long first = next;
-        private final int firstGiven = given;
-        private final List<Event> events = new ArrayList<>();
-        private long bytes;
-        private boolean isFragment;
-
-        Batch(int maxEvents, long maxBytes) {
-            this.maxEvents = maxEvents;
-            this.maxBytes = maxBytes;
-        }
-
-        /**
-         * Takes all changes of the next revision. If they do not fit, takes some only if it has nothing else, and gives
-         * false.
-         */
-        boolean take(List<KeyValue> changes) {
-            int before = events.size();
-            for (KeyValue change : changes.subList(Math.min(given, changes.size()), changes.size())) {
-                Event event = event(change);
-                long size = size(event.current()) + size(event.previous());
-                boolean isFull = !events.isEmpty() && (events.size() == maxEvents || bytes + size > maxBytes);
-                if (isFull && before > 0) {
-                    events.subList(before, events.size()).clear();
-                    return false;
-                }
-                if (isFull) {
-                    isFragment = true;
-                    return false;
-                }
-                events.add(event);
-                bytes += size;
-            }
-            return true;
-        }
-
-        private static long size(@Nullable KeyValue kv) {
-            return kv == null ? 0 : kv.key().size() + kv.value().size();
-        }
     }
 }

@@ -77,7 +77,7 @@ class CommitOutcomeTableTest {
 
     @Test
     void thereAreNoMoreThanAreAllowed() {
-        var table = new CommitOutcomeTable();
+        var table = new CommitOutcomeTable(/* forgottenThrough= */ 0);
         for (int i = 0; i <= Limits.MAX_OUTCOMES + 4; i++) {
             table.add(new CommitOutcomeTable.Outcome(new TransactionId(0, i), 10 + i, 0));
             table.expire(0);

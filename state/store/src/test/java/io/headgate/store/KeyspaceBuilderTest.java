@@ -30,7 +30,7 @@ class KeyspaceBuilderTest {
                 original.apply(original.slot() + 1, 0, command);
             }
             if (original.revision() > before) {
-                changes.addAll(original.changeLog().at(original.revision()));
+                changes.addAll(States.changesAt(original, original.revision()));
             }
         }
         long compacted = tc.draw(oneOf(just(-1), integers(0, (int) original.revision())), "compacted");
@@ -44,12 +44,12 @@ class KeyspaceBuilderTest {
         var leases = new TreeMap<Long, Long>();
         original.leaseIds()
                 .forEach(id -> leases.put(id, original.lease(id).orElseThrow().ttlSeconds()));
-        var builder = new KeyspaceBuilder(original.revision(), compacted, leases, Long.MAX_VALUE);
+        var builder = new KeyspaceBuilder(new Keyspace(), original.revision(), compacted, leases);
         for (KeyValue change : changes) {
             if (change.modRevision() <= swept && !isLeft(change, original)) {
                 continue;
             }
-            if (KeyVersions.isTombstone(change)) {
+            if (change.version() == 0) {
                 builder.delete(change.key(), change.modRevision());
             } else {
                 builder.put(change);
@@ -60,7 +60,6 @@ class KeyspaceBuilderTest {
         assertThat(built.hash(0)).isEqualTo(original.hash(0));
         assertThat(built.storeBytes()).isEqualTo(original.storeBytes());
         assertThat(built.liveBytes()).isEqualTo(original.liveBytes());
-        built.tree().checkInvariants();
         var request = new WatchRequest(KeyRange.ALL, Math.max(1, compacted), true, true, true);
         assertThat(built.watch(request, () -> {}).poll(1_000, 1_000_000))
                 .isEqualTo(original.watch(request, () -> {}).poll(1_000, 1_000_000));
@@ -76,32 +75,17 @@ class KeyspaceBuilderTest {
 
     /** Whether a compaction has kept it. */
     private static boolean isLeft(KeyValue change, Keyspace store) {
-        KeyVersions entry = store.tree().find(change.key());
-        return entry != null && change.equals(entry.at(store.compactedRevision()));
+        return store.first(KeyRange.of(change.key()), store.compactedRevision(), 0)
+                .contains(change);
     }
 
     @Test
     void aRevisionThatIsLeftOutIsRefused() {
-        var builder = new KeyspaceBuilder(5, -1, new TreeMap<>(), Long.MAX_VALUE);
+        var builder = new KeyspaceBuilder(new Keyspace(), 5, -1, new TreeMap<>());
         builder.put(new KeyValue(KEY, KEY, 2, 2, 1, 0));
         assertThatThrownBy(() -> builder.put(new KeyValue(KEY, KEY, 2, 4, 2, 0)))
                 .isInstanceOf(CodecException.class)
                 .hasMessageContaining("changes of revision 4 (expected: of 3");
         assertThatThrownBy(builder::build).isInstanceOf(CodecException.class).hasMessageContaining("expected: 5");
-    }
-
-    @Test
-    void aStoreThatWouldBeTooLargeIsMeasuredToItsEndButNotKept() {
-        var whole = new KeyspaceBuilder(101, -1, new TreeMap<>(), Long.MAX_VALUE);
-        var small = new KeyspaceBuilder(101, -1, new TreeMap<>(), 1_000);
-        for (long revision = 2; revision <= 101; revision++) {
-            var version = new KeyValue(Bytes.of("key" + revision), KEY, revision, revision, 1, 0);
-            whole.put(version);
-            small.put(version);
-        }
-        assertThat(small.storeBytes())
-                .isEqualTo(whole.storeBytes())
-                .isEqualTo(whole.build().storeBytes());
-        assertThatThrownBy(small::build).isInstanceOf(IllegalStateException.class);
     }
 }

@@ -163,7 +163,7 @@ class KeyspaceConcurrencyTest {
             long revision = store.revision();
             if (revision > seen) {
                 seen = revision;
-                boolean isThere = !store.changeLog().at(revision).isEmpty();
+                boolean isThere = !States.changesAt(store, revision).isEmpty();
                 assertThat(isThere || store.compactedRevision() >= revision).isTrue();
             } else {
                 Thread.onSpinWait();

@@ -8,6 +8,7 @@ import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.headgate.pages.PageSettings;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.ArrayList;
@@ -21,10 +22,12 @@ class KeyspaceModelTest {
 
     @HegelTest(testCases = 1_500)
     void everyAnswerIsTheModels(TestCase tc) {
-        var store = new Keyspace();
+        var paged = new SmallCacheStore(new PageSettings(/* cacheBytes= */ 0, tc.draw(integers(1, 3_000), "buffer")));
+        Keyspace store = paged.keyspace;
         var model = new StoreModel();
         for (Command command : tc.draw(CommandGenerators.logs(STEPS), "commands")) {
-            Reply reply = store.apply(store.slot() + 1, 0, command);
+            Reply reply = paged.apply(command);
+            store.tidy(tc.draw(integers(0, 3)));
             assertThat(reply.response()).as("%s", command).isEqualTo(model.apply(command));
             assertThat(reply.revision()).as("%s", command).isEqualTo(model.revision());
             assertReadsAreTheModels(store, model);
@@ -63,7 +66,6 @@ class KeyspaceModelTest {
         assertThat(store.leaseIds()).containsExactlyElementsOf(model.leases.keySet());
         model.leases.forEach((id, ttl) -> assertThat(store.lease(id))
                 .hasValue(new Lease(id, ttl, model.tokens.getOrDefault(id, 0L), model.attached(id))));
-        store.tree().checkInvariants();
     }
 
     @HegelTest(testCases = 500)
@@ -140,7 +142,6 @@ class KeyspaceModelTest {
                 .isEqualTo(new Response.Refused(new Refusal.Compacted(before, before + skipped)));
         assertThat(store.leaseIds()).isEqualTo(leases);
         assertThat(store.storeBytes()).isEqualTo(store.liveBytes());
-        store.tree().checkInvariants();
         Keyspace restored = States.read(States.written(store));
         for (Command command : tc.draw(CommandGenerators.logs(5), "more")) {
             assertThat(restored.apply(restored.slot() + 1, 0, command))

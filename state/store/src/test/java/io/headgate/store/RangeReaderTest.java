@@ -6,15 +6,16 @@ import static io.headgate.property.Generators.longs;
 import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.pages.PageSettings;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.store.Operation.Order;
 import io.headgate.store.Operation.Target;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
+import java.util.TreeMap;
 
 /** Tests ranges over more keys than one tree leaf holds. {@link KeyspaceModelTest} covers ranges over few keys. */
 class RangeReaderTest {
@@ -25,21 +26,27 @@ class RangeReaderTest {
     void whatIsGivenIsTheBeginningOfEverythingSortedAndTheCountIsOfAll(TestCase tc) {
         var random = new Random(tc.draw(longs(0, 1_000), "seed"));
         int keys = tc.draw(sampledFrom(3, 64, 200, 1_000), "keys");
-        KeyTree tree = KeyTree.EMPTY;
-        var model = new ArrayList<KeyVersions>();
-        for (int i = 0; i < keys; i++) {
-            var entry = new KeyVersions(version(i, random.nextInt(1, 20), random));
-            for (int more = random.nextInt(3); more > 0; more--) {
-                long revision = entry.newest().modRevision() + random.nextInt(1, 10);
-                entry.add(
-                        random.nextInt(3) == 0
-                                ? KeyVersions.tombstone(entry.key, revision)
-                                : version(i, revision, random));
-            }
-            tree = tree.with(entry);
-            model.add(entry);
-        }
+        var store = new SmallCacheStore(new PageSettings(/* cacheBytes= */ 64 << 10, /* bufferBytes= */ 16 << 10));
+        var model = new TreeMap<Bytes, KeyValue>();
         long revision = tc.draw(longs(20, NEWEST), "revision");
+        for (long next = 2; next <= NEWEST; next++) {
+            var writes = new TreeMap<Bytes, Write>();
+            for (int i = 0; i <= keys / 10; i++) {
+                Bytes key = key(random.nextInt(keys));
+                Bytes value = Bytes.of(Integer.toString(random.nextInt(5)));
+                writes.put(key, random.nextInt(4) == 0 ? new Write.Delete(key) : new Write.Put(key, value, 0));
+            }
+            store.apply(new Command.Commit(
+                    new TransactionId(0, next),
+                    IsolationLevel.SNAPSHOT,
+                    next - 1,
+                    List.of(),
+                    List.of(),
+                    List.copyOf(writes.values())));
+            for (Write write : next <= revision ? writes.values() : List.<Write>of()) {
+                apply(write, next, model);
+            }
+        }
         var keysWanted = new KeyRange(
                 key(tc.draw(integers(0, keys), "from")),
                 tc.draw(sampledFrom(true, false), "isOpen") ? null : key(tc.draw(integers(0, keys), "to")));
@@ -51,21 +58,19 @@ class RangeReaderTest {
         var range = new Operation.Range(
                 keysWanted, revision, limit, order, target, false, false, leastModRevision, 0, 0, 0);
 
-        List<KeyValue> there = model.stream()
-                .filter(entry -> keysWanted.contains(entry.key))
-                .flatMap(entry -> Stream.ofNullable(entry.at(revision)))
+        List<KeyValue> there = model.values().stream()
+                .filter(kv -> keysWanted.contains(kv.key()))
                 .toList();
         List<KeyValue> sorted = there.stream()
                 .filter(kv -> kv.modRevision() >= leastModRevision)
                 .sorted(order == Order.DESCENDING ? by(target).reversed() : by(target))
                 .toList();
         boolean isCut = limit > 0 && sorted.size() > limit;
-        assertThat(RangeReader.read(range, tree, NEWEST, /* compacted= */ -1))
+        assertThat(store.keyspace.range(range))
                 .isEqualTo(new Response.Ranged(isCut ? sorted.subList(0, limit) : sorted, there.size(), isCut));
-        assertThat(RangeReader.first(keysWanted, tree, revision, limit))
+        assertThat(store.keyspace.first(keysWanted, revision, limit))
                 .isEqualTo(limit == 0 ? there : there.subList(0, Math.min(limit, there.size())));
-        assertThat(RangeReader.last(keysWanted, tree, revision, limit))
-                .isEqualTo(TransactionBackend.last(there, limit));
+        assertThat(store.keyspace.last(keysWanted, revision, limit)).isEqualTo(TransactionBackend.last(there, limit));
     }
 
     private static Comparator<KeyValue> by(Target target) {
@@ -78,9 +83,12 @@ class RangeReaderTest {
         };
     }
 
-    private static KeyValue version(int key, long revision, Random random) {
-        Bytes value = Bytes.of(Integer.toString(random.nextInt(5)));
-        return new KeyValue(key(key), value, random.nextLong(1, revision + 1), revision, random.nextInt(1, 5), 0);
+    private static void apply(Write write, long revision, Map<Bytes, KeyValue> model) {
+        KeyValue before = model.remove(write.key());
+        if (write instanceof Write.Put(var key, var value, var _)) {
+            long created = before == null ? revision : before.createRevision();
+            model.put(key, new KeyValue(key, value, created, revision, before == null ? 1 : before.version() + 1, 0));
+        }
     }
 
     private static Bytes key(int number) {

@@ -44,7 +44,11 @@ class StateCodecTest {
 
     @HegelTest(testCases = 1_000)
     void aBitThatWasTurnedIsRefusedOrAnotherState(TestCase tc) {
-        byte[] written = States.written(States.sample());
+        // The changes of the compacted revision are written twice, and only the second copy counts. This one has none.
+        Keyspace store = States.sample();
+        store.skip(1);
+        put(store, "later", "value");
+        byte[] written = States.written(store);
         int bit = tc.draw(integers(0, 8 * written.length - 1), "bit");
         byte[] turned = written.clone();
         turned[bit / 8] ^= (byte) (1 << bit % 8);
@@ -78,9 +82,7 @@ class StateCodecTest {
             reader.read(rest.flip());
             assertThat(reader.finish().hash(0)).isEqualTo(expected);
         }
-        long held = store.storeBytes();
-        store.tidy(Integer.MAX_VALUE);
-        assertThat(store.storeBytes()).isLessThan(held).isEqualTo(store.liveBytes());
+        assertThat(store.storeBytes()).isEqualTo(store.liveBytes());
     }
 
     @Test

@@ -65,4 +65,13 @@ final class States {
     private static void apply(Keyspace store, Command command) {
         store.apply(store.slot() + 1, 1_000 + store.slot(), command);
     }
+
+    /** Returns the changes of one revision; none if it is compacted. */
+    static List<KeyValue> changesAt(Keyspace store, long revision) {
+        try (Watch watch = store.watch(WatchRequest.of(KeyRange.ALL, revision), () -> {})) {
+            return watch.poll(Integer.MAX_VALUE, Long.MAX_VALUE, revision) instanceof Watch.Polled.Events polled
+                    ? polled.events().stream().map(Event::current).toList()
+                    : List.of();
+        }
+    }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests a member that writes a checkpoint of many chunks. */
-final class CheckpointerTest {
+final class StreamCheckpointerTest {
     private static final String UNFINISHED = "checkpoint-unfinished";
     private static final int VALUES = 60;
     private static final Bytes VALUE = Bytes.of("v".repeat(AppliedStateCodec.CHUNK_BYTES));

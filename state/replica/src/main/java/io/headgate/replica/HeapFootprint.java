@@ -1,17 +1,10 @@
-package io.headgate.store;
+package io.headgate.replica;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
-/**
- * Estimates the heap size of keys and versions, on a 64-bit JVM with compressed pointers and compact object headers.
- */
+/** Estimates the heap size of a byte string, on a 64-bit JVM with compressed pointers and compact object headers. */
 final class HeapFootprint {
-    /** Of a key, beside its bytes: its entry with the array of versions, its byte string, and its place in the tree. */
-    private static final long KEY_BYTES = 60;
-
-    /** Of a version without its value: the record, and its places in the entry and in the change log. */
-    private static final long VERSION_BYTES = 58;
 
     /** Of a value that is not empty: the byte string, and the head of its array. */
     private static final long VALUE_BYTES = 32;
@@ -20,14 +13,6 @@ final class HeapFootprint {
     private static final long REGION_BYTES = regionBytes();
 
     private HeapFootprint() {}
-
-    static long of(Bytes key) {
-        return KEY_BYTES + key.size();
-    }
-
-    static long of(KeyValue version) {
-        return VERSION_BYTES + ofValue(version.value().size());
-    }
 
     static long ofValue(int bytes) {
         return ofValue(bytes, REGION_BYTES);

@@ -11,6 +11,7 @@ import io.headgate.log.CheckpointStore;
 import io.headgate.log.CheckpointWriter;
 import io.headgate.log.CorruptCheckpointException;
 import io.headgate.store.Unavailable;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,15 +19,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes this member's checkpoints, sends them to members that lag far behind, and installs those received from other
- * members.
+ * Writes, sends and receives the checkpoint file of the formats before {@link ClusterFormats#PAGED}, which holds the
+ * whole state as a stream. It is needed while the cluster has members of older releases, or its format is held.
  *
- * <p>A checkpoint is written a chunk at a time between other work; the state it shows is the one at its begin, however
- * long it takes. It goes faster when the log grows fast, so as to be done well before the next one is due.
- *
- * <p>Confined to the replica's thread.
+ * <p>A worker reads the state a few chunks at a time, and the replica's thread writes them. That speeds up when the
+ * log grows fast, so that the checkpoint is complete well before the next one is due. Confined to the replica's thread.
  */
-final class Checkpointer {
+final class StreamCheckpointer {
     /**
      * A checkpoint that a full disk ended is tried again so much later: until it fails it may cost all that one costs.
      */
@@ -35,8 +34,12 @@ final class Checkpointer {
     /** So much of a checkpoint goes to the disk at a time, unless more is owed: syncs of the log wait for it. */
     private static final long SYNC_BYTES = 1 << 20;
 
+    /** The most that one step reads and writes. */
+    private static final long MAX_STEP_BYTES = 4 << 20;
+
     private final ReplicaSettings settings;
-    private final StoreCapacity room;
+    private final AppliedState state;
+    private final ApplyQueue queue;
     private final CheckpointStore checkpoints;
     private final MemberStorage storage;
     private final MemberEnvironment environment;
@@ -80,22 +83,33 @@ final class Checkpointer {
 
         long unsyncedBytes;
 
+        /** Whether a worker is using the stream. */
+        boolean isReading;
+
         Writing(CheckpointWriter writer, AppliedStateCodec stream, long pace) {
             this.writer = writer;
             this.stream = stream;
             this.pace = pace;
         }
 
-        /** Writes a chunk, or what is owed if that is more. Returns whether any is left. */
-        boolean writeSome() {
-            do {
-                if (!stream.writeNext(writer::add)) {
-                    return false;
-                }
-                unsyncedBytes += AppliedStateCodec.CHUNK_BYTES;
-                owedBytes = Math.max(0, owedBytes - AppliedStateCodec.CHUNK_BYTES);
-            } while (owedBytes > 0);
-            return true;
+        /** Reads chunks of at least this size together. Blocks. Returns none if a page is damaged. */
+        List<ByteBuffer> read(long bytes) {
+            List<ByteBuffer> chunks = new ArrayList<>();
+            try {
+                do {
+                    chunks.add(stream.nextChunk());
+                } while (stream.hasMore() && (long) chunks.size() * AppliedStateCodec.CHUNK_BYTES < bytes);
+                return chunks;
+            } catch (Unavailable _) {
+                return List.of();
+            }
+        }
+
+        /** Closes the stream, unless a worker is using it: the worker's completion does so then. */
+        void release() {
+            if (!isReading) {
+                stream.close();
+            }
         }
 
         void fail(Unavailable.Reason reason, String why) {
@@ -104,15 +118,17 @@ final class Checkpointer {
         }
     }
 
-    Checkpointer(
+    StreamCheckpointer(
             ReplicaSettings settings,
-            StoreCapacity room,
+            AppliedState state,
+            ApplyQueue queue,
             CheckpointStore checkpoints,
             MemberStorage storage,
             MemberEnvironment environment,
             Consumer<PaxosInput> consensus) {
         this.settings = settings;
-        this.room = room;
+        this.state = state;
+        this.queue = queue;
         this.checkpoints = checkpoints;
         this.storage = storage;
         this.environment = environment;
@@ -128,11 +144,11 @@ final class Checkpointer {
     }
 
     /** To be called about every second: writes a checkpoint of this state if one is due. */
-    void maintain(AppliedState state) {
+    void maintain() {
         boolean isMissed = isReserveReleased ? retryAtNanos - environment.nanoTime() <= 0 : uncoveredSlot > 0;
-        if ((isMissed || bytesSinceBegin > bytesBetween(state)) && writing == null) {
+        if ((isMissed || bytesSinceBegin > bytesBetween()) && writing == null) {
             bytesSinceBegin = 0;
-            var _ = begin(state);
+            var _ = request();
         }
     }
 
@@ -140,43 +156,54 @@ final class Checkpointer {
      * A large state is written less often, so that writing it costs no more than writing the log does. But a start
      * has all entries since then in memory, and they may not take what the store needs.
      */
-    private long bytesBetween(AppliedState state) {
+    private long bytesBetween() {
         long storeBytes = state.keyspace().storeBytes();
         long most = settings.consensus().limits().logBytes() / 2;
         long wanted = Math.max(settings.checkpointBytes(), storeBytes);
-        return Math.min(Math.min(wanted, most), room.logBytes(storeBytes));
+        return Math.min(
+                Math.min(wanted, most),
+                StoreCapacity.legacyLogBytes(storeBytes, environment.heap().mostBytes()));
     }
 
     /** An entry that was applied cannot be read from the log any more: writes a checkpoint, which covers it. */
-    void replaceUnreadable(long slot, AppliedState state) {
+    void replaceUnreadable(long slot) {
         // After a full disk, maintain tries it again.
         if (writing == null && !isFinishing && !isReserveReleased) {
-            environment.log(
-                    "slot " + slot + " of the log cannot be read; writing a checkpoint to replace it. Check the disk.");
-            var _ = begin(state);
+            environment.log(unreadable(slot));
+            var _ = request();
         }
     }
 
     /** Sees to it that a checkpoint has this state or a later one, also if one with an earlier state is under way. */
-    void cover(AppliedState state) {
+    void cover() {
         uncoveredSlot = state.slot();
-        var _ = begin(state);
+        var _ = request();
     }
 
-    /** Writes a checkpoint of this state, unless one is being written: then that one will do. */
-    CompletableFuture<Void> begin(AppliedState state) {
+    static String unreadable(long slot) {
+        return "slot " + slot + " of the log cannot be read; writing a checkpoint to replace it. Check the disk.";
+    }
+
+    /** Writes a checkpoint of the current state, or joins the one that is being written. */
+    CompletableFuture<Void> request() {
         CompletableFuture<Void> future = new CompletableFuture<>();
+        queue.betweenSlots(() -> begin(future));
+        return future;
+    }
+
+    private void begin(CompletableFuture<Void> future) {
         if (receiving != null && !isFinishing && state.slot() >= receivingSlot) {
-            // Whoever gave it has stopped, and the log led further.
+            // The sender has stopped, and the log has led further.
             giveUpReceiving();
         }
-        if (receiving != null || isFinishing || state.slot() == 0) {
+        boolean isWritable = state.slot() > 0 && !state.isPaged() && !isOlderThanOwn(state.slot());
+        if (receiving != null || isFinishing || !isWritable) {
             future.completeExceptionally(Unavailable.answer(
                     Unavailable.Reason.OVERLOADED, /* definite= */ true, "the member has no state to checkpoint yet"));
-            return future;
+            return;
         }
         try {
-            Writing now = writing == null ? write(state) : writing;
+            Writing now = writing == null ? write() : writing;
             writing = now;
             now.futures.add(future);
         } catch (DiskException full) {
@@ -184,16 +211,11 @@ final class Checkpointer {
             future.completeExceptionally(Unavailable.answer(
                     Unavailable.Reason.DISK, /* definite= */ true, String.valueOf(full.getMessage())));
         }
-        return future;
     }
 
-    private Writing write(AppliedState state) {
-        CheckpointHeader header = new CheckpointHeader(
-                storage.clusterId(),
-                state.slot(),
-                /* ballot= */ 0,
-                state.membership().toPayload().buffer());
-        long pace = Math.ceilDiv(2 * state.keyspace().storeBytes(), Math.max(1, bytesBetween(state)));
+    private Writing write() {
+        CheckpointHeader header = AppliedStateCodec.header(storage.clusterId(), state);
+        long pace = Math.ceilDiv(2 * state.keyspace().storeBytes(), Math.max(1, bytesBetween()));
         var begun = new Writing(checkpoints.write(header), AppliedStateCodec.of(state), pace);
         goOn(begun);
         return begun;
@@ -201,19 +223,39 @@ final class Checkpointer {
 
     private void goOn(Writing now) {
         if (now.unsyncedBytes < Math.min(SYNC_BYTES, settings.checkpointBytes())) {
-            environment.after(0, "checkpoint", () -> writeOn(now));
+            environment.after(0, "checkpoint", () -> readOn(now));
         } else {
             now.unsyncedBytes = 0;
             now.writer.sync(() -> goOn(now));
         }
     }
 
-    private void writeOn(Writing now) {
+    private void readOn(Writing now) {
         if (writing != now) {
             return;
         }
+        now.isReading = true;
+        long bytes = Math.min(now.owedBytes, MAX_STEP_BYTES);
+        environment.offload(() -> now.read(bytes), chunks -> {
+            now.isReading = false;
+            if (writing != now) {
+                now.release();
+            } else if (chunks.isEmpty()) {
+                now.writer.abort();
+                finished(now, new CheckpointWriter.End.Failed("the page file is damaged"));
+            } else {
+                writeOn(now, chunks);
+            }
+        });
+    }
+
+    private void writeOn(Writing now, List<ByteBuffer> chunks) {
         try {
-            if (now.writeSome()) {
+            chunks.forEach(now.writer::add);
+            long bytes = (long) chunks.size() * AppliedStateCodec.CHUNK_BYTES;
+            now.unsyncedBytes += bytes;
+            now.owedBytes = Math.max(0, now.owedBytes - bytes);
+            if (now.stream.hasMore()) {
                 goOn(now);
             } else {
                 isFinishing = true;
@@ -226,12 +268,22 @@ final class Checkpointer {
         }
     }
 
+    /** Deletes the checkpoint file, which a commit of the page file has made obsolete. */
+    void deleteCheckpoint() {
+        if (!isFinishing) {
+            giveUpReceiving();
+            giveUpWriting();
+            serving = null;
+            checkpoints.delete();
+        }
+    }
+
     /** Writes no more of the one under way: the disk is about to be closed. The next start deletes what there is. */
     void stop(String why) {
         Writing left = writing;
         if (left != null && !isFinishing) {
             writing = null;
-            left.stream.close();
+            left.release();
             left.fail(Unavailable.Reason.STOPPED, why);
         }
     }
@@ -243,7 +295,7 @@ final class Checkpointer {
     }
 
     private void truncate(Checkpoint durable) {
-        storage.truncate(durable);
+        storage.truncate(durable.header().slot());
         isReserveReleased = false;
         if (durable.header().slot() >= uncoveredSlot) {
             uncoveredSlot = 0;
@@ -255,7 +307,7 @@ final class Checkpointer {
         if (writing == done) {
             writing = null;
         }
-        done.stream.close();
+        done.release();
         switch (end) {
             case CheckpointWriter.End.Durable(var checkpoint) -> {
                 truncate(checkpoint);
@@ -271,20 +323,20 @@ final class Checkpointer {
     /**
      * Gives a part of the newest checkpoint. If there is none that can be read one is made: it will be asked for again.
      */
-    void read(PaxosEffect.ReadSnapshot wanted, AppliedState state) {
+    void read(PaxosEffect.ReadSnapshot wanted, Consumer<SnapshotPart> reply) {
         Checkpoint newest = checkpoints.newest().orElse(null);
         if (newest == null) {
-            var _ = begin(state);
+            var _ = request();
             return;
         }
         if (serving == null || serving.checkpoint().header().slot() != wanted.slot()) {
             serving = new CheckpointParts(newest, AppliedStateCodec.membership(newest));
         }
         try {
-            consensus.accept(new PaxosInput.SnapshotRead(wanted.to(), serving.at(wanted.offset())));
+            reply.accept(serving.at(wanted.offset()));
         } catch (CorruptCheckpointException _) {
             serving = null;
-            var _ = begin(state);
+            var _ = request();
         }
     }
 
@@ -308,7 +360,7 @@ final class Checkpointer {
             giveUpReceiving();
             giveUpWriting();
             CheckpointParts.First first = CheckpointParts.decodeFirst(part.bytes());
-            if (isOlderThanOwn(first.header())) {
+            if (isOlderThanOwn(first.header().slot())) {
                 throw new MalformedDataException(
                         "checkpoint of slot " + first.header().slot() + " is older than the current one");
             }
@@ -337,11 +389,8 @@ final class Checkpointer {
         return receivedEnd;
     }
 
-    private boolean isOlderThanOwn(CheckpointHeader header) {
-        return checkpoints
-                .newest()
-                .map(own -> header.slot() < own.header().slot())
-                .orElse(false);
+    private boolean isOlderThanOwn(long slot) {
+        return checkpoints.newest().map(own -> slot < own.header().slot()).orElse(false);
     }
 
     private void stored(SnapshotPart part, long end) {
@@ -361,14 +410,14 @@ final class Checkpointer {
         if (writing != null) {
             Writing given = writing;
             given.writer.abort();
-            finished(given, new CheckpointWriter.End.Failed("a newer state came from another member"));
+            finished(given, new CheckpointWriter.End.Failed("a newer state has replaced it"));
         }
     }
 
-    /** The state that was received, which is durable. */
-    AppliedState installed() {
+    /** Returns the checkpoint that was received, which is durable, and drops the log before it. */
+    Checkpoint adoptReceived() {
         Checkpoint newest = checkpoints.newest().orElseThrow();
         truncate(newest);
-        return AppliedStateCodec.read(newest);
+        return newest;
     }
 }

@@ -1,0 +1,87 @@
+package io.headgate.replica;
+
+import io.headgate.pages.DamagedPageException;
+import io.headgate.pages.PageAccess;
+import io.headgate.store.Keyspace;
+import io.headgate.store.Reply;
+import io.headgate.store.Response;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of applying one batch to the store. It starts on the replica's thread, and after a cache miss continues
+ * on a thread that may block. {@link AppliedState#complete} then applies the rest of the batch.
+ */
+final class BatchExecution {
+    /** The response to a content that is not a command of the store. */
+    private static final Response NO_RESPONSE = new Response.AlarmSet();
+
+    private final Keyspace keyspace;
+    private final long slot;
+    private final CommandBatch batch;
+    private final List<Reply> replies;
+    private int format;
+
+    BatchExecution(Keyspace keyspace, long slot, CommandBatch batch, int format) {
+        this.keyspace = keyspace;
+        this.slot = slot;
+        this.batch = batch;
+        this.format = format;
+        replies = new ArrayList<>(batch.contents().size());
+    }
+
+    /**
+     * Applies the remaining contents.
+     *
+     * @return false if it stopped at a cache miss or a damaged page
+     */
+    boolean run(PageAccess access) {
+        try {
+            while (replies.size() < batch.contents().size()) {
+                Reply reply = apply(batch.contents().get(replies.size()), access);
+                if (reply == null) {
+                    return false;
+                }
+                replies.add(reply);
+            }
+            return true;
+        } catch (DamagedPageException _) {
+            // The page file has recorded the damage.
+            return false;
+        }
+    }
+
+    private @Nullable Reply apply(CommandBatch.Content content, PageAccess access) {
+        return switch (content) {
+            case CommandBatch.Content.ForStore(var command) ->
+                access == PageAccess.CACHED
+                        ? keyspace.applyCached(slot, batch.timeMillis(), command)
+                        : keyspace.apply(slot, batch.timeMillis(), command);
+            case CommandBatch.Content.ForDirectory _ -> new Reply(slot, keyspace.revision(), NO_RESPONSE);
+            case CommandBatch.Content.ForFormat(var later) -> {
+                format = keyspace.isFormatHeld() ? format : Math.max(format, later);
+                keyspace.useFormat(format);
+                yield new Reply(slot, keyspace.revision(), NO_RESPONSE);
+            }
+        };
+    }
+
+    long slot() {
+        return slot;
+    }
+
+    CommandBatch batch() {
+        return batch;
+    }
+
+    /** Returns one reply for each content that has been applied. */
+    List<Reply> replies() {
+        return replies;
+    }
+
+    /** Returns the cluster's format after the applied contents. */
+    int format() {
+        return format;
+    }
+}

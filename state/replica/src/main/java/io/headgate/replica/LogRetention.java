@@ -1,0 +1,98 @@
+package io.headgate.replica;
+
+import io.headgate.consensus.PaxosInput;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides how much of the log stays behind the last commit of the page file. A member that was briefly away, or that is
+ * receiving a state, catches up from those entries instead of needing another state transfer. They take disk space but
+ * no memory, and a start does not replay them. Confined to the replica's thread.
+ */
+final class LogRetention {
+    /** The log is retained for a state transfer up to this multiple of the usual amount: 2 GiB by default. */
+    private static final int TRANSFER_FACTOR = 32;
+
+    /** A commit, and the total size of the entries that had been applied by then. */
+    private record Mark(long slot, long appliedBytes) {}
+
+    private final MemberStorage storage;
+    private final LongSupplier chosenSlot;
+    private final LongSupplier transferSlot;
+    private final Consumer<PaxosInput> consensus;
+    private final long retainedBytes;
+    private final long retainedSlots;
+
+    /** The commits behind which the log has not been dropped, oldest first. */
+    private final Deque<Mark> marks = new ArrayDeque<>();
+
+    private long appliedBytes;
+    private long committedSlot;
+
+    /** The slot through which the log is to be dropped, and the one through which that has been done. */
+    private long dueSlot;
+
+    private long droppedSlot;
+
+    /**
+     * @param chosenSlot the last slot that consensus has handed out
+     * @param transferSlot the oldest slot of a state that is being sent; {@link Long#MAX_VALUE} for none
+     */
+    LogRetention(
+            ReplicaSettings settings,
+            MemberStorage storage,
+            LongSupplier chosenSlot,
+            LongSupplier transferSlot,
+            Consumer<PaxosInput> consensus) {
+        this.storage = storage;
+        this.chosenSlot = chosenSlot;
+        this.transferSlot = transferSlot;
+        this.consensus = consensus;
+        retainedBytes = settings.checkpointBytes();
+        retainedSlots = settings.consensus().limits().logSlots() / 2;
+    }
+
+    void applied(int bytes) {
+        appliedBytes += bytes;
+    }
+
+    /** Records a durable commit. */
+    void committed(long slot) {
+        committedSlot = slot;
+        marks.add(new Mark(slot, appliedBytes));
+        while (!marks.isEmpty() && isExpired(marks.element())) {
+            dueSlot = Math.max(dueSlot, marks.remove().slot());
+        }
+        maintain();
+    }
+
+    private boolean isExpired(Mark mark) {
+        long retained =
+                (appliedBytes - mark.appliedBytes()) / (mark.slot() > transferSlot.getAsLong() ? TRANSFER_FACTOR : 1);
+        return retained >= retainedBytes || committedSlot - mark.slot() >= retainedSlots;
+    }
+
+    /** Drops the whole log that the last commit covers. */
+    void dropCommitted() {
+        marks.clear();
+        dueSlot = committedSlot;
+        maintain();
+    }
+
+    /** To be called about every second. */
+    void maintain() {
+        if (committedSlot == 0) {
+            return;
+        }
+        consensus.accept(new PaxosInput.Checkpointed(Math.min(committedSlot, chosenSlot.getAsLong())));
+        long through = Math.min(dueSlot, chosenSlot.getAsLong());
+        // An older release that found the log truncated would conclude that the member has lost its state.
+        if (through > droppedSlot && storage.rejectsReleasesBefore(ClusterFormats.PAGED)) {
+            droppedSlot = through;
+            storage.truncate(through);
+            consensus.accept(new PaxosInput.Compacted(through));
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.headgate.store;
+
+import io.headgate.pages.PageAccess;
+import io.headgate.pages.PageSnapshot;
+import io.headgate.pages.TreeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One immutable state of a store, with all of its uncompacted revisions. Its pages are not reused until it is closed.
+ * Used by one thread at a time. Its reads block on the disk, except in the first attempt of {@link Keyspace#query}.
+ */
+public final class KeyspaceView implements AutoCloseable {
+    final StoreSummary summary;
+    final VersionReader versions;
+    private final PageSnapshot pages;
+
+    /** Takes over one reference to the snapshot. */
+    KeyspaceView(PageSnapshot pages, StoreSummary summary, PageAccess access) {
+        this.pages = pages;
+        this.summary = summary;
+        versions = new VersionReader(pages.reader(access));
+    }
+
+    /** Returns the newest revision. */
+    public long revision() {
+        return summary.revision;
+    }
+
+    /** Returns the trees, to write them to disk or to another member. They are valid until this view is closed. */
+    public PageSnapshot pages() {
+        return pages;
+    }
+
+    /** Returns the state that {@link Keyspace#open} needs in addition to the trees. */
+    public byte[] encodeSummary() {
+        return summary.encode();
+    }
+
+    /** Returns {@link Response.Ranged}, or {@link Response.Refused} for an unreadable revision or too much data. */
+    public Response range(Operation.Range range) {
+        return read(range).response();
+    }
+
+    /**
+     * Executes a range, or a transaction of ranges, without the log.
+     *
+     * @throws IllegalArgumentException if the branch that is taken would write
+     */
+    public Reply read(Operation operation) {
+        var path = new TxnPath(versions, _ -> false, summary.revision, summary.compactedRevision);
+        Response response;
+        try {
+            Optional<Refusal> refusal = operation instanceof Operation.Range ? Optional.empty() : path.check(operation);
+            response = refusal.isPresent()
+                    ? new Response.Refused(refusal.get())
+                    : read(operation, path, ResponseSizeLimit.forRead());
+        } catch (RefusedException tooLarge) {
+            response = new Response.Refused(tooLarge.refusal());
+        }
+        return new Reply(summary.slot, summary.revision, response);
+    }
+
+    private Response read(Operation operation, TxnPath path, ResponseSizeLimit size) {
+        return switch (operation) {
+            case Operation.Range range ->
+                RangeReader.read(range, versions, summary.revision, summary.compactedRevision, size);
+            case Operation.Txn txn -> path.execute(txn, nested -> read(nested, path, size));
+            case Operation.Put _, Operation.DeleteRange _ ->
+                throw new IllegalArgumentException("operation: " + operation + " (expected: one that writes nothing)");
+        };
+    }
+
+    /**
+     * Returns the first keys of a range, in order, without counting the others.
+     *
+     * @param at the revision to read at; 0 for the newest
+     * @param limit the most keys to return; 0 for all
+     * @throws RefusedException if the revision is compacted or in the future
+     */
+    public List<KeyValue> first(KeyRange range, long at, long limit) {
+        List<KeyValue> found = new ArrayList<>();
+        versions.visit(range, readable(at), collector(found, limit));
+        return found;
+    }
+
+    /** Like {@link #first}, from the last key down. */
+    public List<KeyValue> last(KeyRange range, long at, long limit) {
+        List<KeyValue> found = new ArrayList<>();
+        versions.visitDescending(range, readable(at), collector(found, limit));
+        return found;
+    }
+
+    private VersionReader.Visitor collector(List<KeyValue> found, long limit) {
+        return (key, version) -> {
+            found.add(versions.load(key, version));
+            return limit == 0 || found.size() < limit;
+        };
+    }
+
+    private long readable(long at) {
+        long revision = at == 0 ? summary.revision : at;
+        if (revision > summary.revision) {
+            throw new RefusedException(new Refusal.FutureRevision(revision, summary.revision));
+        }
+        if (revision < summary.compactedRevision) {
+            throw new RefusedException(new Refusal.Compacted(revision, summary.compactedRevision));
+        }
+        return revision;
+    }
+
+    /** Returns a lease and the keys attached to it. */
+    public Optional<Lease> lease(long id) {
+        TreeEntry entry = versions.pages().get(StoreTrees.LEASES, StoreTrees.numberKey(id));
+        if (entry == null) {
+            return Optional.empty();
+        }
+        LeaseTable.Terms terms = LeaseTable.Terms.of(entry);
+        List<Bytes> keys = new ArrayList<>();
+        versions.visitAttached(id, keys::add);
+        return Optional.of(new Lease(id, terms.ttlSeconds(), terms.fencingToken(), keys));
+    }
+
+    /**
+     * Hashes all versions that can be read from the compacted revision through {@code revision}. Members whose hashes
+     * differ for the same two revisions have different states. Reads the whole store.
+     *
+     * @param revision 0 or less for the newest
+     * @return {@link Response.Hashed} or {@link Response.Refused}
+     */
+    public Response hash(long revision) {
+        try {
+            long last = readable(Math.max(0, revision));
+            long compacted = summary.compactedRevision;
+            return new Response.Hashed(StateHash.of(versions, compacted, last), last, compacted);
+        } catch (RefusedException unreadable) {
+            return new Response.Refused(unreadable.refusal());
+        }
+    }
+
+    @Override
+    public void close() {
+        pages.close();
+    }
+}
