@@ -103,7 +103,7 @@ public final class MemberAdmin implements AutoCloseable, AdminEndpoint {
 
     private static Answer metrics(Request request, StoreMember member, CertificateMonitor certificates) {
         return MetricsResponse.of(request, scrape -> {
-            scrape.add(MemberRow.RELATION, List.of(MemberRow.of(member)));
+            EtcdMetrics.add(scrape, member);
             scrape.add(CertificateExpiry.RELATION, certificates.ends());
         });
     }

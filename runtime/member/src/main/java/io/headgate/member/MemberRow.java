@@ -9,8 +9,8 @@ import static io.headgate.telemetry.StatusColumn.distribution;
 import static io.headgate.telemetry.StatusColumn.flag;
 
 import io.headgate.etcd.EtcdServer;
+import io.headgate.replica.DurationHistogram;
 import io.headgate.replica.MemberCounters;
-import io.headgate.replica.SyncLatencyHistogram;
 import io.headgate.store.Keyspace;
 import io.headgate.store.MemberStatus;
 import io.headgate.telemetry.Histogram;
@@ -185,7 +185,10 @@ public record MemberRow(
     }
 
     Histogram syncs() {
-        SyncLatencyHistogram times = member.syncTimes();
-        return new Histogram(SyncLatencyHistogram.boundsSeconds(), times.counts(), times.sumSeconds());
+        return histogram(member.syncTimes());
+    }
+
+    static Histogram histogram(DurationHistogram times) {
+        return new Histogram(DurationHistogram.boundsSeconds(), times.counts(), times.sumSeconds());
     }
 }

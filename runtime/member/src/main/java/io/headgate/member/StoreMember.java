@@ -8,13 +8,13 @@ import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdServerTls;
 import io.headgate.pki.FileReloader;
 import io.headgate.proxy.io.FileDescriptorGuard;
+import io.headgate.replica.DurationHistogram;
 import io.headgate.replica.FileDisk;
 import io.headgate.replica.MemberIdentity;
 import io.headgate.replica.NettyTransport;
 import io.headgate.replica.PeerTls;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.replica.RunningMember;
-import io.headgate.replica.SyncLatencyHistogram;
 import io.headgate.store.MemberStatus;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -180,7 +180,7 @@ public final class StoreMember implements AutoCloseable {
         return CertificateExpiry.distinct(ends);
     }
 
-    SyncLatencyHistogram syncTimes() {
+    DurationHistogram syncTimes() {
         return disk.syncTimes();
     }
 

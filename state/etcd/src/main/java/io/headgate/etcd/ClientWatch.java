@@ -78,11 +78,11 @@ final class ClientWatch {
 
     /**
      * The next answer. A revision is whole unless the client takes fragments, or it is larger than
-     * {@link EtcdLimits#ANSWER_BYTES}.
+     * {@code maxBytes}.
      *
      * @param lastRevision later events are held back
      */
-    Next next(long lastRevision) {
+    Next next(long lastRevision, int maxBytes) {
         while (true) {
             switch (watch.pollCached(EtcdLimits.EVENTS_PER_ANSWER, EtcdLimits.FRAGMENT_BYTES, lastRevision)) {
                 case null -> {
@@ -98,7 +98,7 @@ final class ClientWatch {
                         events.add(encoded);
                     }
                     boolean whole = !polled.fragment();
-                    if (whole || fragments || bytes >= EtcdLimits.ANSWER_BYTES) {
+                    if (whole || fragments || bytes >= maxBytes) {
                         eventsSinceTick |= !events.isEmpty();
                         through = polled.through();
                         var next = new Next.Events(events, revision(polled), !whole && fragments, polled.more());

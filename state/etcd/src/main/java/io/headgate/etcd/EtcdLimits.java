@@ -41,12 +41,6 @@ final class EtcdLimits {
     /** Bytes of keys and values in one answer of a watch that asked for fragments; clients accept 2 MiB at least. */
     static final int FRAGMENT_BYTES = REQUEST_BYTES;
 
-    /**
-     * Bytes of keys and values in one answer of a watch that did not ask for fragments: more than one transaction can
-     * write, so that a revision is whole.
-     */
-    static final int ANSWER_BYTES = 4 * REQUEST_BYTES;
-
     /** Bytes in one piece of a snapshot. etcd's. */
     static final int SNAPSHOT_PIECE_BYTES = 32 * 1_024;
 

@@ -192,8 +192,9 @@ public final class EtcdServer implements AutoCloseable {
         EtcdEventLoops loops = parts.loops;
         var concurrency = new ConcurrencyServices(member, headers, loops, settings.limits(), parts.waiting);
         return List.of(
-                        ServerInterceptors.intercept(new KvService(member, headers, loops).definition(), parts.answers),
-                        new WatchService(member, headers, loops, settings.progressInterval()).definition(),
+                        ServerInterceptors.intercept(
+                                new KvService(member, headers, loops, settings.limits()).definition(), parts.answers),
+                        new WatchService(member, headers, loops, settings).definition(),
                         new LeaseService(member, headers, loops).definition(),
                         new ClusterService(member, headers).definition(),
                         new MaintenanceService(
@@ -205,7 +206,7 @@ public final class EtcdServer implements AutoCloseable {
                                 .definition(),
                         concurrency.lockDefinition(),
                         ServerInterceptors.intercept(concurrency.electionDefinition(), parts.answers),
-                        new TransactionsService(member).definition())
+                        new TransactionsService(member, settings.limits()).definition())
                 .stream()
                 .map(service -> ServerInterceptors.intercept(service, parts.leaderWatch))
                 .map(parts.calls::count)

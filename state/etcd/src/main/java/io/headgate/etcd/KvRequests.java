@@ -62,8 +62,8 @@ final class KvRequests {
         return new Operation.DeleteRange(keys(request.getKey(), request.getRangeEnd()), request.getPrevKv());
     }
 
-    static Operation.Txn txn(TxnRequest request) {
-        Operation.Txn txn = txn(request, EtcdLimits.TXN_OPERATIONS);
+    static Operation.Txn txn(TxnRequest request, EtcdRequestLimits limits) {
+        Operation.Txn txn = txn(request, limits.maxTxnOps());
         TxnRules.check(txn).ifPresent(refusal -> {
             throw EtcdError.of(refusal).exception();
         });

@@ -25,11 +25,13 @@ final class KvService {
     private final Member member;
     private final EtcdResponseHeaders headers;
     private final EtcdEventLoops loops;
+    private final EtcdRequestLimits limits;
 
-    KvService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops) {
+    KvService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops, EtcdRequestLimits limits) {
         this.member = member;
         this.headers = headers;
         this.loops = loops;
+        this.limits = limits;
     }
 
     ServerServiceDefinition definition() {
@@ -83,7 +85,7 @@ final class KvService {
     }
 
     private CompletableFuture<TxnResponse> txn(TxnRequest request) {
-        Operation.Txn txn = KvRequests.txn(request);
+        Operation.Txn txn = KvRequests.txn(request, limits);
         if (!isReadOnly(txn)) {
             return execute(request, txn)
                     .thenApply(reply -> KvResponses.txn(headers.at(reply.revision()), reply.response()));
@@ -133,7 +135,7 @@ final class KvService {
     }
 
     private CompletableFuture<Reply> execute(Message request, Operation operation) {
-        if (request.getSerializedSize() > EtcdLimits.REQUEST_BYTES) {
+        if (limits.isTooLarge(request)) {
             throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
         return member.submit(new Command.Execute(operation));

@@ -37,8 +37,10 @@ final class TransactionsService {
     private static final int ID_BYTES = 16;
 
     private final Member member;
+    private final EtcdRequestLimits limits;
 
-    TransactionsService(Member member) {
+    TransactionsService(Member member, EtcdRequestLimits limits) {
+        this.limits = limits;
         this.member = member;
     }
 
@@ -60,7 +62,7 @@ final class TransactionsService {
     }
 
     private CompletableFuture<CommitResponse> commit(CommitRequest request) {
-        if (request.getSerializedSize() > EtcdLimits.REQUEST_BYTES) {
+        if (limits.isTooLarge(request)) {
             throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
         Command.Commit commit = decode(request);

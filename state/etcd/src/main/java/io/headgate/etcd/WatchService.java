@@ -4,21 +4,20 @@ import io.grpc.ServerServiceDefinition;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
 import io.headgate.store.Member;
-import java.time.Duration;
 
 /** Implements etcd's Watch service, which multiplexes many watches on one stream. */
 final class WatchService {
     private final Member member;
     private final EtcdResponseHeaders headers;
     private final EtcdEventLoops loops;
-    private final Duration progressInterval;
+    private final EtcdServerSettings settings;
     private final WatchEventEncoder encoder = new WatchEventEncoder();
 
-    WatchService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops, Duration progressInterval) {
+    WatchService(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops, EtcdServerSettings settings) {
         this.member = member;
         this.headers = headers;
         this.loops = loops;
-        this.progressInterval = progressInterval;
+        this.settings = settings;
     }
 
     ServerServiceDefinition definition() {
@@ -27,8 +26,8 @@ final class WatchService {
                         "Watch",
                         WatchRequest.getDefaultInstance(),
                         WatchResponse.getDefaultInstance(),
-                        (call, _) -> new WatchStream(
-                                member.keyspace(), headers, encoder, call, loops.current(), progressInterval))
+                        (call, _) ->
+                                new WatchStream(member.keyspace(), headers, encoder, call, loops.current(), settings))
                 .build();
     }
 }

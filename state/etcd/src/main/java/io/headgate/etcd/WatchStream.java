@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>A client that does not read</b> costs nothing but its watches' places in the history: events are pulled from
  * the store, one answer at a time, only while gRPC says that the client takes more, and so are the client's own
- * requests. What is buffered for it is gRPC's 32 KiB and one answer, of at most {@link EtcdLimits#ANSWER_BYTES}. When
+ * requests. What is buffered for it is gRPC's 32 KiB and one answer, of about {@code maxResponseBytes} at most. When
  * it reads again it gets what it missed, or is told that it was compacted.
  *
  * <p><b>Turns.</b> Watches that have something stand in a queue; each gives one answer and goes to its end.
@@ -51,6 +51,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     private final ServerCall<WatchRequest, WatchResponse> call;
     private final EventExecutor loop;
     private final Duration progressInterval;
+    private final int maxResponseBytes;
 
     /** In the order they were made. */
     private final Map<Long, ClientWatch> watches = new LinkedHashMap<>();
@@ -86,13 +87,14 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             WatchEventEncoder encoder,
             ServerCall<WatchRequest, WatchResponse> call,
             EventExecutor loop,
-            Duration progressInterval) {
+            EtcdServerSettings settings) {
         this.keyspace = keyspace;
         this.headers = headers;
         this.encoder = encoder;
         this.call = call;
         this.loop = loop;
-        this.progressInterval = progressInterval;
+        this.progressInterval = settings.progressInterval();
+        this.maxResponseBytes = settings.limits().watchResponseBytes();
         call.sendHeaders(new Metadata());
         pump();
     }
@@ -247,7 +249,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
             return;
         }
         try {
-            send(watch, watch.next(progressRevision == 0 ? Long.MAX_VALUE : progressRevision));
+            send(watch, watch.next(progressRevision == 0 ? Long.MAX_VALUE : progressRevision, maxResponseBytes));
         } catch (Unavailable unreadable) {
             // The client resumes its watches, perhaps on another member.
             call.close(UnaryHandler.statusOf(unreadable), new Metadata());

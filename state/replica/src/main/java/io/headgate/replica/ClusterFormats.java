@@ -6,6 +6,7 @@ import io.headgate.replica.CommandBatch.Content;
 import io.headgate.replica.PeerMessage.Answer;
 import io.headgate.replica.PeerMessage.Question;
 import io.headgate.store.Command;
+import io.headgate.store.CommandCodec;
 
 /**
  * The versions of the disk and wire format, on one of which a cluster agrees so that it can be upgraded member by
@@ -45,6 +46,9 @@ final class ClusterFormats {
      */
     static final int USEFUL = PAGED;
 
+    /** Releases before format 2 cannot decode a larger command, nor a checkpoint with the value that it writes. */
+    private static final int OLD_MAX_COMMAND_BYTES = 2 << 20;
+
     private ClusterFormats() {}
 
     /** As which version a format is written. */
@@ -62,6 +66,9 @@ final class ClusterFormats {
 
     /** Who gives an old command something new to hold, such as another operation, has to look into it here. */
     static int since(Command command) {
+        if (CommandCodec.size(command) > OLD_MAX_COMMAND_BYTES) {
+            return PAGED;
+        }
         return switch (command) {
             case Command.Execute _,
                     Command.Commit _,

@@ -42,7 +42,7 @@ final class DiskSyncer {
     private static final long SHORT_NANOS = 2_000_000;
 
     private final Executor owner;
-    private final SyncLatencyHistogram times = new SyncLatencyHistogram();
+    private final DurationHistogram times = new DurationHistogram();
     private final Thread thread;
 
     /** Of the owner: it wants to hear nothing more. */
@@ -85,7 +85,7 @@ final class DiskSyncer {
         }
     }
 
-    SyncLatencyHistogram times() {
+    DurationHistogram times() {
         return times;
     }
 

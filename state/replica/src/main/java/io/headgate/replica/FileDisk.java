@@ -222,7 +222,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /** How long its syncs took. May be read by any thread. */
-    public SyncLatencyHistogram syncTimes() {
+    public DurationHistogram syncTimes() {
         return syncer.times();
     }
 

@@ -7,7 +7,9 @@ import java.util.concurrent.atomic.LongAdder;
 /** A member's counters for metrics, since its start. Written by the member's thread, read by any thread. */
 public final class MemberCounters {
     private final AtomicLong leaderChanges = new AtomicLong();
+    private final AtomicLong leadersSeen = new AtomicLong();
     private final AtomicLong commands = new AtomicLong();
+    private final AtomicLong failedCommands = new AtomicLong();
     private final AtomicLong reads = new AtomicLong();
 
     /** Written by any thread. */
@@ -18,7 +20,8 @@ public final class MemberCounters {
 
     private final AtomicLong damages = new AtomicLong();
     private final AtomicLong installedStates = new AtomicLong();
-    private final SyncLatencyHistogram checkpointTimes = new SyncLatencyHistogram();
+    private final DurationHistogram checkpointTimes = new DurationHistogram();
+    private final DurationHistogram commitTimes = new DurationHistogram();
     private volatile PageStatistics pages = new PageStatistics(0, 0, 0, 0, 0);
 
     MemberCounters() {}
@@ -29,8 +32,13 @@ public final class MemberCounters {
     }
 
     /** Returns the durations of the commits of the page file, including their merges. */
-    public SyncLatencyHistogram checkpointTimes() {
+    public DurationHistogram checkpointTimes() {
         return checkpointTimes;
+    }
+
+    /** Returns the durations of the commits of the page file alone: the fsync of the pages and of the new root. */
+    public DurationHistogram commitTimes() {
+        return commitTimes;
     }
 
     /** Returns how often the page file was found damaged. */
@@ -53,6 +61,16 @@ public final class MemberCounters {
         return commands.get();
     }
 
+    /** How often it has begun to follow a leader or to lead; unlike {@link #leaderChanges}, without the losses. */
+    public long leadersSeen() {
+        return leadersSeen.get();
+    }
+
+    /** Commands that were given up: on a timeout, a leader change, or because too many were in flight. */
+    public long failedCommands() {
+        return failedCommands.get();
+    }
+
     /** Reads of clients that had to see everything that was done before. */
     public long reads() {
         return reads.get() + readsAtOnce.sum();
@@ -68,8 +86,16 @@ public final class MemberCounters {
         return logBytes.get();
     }
 
-    void leaderChanged() {
+    /** @param leader the new leader's id, or 0 for none */
+    void leaderChanged(long leader) {
         add(leaderChanges);
+        if (leader != 0) {
+            add(leadersSeen);
+        }
+    }
+
+    void failed(long total) {
+        failedCommands.setRelease(total);
     }
 
     void pages(PageStatistics statistics) {
@@ -78,6 +104,10 @@ public final class MemberCounters {
 
     void checkpointed(long nanos) {
         checkpointTimes.add(nanos);
+    }
+
+    void committed(long nanos) {
+        commitTimes.add(nanos);
     }
 
     void damaged() {

@@ -201,7 +201,9 @@ final class PageCheckpointer {
             trim(round, merged);
             return;
         }
+        long commitStartNanos = environment.nanoTime();
         round.file.commit(merged, round.metadata, environment, result -> {
+            counters.committed(environment.nanoTime() - commitStartNanos);
             switch (result) {
                 case DURABLE -> keepName(round, merged);
                 case DISK_FULL -> {

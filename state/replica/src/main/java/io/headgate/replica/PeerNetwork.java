@@ -23,9 +23,11 @@ import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -66,6 +68,9 @@ final class PeerNetwork implements AutoCloseable {
 
     private final Receiver receiver;
     private final Map<Long, Peer> peers = new TreeMap<>();
+
+    /** The metrics of each of {@link #peers}. Read by any thread. */
+    private final Map<Long, PeerLinkStats> links = new ConcurrentSkipListMap<>();
 
     /** Numbers of the disks of members that may speak to this one. */
     private final Map<Long, Long> disks = new TreeMap<>();
@@ -161,6 +166,7 @@ final class PeerNetwork implements AutoCloseable {
     /** From now on this member is not reached. */
     void forget(long member) {
         disks.remove(member);
+        links.remove(member);
         Peer peer = peers.remove(member);
         if (peer != null) {
             peer.end();
@@ -170,6 +176,11 @@ final class PeerNetwork implements AutoCloseable {
     /** All members that are reached. */
     Set<Long> reached() {
         return Set.copyOf(peers.keySet());
+    }
+
+    /** Returns the metrics of each peer. Thread-safe. */
+    List<PeerLinkStats> links() {
+        return List.copyOf(links.values());
     }
 
     /** Sends at the next {@link #flush}, or drops, a message. */
@@ -238,6 +249,7 @@ final class PeerNetwork implements AutoCloseable {
     private final class Peer {
         final long member;
         final InetSocketAddress address;
+        private final PeerLinkStats stats;
         private @Nullable Channel channel;
         private boolean connecting;
         private boolean unflushed;
@@ -246,6 +258,7 @@ final class PeerNetwork implements AutoCloseable {
         Peer(long member, InetSocketAddress address) {
             this.member = member;
             this.address = address;
+            stats = links.computeIfAbsent(member, PeerLinkStats::new);
             connect();
         }
 
@@ -316,6 +329,11 @@ final class PeerNetwork implements AutoCloseable {
                 PeerCodec.encode(message, frame);
                 channel.write(frame);
                 unflushed = true;
+                if (message instanceof PeerMessage.Hears) { // twice a second
+                    stats.sampleRoundTrip(channel);
+                }
+            } else {
+                stats.dropped();
             }
         }
 

@@ -1,6 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.replica.CommandBatch.Content;
+import io.headgate.store.Limits;
 import io.headgate.store.Reply;
 import io.headgate.store.Unavailable;
 import java.util.ArrayDeque;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the replica's thread.
  */
 final class PendingBatches {
-    /** The largest command: above what any API in front accepts, and far below what a slot can hold. */
-    static final int MOST_COMMAND_BYTES = 8 << 20;
+    /** The largest command; a log entry holds almost 16 MiB, and a peer frame 24 MiB. */
+    static final int MOST_COMMAND_BYTES = Limits.MAX_COMMAND_BYTES;
 
     /** A batch goes out when it has this much: a slot larger than this makes others wait. */
     static final int FULL_BYTES = 1 << 20;
@@ -35,6 +36,7 @@ final class PendingBatches {
     private final long mostBytes;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private long sequence;
+    private long failedCommands;
 
     /** What all that is on its way takes in the heap. */
     private long heapBytes;
@@ -116,6 +118,7 @@ final class PendingBatches {
         }
         long taken = HeapFootprint.ofValue(bytes);
         if (heapBytes + taken > mostBytes) {
+            failedCommands++;
             future.completeExceptionally(Unavailable.answer(
                     Unavailable.Reason.OVERLOADED,
                     /* definite= */ true,
@@ -144,6 +147,11 @@ final class PendingBatches {
     /** How much of the heap is on its way into the store. */
     long heapBytes() {
         return heapBytes;
+    }
+
+    /** How many commands have been rejected or given up. */
+    long failedCommands() {
+        return failedCommands;
     }
 
     /** How many wait to be applied. */
@@ -266,6 +274,7 @@ final class PendingBatches {
 
     private void fail(Waiting batch, Unavailable.Reason reason, boolean definite, String why) {
         heapBytes -= batch.heapBytes;
+        failedCommands += batch.futures.size();
         for (CompletableFuture<Reply> future : batch.futures) {
             future.completeExceptionally(Unavailable.answer(reason, definite, why));
         }

@@ -384,6 +384,7 @@ final class Replica {
 
     private View look() {
         counters.pending(batches.waiting());
+        counters.failed(batches.failedCommands());
         List<String> wrong = new ArrayList<>(errors);
         PaxosStatus consensus = paxos.status();
         if (consensus.isForgetful()) {
@@ -774,7 +775,7 @@ final class Replica {
                             : "the leader is now member " + next + ", previous leader: " + leader);
         }
         leader = next;
-        counters.leaderChanged();
+        counters.leaderChanged(next);
         if (leads()) {
             long now = environment.nanoTime();
             desk.lead(LeaseClock.over(state.keyspace(), now));

@@ -239,6 +239,11 @@ public final class RunningMember implements Member, AutoCloseable {
         return replica.counters();
     }
 
+    /** The metrics of the connection to each peer. */
+    public List<PeerLinkStats> peerLinks() {
+        return network.links();
+    }
+
     /** Runs it on the loop: at once if this is the loop. */
     private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> task) {
         if (loop.inEventLoop()) {

@@ -50,6 +50,7 @@ final class PendingBatchesTest {
         batches.expire(10);
         assertThat(failure(first).definite()).isFalse();
         assertThat(failure(second).definite()).isTrue();
+        assertThat(batches.failedCommands()).isEqualTo(2);
     }
 
     @Test

@@ -16,8 +16,8 @@ public final class Limits {
     /** The highest {@code --max-txn-ops}. A transaction as a whole is also bound by {@link #MAX_COMMAND_OPERATIONS}. */
     public static final int TXN_OPERATIONS_CEILING = 16_384;
 
-    /** Bytes of one command in the log: a request, and what encoding may add; etcd allows as much on top. */
-    public static final int MAX_COMMAND_BYTES = MAX_REQUEST_BYTES + 512 * 1024;
+    /** Bytes of one command in the log: the largest request, and what its encoding may add. */
+    public static final int MAX_COMMAND_BYTES = REQUEST_BYTES_CEILING + 512 * 1024;
 
     /**
      * Operations and compares of one command, nested ones too: applying it should take some ten milliseconds at most.

@@ -57,7 +57,7 @@ public final class CallStore {
 
     /** Reads what this member has applied, which needs no leader. */
     CompletableFuture<Reply> readLocally(Operation operation) {
-        return onLoop(CompletableFuture.completedFuture(member.keyspace().read(operation)));
+        return onLoop(member.keyspace().query(view -> view.read(operation)));
     }
 
     /** Opens a watch. {@code ready} runs when it should be polled again, possibly once more after it is closed. */
@@ -65,9 +65,13 @@ public final class CallStore {
         return member.keyspace().watch(request, () -> loop.execute(ready));
     }
 
-    /** Returns at most one event, or null if the watch will signal when it has read from the disk. */
+    /**
+     * Returns at most one event, or null if the watch will signal when it has read from the disk.
+     *
+     * @throws Unavailable if the history cannot be read
+     */
     Watch.@Nullable Polled poll(Watch watch) {
-        return watch.poll(/* maxEvents= */ 1, Long.MAX_VALUE);
+        return watch.pollCached(/* maxEvents= */ 1, /* maxBytes= */ Long.MAX_VALUE, /* lastRevision= */ Long.MAX_VALUE);
     }
 
     /** Runs a task after the loop's other work. */

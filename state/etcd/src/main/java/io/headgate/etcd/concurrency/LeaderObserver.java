@@ -4,6 +4,7 @@ import io.headgate.store.Event;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.Reply;
+import io.headgate.store.Unavailable;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,14 @@ public final class LeaderObserver {
         if (watch == null || !sink.isReady()) {
             return;
         }
-        Watch.Polled polled = store.poll(watch);
+        Watch.Polled polled;
+        try {
+            polled = store.poll(watch);
+        } catch (Unavailable failure) {
+            closeWatch();
+            end.completeExceptionally(failure);
+            return;
+        }
         if (polled == null) {
             return;
         }

@@ -190,7 +190,13 @@ public final class Waiter {
     private void poll() {
         boolean more = false;
         for (Watch watch : watches) {
-            Watch.Polled polled = store.poll(watch);
+            Watch.Polled polled;
+            try {
+                polled = store.poll(watch);
+            } catch (Unavailable failure) {
+                fail(failure);
+                return;
+            }
             if (polled instanceof Watch.Polled.Events none && none.events().isEmpty()) {
                 more |= none.more();
             } else if (polled != null) {
@@ -218,10 +224,18 @@ public final class Waiter {
             } else if (CallStore.isTransient(failure)) {
                 store.retryLater(retry);
             } else {
-                removeKey();
-                outcome.completeExceptionally(failure);
+                fail(failure);
             }
         });
+    }
+
+    /** The key stays if the fault is this member's, because the client may repeat the call on another one. */
+    private void fail(Throwable failure) {
+        closeWatches();
+        if (!(CallStore.cause(failure) instanceof Unavailable)) {
+            removeKey();
+        }
+        outcome.completeExceptionally(failure);
     }
 
     /**

@@ -3,8 +3,8 @@ package io.headgate.replica;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** A histogram of a disk's fsync durations. Written by the sync thread, read by any thread. */
-public final class SyncLatencyHistogram {
+/** A histogram of durations from 100 µs to 2.5 s. Thread-safe. */
+public final class DurationHistogram {
     private static final long[] BOUNDS_MICROS = {
         100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000
     };
@@ -15,7 +15,7 @@ public final class SyncLatencyHistogram {
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_MICROS.length + 1);
     private final AtomicLong sumNanos = new AtomicLong();
 
-    SyncLatencyHistogram() {}
+    DurationHistogram() {}
 
     void add(long nanos) {
         int bucket = 0;
@@ -35,7 +35,7 @@ public final class SyncLatencyHistogram {
         return bounds;
     }
 
-    /** Syncs by bucket, not cumulative; the last is of those above all bounds. */
+    /** Observations by bucket, not cumulative; the last is of those above all bounds. */
     public long[] counts() {
         long[] copy = new long[counts.length()];
         for (int i = 0; i < copy.length; i++) {
@@ -44,7 +44,7 @@ public final class SyncLatencyHistogram {
         return copy;
     }
 
-    /** Of all syncs. */
+    /** The sum of all observations. */
     public double sumSeconds() {
         return sumNanos.get() / NANOS_PER_SECOND;
     }
