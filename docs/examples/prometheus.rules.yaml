@@ -142,7 +142,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The store on {{ $labels.instance }} uses {{ $value | humanize1024 }}B, over 80% of its quota"
-          do: "Run headgate store compact, or increase the heap size."
+          do: "Run headgate store compact, or raise --quota-backend-bytes."
+      - alert: HeadgateStoreFileDamaged
+        expr: increase(headgate_store_file_damages_total[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Store member {{ $labels.instance }} found a damaged page in its data file"
+          do: "Check the disk. Run headgate store status to see whether the member has repaired the file."
       - alert: HeadgateMemberInTrouble
         expr: headgate_store_errors > 0 or headgate_store_alarms > 0
         for: 1m

@@ -14,6 +14,7 @@
 
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-pages</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId></dependency>
@@ -24,6 +25,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -13,13 +13,15 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** A member's quota, retention, watch and request size options, with etcd's names and values. */
+/** A member's quota, cache, retention, watch and request size options, with etcd's names where it has them. */
 final class StoreLimits {
+    private static final String CACHE_OPTION = "--cache-bytes";
     private static final String PROGRESS_OPTION = "--watch-progress-notify-interval";
     private static final String REQUEST_OPTION = "--max-request-bytes";
     private static final String TXN_OPTION = "--max-txn-ops";
 
     private final long quotaBytes;
+    private final long cacheBytes;
     private final String mode;
     private final String retention;
     private final String progressInterval;
@@ -29,6 +31,7 @@ final class StoreLimits {
     /** As they were given. */
     StoreLimits(ParseResult given) {
         quotaBytes = given.matchedOptionValue("--quota-backend-bytes", 0L);
+        cacheBytes = given.matchedOptionValue(CACHE_OPTION, MemberValues.DEFAULT_CACHE_BYTES);
         mode = given.matchedOptionValue("--auto-compaction-mode", MemberValues.PERIODIC);
         retention = given.matchedOptionValue("--auto-compaction-retention", "0");
         progressInterval =
@@ -45,7 +48,15 @@ final class StoreLimits {
                         "--quota-backend-bytes",
                         "BYTES",
                         long.class,
-                        "Reject writes when the store exceeds this size (default: 0, as much as fits in the heap)."),
+                        "Reject writes when the store exceeds this size (default: 0, which means 32 GiB). Below data"
+                                + " format 2, the heap size limits it too."),
+                CommandSpecs.option(
+                        CACHE_OPTION,
+                        "BYTES",
+                        long.class,
+                        "Size of the page cache, at least " + MemberValues.MIN_CACHE_BYTES
+                                + ". At most a quarter of the heap is used (default: "
+                                + MemberValues.DEFAULT_CACHE_BYTES + ")."),
                 CommandSpecs.option(
                         "--auto-compaction-mode",
                         "MODE",
@@ -81,6 +92,9 @@ final class StoreLimits {
         List<String> problems = new ArrayList<>();
         if (quotaBytes < 0) {
             problems.add("--quota-backend-bytes: " + quotaBytes + " (expected: 0 or more bytes)");
+        }
+        if (cacheBytes < MemberValues.MIN_CACHE_BYTES) {
+            problems.add(CACHE_OPTION + ": " + cacheBytes + " (expected: " + MemberValues.CACHE_BYTES_EXPECTED + ")");
         }
         try {
             MemberValues.retention(mode, retention);
@@ -120,8 +134,8 @@ final class StoreLimits {
         return interval;
     }
 
-    /** The usual ones with these limits. */
+    /** Returns the replica's settings; valid only if there are no {@link #problems}. */
     ReplicaSettings settings() {
-        return ReplicaSettings.DEFAULT.keeping(quotaBytes, MemberValues.retention(mode, retention));
+        return MemberValues.replica(quotaBytes, MemberValues.retention(mode, retention), cacheBytes);
     }
 }

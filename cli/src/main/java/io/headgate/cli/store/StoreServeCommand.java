@@ -144,7 +144,7 @@ final class StoreServeCommand {
                 return CommandLine.ExitCode.SOFTWARE;
             }
             StoreMember member = Objects.requireNonNull(served.member());
-            err.println(StoreText.sizes(member.member().status()));
+            err.println(StoreText.sizes(member));
             if (member.server().isOpenToAnybody()) {
                 err.println("warning: " + StoreText.OPEN_TO_ANYBODY);
             }

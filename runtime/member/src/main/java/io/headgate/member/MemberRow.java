@@ -80,7 +80,7 @@ public record MemberRow(
                             gauge("headgate_store_quota_bytes")),
                     bytes(
                             "heapBytes",
-                            "Maximum size of the Java heap that holds the store.",
+                            "Maximum size of the member's Java heap.",
                             row -> row.status.heapBytes(),
                             gauge("headgate_store_heap_bytes")),
                     bytes(
@@ -93,6 +93,46 @@ public record MemberRow(
                             "Size of the write-ahead log on disk.",
                             row -> row.counters.logBytes(),
                             gauge("headgate_store_log_bytes")),
+                    bytes(
+                            "fileBytes",
+                            "Size of the page file on disk.",
+                            row -> row.counters.pages().fileBytes(),
+                            gauge("headgate_store_file_bytes")),
+                    bytes(
+                            "fileUsedBytes",
+                            "Part of the page file that is in use.",
+                            row -> row.counters.pages().usedBytes(),
+                            gauge("headgate_store_file_used_bytes")),
+                    count(
+                            "fileReads",
+                            "Tree nodes read from the page file because they were not in the cache.",
+                            row -> row.counters.pages().nodeReads(),
+                            counter("headgate_store_file_reads_total")),
+                    bytes(
+                            "fileWrittenBytes",
+                            "Bytes written to the page file.",
+                            row -> row.counters.pages().writtenBytes(),
+                            counter("headgate_store_file_written_bytes_total")),
+                    count(
+                            "fileDamages",
+                            "Times that the page file was found damaged.",
+                            row -> row.counters.damages(),
+                            counter("headgate_store_file_damages_total")),
+                    bytes(
+                            "cacheBytes",
+                            "Current size of the page cache.",
+                            row -> row.counters.pages().cachedBytes(),
+                            gauge("headgate_store_cache_bytes")),
+                    bytes(
+                            "cacheLimitBytes",
+                            "Maximum size of the page cache.",
+                            row -> row.member.cacheBytes(),
+                            gauge("headgate_store_cache_limit_bytes")),
+                    count(
+                            "stateTransfers",
+                            "Times that the member's data was replaced by a copy from another member.",
+                            row -> row.counters.installedStates(),
+                            counter("headgate_store_state_transfers_total")),
                     count(
                             "pendingBatches",
                             "Batches of client commands that are not applied yet.",
@@ -173,7 +213,12 @@ public record MemberRow(
                             "diskSync",
                             "Duration of fsync calls.",
                             MemberRow::syncs,
-                            metric(MetricDescriptor.Type.HISTOGRAM, "headgate_store_disk_sync_seconds")));
+                            metric(MetricDescriptor.Type.HISTOGRAM, "headgate_store_disk_sync_seconds")),
+                    distribution(
+                            "checkpoint",
+                            "Duration of checkpoints of the page file.",
+                            row -> histogram(row.counters.checkpointTimes()),
+                            metric(MetricDescriptor.Type.HISTOGRAM, "headgate_store_checkpoint_seconds")));
 
     public static MemberRow of(StoreMember member) {
         return new MemberRow(

@@ -2,7 +2,9 @@ package io.headgate.member;
 
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
+import io.headgate.pages.PageSettings;
 import io.headgate.replica.HistoryRetention;
+import io.headgate.replica.ReplicaSettings;
 import io.headgate.store.Limits;
 import java.net.InetAddress;
 import java.net.URI;
@@ -21,11 +23,24 @@ public final class MemberValues {
     /** The range of {@code max-txn-ops}. */
     public static final IntRange TXN_OPS = new IntRange(1, Limits.TXN_OPERATIONS_CEILING);
 
+    public static final long DEFAULT_CACHE_BYTES = PageSettings.DEFAULT_CACHE_BYTES;
+
+    /** The minimum of {@code cache-bytes}. It also rejects a number that was meant as MiB. */
+    public static final long MIN_CACHE_BYTES = 1 << 20;
+
+    /** The values of {@code cache-bytes}, for an error message. */
+    public static final String CACHE_BYTES_EXPECTED = "a number of bytes, at least " + MIN_CACHE_BYTES;
+
     // The modes of automatic compaction.
     public static final String PERIODIC = "periodic";
     static final String REVISION = "revision";
 
     private MemberValues() {}
+
+    /** Returns the default settings of a replica with this quota, retention and page cache. */
+    public static ReplicaSettings replica(long quotaBytes, HistoryRetention retention, long cacheBytes) {
+        return ReplicaSettings.DEFAULT.keeping(quotaBytes, retention).withPages(PageSettings.withCache(cacheBytes));
+    }
 
     /**
      * Parses the mode and the retention of automatic compaction.

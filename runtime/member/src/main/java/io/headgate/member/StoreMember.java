@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A running store member with its data directory, its etcd API, and an event loop for its peers and first clients. */
 public final class StoreMember implements AutoCloseable {
@@ -53,6 +55,8 @@ public final class StoreMember implements AutoCloseable {
             ReplicaSettings replica,
             Duration progressInterval,
             EtcdRequestLimits limits) {}
+
+    private static final Logger log = LoggerFactory.getLogger(StoreMember.class);
 
     /** How long another member may take to lead instead of this one. */
     private static final long TRANSFER_SECONDS = 2;
@@ -129,6 +133,7 @@ public final class StoreMember implements AutoCloseable {
                             task -> Thread.ofVirtual().name("store-dismiss").start(task));
             var started = new StoreMember(settings, group, loop, disk, member, server, peerTls);
             server.serveMetrics(new EtcdMetrics(started));
+            started.warnOfReducedCache();
             return started;
         } catch (CompletionException e) {
             end(group, loop, disk, peerTls);
@@ -142,6 +147,27 @@ public final class StoreMember implements AutoCloseable {
             end(group, loop, disk, peerTls);
             throw e;
         }
+    }
+
+    private void warnOfReducedCache() {
+        long wantedBytes = settings.replica().pages().cacheBytes();
+        if (wantedBytes != MemberValues.DEFAULT_CACHE_BYTES && wantedBytes > cacheBytes()) {
+            log.warn(
+                    "cache-bytes is {}, but the page cache is limited to a quarter of the heap, {} bytes."
+                            + " Raise the heap with HEADGATE_OPTS=-Xmx{}m.",
+                    wantedBytes,
+                    cacheBytes(),
+                    // Some collectors report a twentieth less than -Xmx.
+                    StoreText.mebibytes(wantedBytes) * 17 / 4);
+        }
+    }
+
+    /** Returns the size of the page cache: the configured one, or less if the heap is too small for that. */
+    long cacheBytes() {
+        return settings.replica()
+                .within(Runtime.getRuntime().maxMemory())
+                .pages()
+                .cacheBytes();
     }
 
     private static InetSocketAddress address(URI url) {

@@ -126,7 +126,7 @@ public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List
                     number("QUOTA", row -> row.count("quotaBytes") == 0 ? "-" : row.count("quotaBytes")),
                     count(
                             "heapBytes",
-                            "Maximum size of the Java heap that holds the store.",
+                            "Maximum size of the member's Java heap.",
                             row -> row.status.getHeadgateHeapBytes()),
                     count(
                             "heapLiveBytes",

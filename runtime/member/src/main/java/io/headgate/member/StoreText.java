@@ -47,13 +47,15 @@ public final class StoreText {
                     + " and change everything, including the configuration and the nodes' secret. Start it with"
                     + " --client-ca FILE.";
 
-    /** What a member's store takes, and may take, in a line for its operator. */
-    public static String sizes(MemberStatus status) {
+    /** Returns the start-up line with a member's size, quota and memory limits. */
+    public static String sizes(StoreMember member) {
+        MemberStatus status = member.member().status();
         return "store: " + mebibytes(status.storeBytes()) + " of " + mebibytes(status.quotaBytes()) + " MiB, "
-                + mebibytes(status.liveBytes()) + " without history; heap: " + mebibytes(status.heapBytes()) + " MiB";
+                + mebibytes(status.liveBytes()) + " without history; cache: " + mebibytes(member.cacheBytes())
+                + " MiB; heap: " + mebibytes(status.heapBytes()) + " MiB";
     }
 
-    private static long mebibytes(long bytes) {
+    static long mebibytes(long bytes) {
         return Math.ceilDiv(bytes, 1 << 20);
     }
 

@@ -90,6 +90,8 @@ class NodeFileTest {
                 "store: {}, member: { watch-progress-notify-interval: 1ms } | interval: 1ms (expected: 100ms",
                 "store: {}, member: { max-request-bytes: 10485761 } | max-request-bytes: 10485761 (expected:"
                         + " 1..10485760",
+                "store: {}, member: { cache-bytes: 64 } | cache-bytes: 64 (expected: a number of bytes, at least"
+                        + " 1048576",
                 "store: {}, member: { max-txn-ops: 0 } | max-txn-ops: 0 (expected: 1..16384",
                 "node: { name: a }, store: { endpoints: ['a:1'], user: a } | store.user: requires password-file. Set"
                         + " both",

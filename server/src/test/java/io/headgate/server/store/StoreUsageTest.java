@@ -95,6 +95,7 @@ final class StoreUsageTest {
         serve --quota-backend-bytes -1                       | --quota-backend-bytes: -1 (expected: 0 or more bytes)
         serve --watch-progress-notify-interval 50ms          | 50ms (expected: a duration such as 5s, 100ms..
         serve --max-request-bytes 10485761                   | --max-request-bytes: 10485761 (expected: 1..10485760)
+        serve --cache-bytes 64                               | --cache-bytes: 64 (expected: a number of bytes, at least
         serve --max-txn-ops 0                                | --max-txn-ops: 0 (expected: 1..16384)
         serve --auto-compaction-retention soon               | soon (expected: a duration such as 30m
         serve --auto-compaction-mode revision --auto-compaction-retention 1h | 1h (expected: a number of revisions

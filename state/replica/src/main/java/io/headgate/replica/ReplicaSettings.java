@@ -70,7 +70,7 @@ public record ReplicaSettings(
     }
 
     /** Returns the same settings with no more of the log and the pages in memory than such a heap has room for. */
-    ReplicaSettings within(long heapBytes) {
+    public ReplicaSettings within(long heapBytes) {
         long logBytes = Math.min(consensus.limits().logBytes(), StoreCapacity.mostLogBytes(heapBytes));
         long maxCacheBytes = StoreCapacity.maxCacheBytes(heapBytes);
         return new ReplicaSettings(

@@ -62,7 +62,7 @@ public final class EmbeddedMember implements AutoCloseable {
                 NodeEvent.Kind.STORE,
                 "member " + name + " serves the store's clients on "
                         + BoundAddresses.shown(opened.clientAddress()) + "; "
-                        + StoreText.sizes(opened.member().status()),
+                        + StoreText.sizes(opened),
                 fields(entry("member", name)));
         var _ = opened.member().removed().thenRun(() -> end("it was removed from its cluster"));
     }

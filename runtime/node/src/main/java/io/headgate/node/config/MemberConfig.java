@@ -4,12 +4,12 @@ import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.MemberSettings;
+import io.headgate.member.MemberValues;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreMember;
 import io.headgate.member.TlsFiles;
 import io.headgate.replica.HistoryRetention;
-import io.headgate.replica.ReplicaSettings;
 import io.headgate.replica.RunningMember;
 import java.io.IOException;
 import java.net.URI;
@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param files of TLS, for clients and members alike
  * @param login for {@code join} and for the node's requests to this member; null for none
  * @param data where it keeps the store; null: below the node's folder
- * @param quotaBytes what the store may take; 0: what the heap has room for
+ * @param quotaBytes the maximum size of the store; 0 for the default
+ * @param cacheBytes the size of the page cache
  * @param retention which history is forgotten without being asked
  * @param progressInterval time between progress notifications for an idle watch
  * @param limits on the size of client requests
@@ -47,6 +48,7 @@ public record MemberConfig(
         @Nullable EtcdLogin login,
         @Nullable Path data,
         long quotaBytes,
+        long cacheBytes,
         HistoryRetention retention,
         Duration progressInterval,
         EtcdRequestLimits limits) {
@@ -81,7 +83,7 @@ public record MemberConfig(
                 isTls(peer) ? files : null,
                 files.asClient(),
                 login,
-                ReplicaSettings.DEFAULT.keeping(quotaBytes, retention),
+                MemberValues.replica(quotaBytes, retention, cacheBytes),
                 progressInterval,
                 limits);
         return start.start(folder(data), fatal);

@@ -430,6 +430,7 @@ public record NodeFile(
             Map<String, URI> cluster = section.read("cluster", Reader::cluster);
             Path data = section.read("data", this::folder);
             Long quotaBytes = section.read("quota-backend-bytes", Reader::bytes);
+            Long cacheBytes = section.read("cache-bytes", Reader::cacheBytes);
             String mode = section.read("auto-compaction-mode", value -> value.text(TextRule.NAME));
             HistoryRetention retention = section.read(
                     "auto-compaction-retention", value -> retention(mode == null ? "periodic" : mode, value));
@@ -457,6 +458,7 @@ public record NodeFile(
                             login,
                             data,
                             quotaBytes == null ? 0 : quotaBytes,
+                            cacheBytes == null ? MemberValues.DEFAULT_CACHE_BYTES : cacheBytes,
                             retention == null ? new HistoryRetention.All() : retention,
                             progressInterval == null ? EtcdServerSettings.PROGRESS_INTERVAL : progressInterval,
                             limits);
@@ -468,6 +470,13 @@ public record NodeFile(
                 return null;
             }
             return text.matches("\\d{1,18}") ? Long.valueOf(text) : value.wrong("a number of bytes");
+        }
+
+        private static @Nullable Long cacheBytes(YamlValue value) {
+            Long bytes = bytes(value);
+            return bytes == null || bytes >= MemberValues.MIN_CACHE_BYTES
+                    ? bytes
+                    : value.wrong(MemberValues.CACHE_BYTES_EXPECTED);
         }
 
         private static @Nullable HistoryRetention retention(String mode, YamlValue value) {
