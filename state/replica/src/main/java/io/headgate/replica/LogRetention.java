@@ -1,6 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.PaxosInput;
+import io.headgate.store.Keyspace;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -15,10 +16,19 @@ final class LogRetention {
     /** The log is retained for a state transfer up to this multiple of the usual amount: 2 GiB by default. */
     private static final int TRANSFER_FACTOR = 32;
 
-    /** A commit, and the total size of the entries that had been applied by then. */
-    private record Mark(long slot, long appliedBytes) {}
+    /**
+     * A store below this fraction of the retained amount is cheaper to send than its log, which is kept only briefly.
+     */
+    private static final int SMALL_STORE_DIVISOR = 64;
 
+    private static final long SMALL_STORE_NANOS = 10_000_000_000L;
+
+    /** A commit, and the total size of the entries that had been applied by then. */
+    private record Mark(long slot, long appliedBytes, long atNanos) {}
+
+    private final Keyspace keyspace;
     private final MemberStorage storage;
+    private final MemberEnvironment environment;
     private final LongSupplier chosenSlot;
     private final LongSupplier transferSlot;
     private final Consumer<PaxosInput> consensus;
@@ -42,11 +52,15 @@ final class LogRetention {
      */
     LogRetention(
             ReplicaSettings settings,
+            Keyspace keyspace,
             MemberStorage storage,
+            MemberEnvironment environment,
             LongSupplier chosenSlot,
             LongSupplier transferSlot,
             Consumer<PaxosInput> consensus) {
+        this.keyspace = keyspace;
         this.storage = storage;
+        this.environment = environment;
         this.chosenSlot = chosenSlot;
         this.transferSlot = transferSlot;
         this.consensus = consensus;
@@ -61,17 +75,20 @@ final class LogRetention {
     /** Records a durable commit. */
     void committed(long slot) {
         committedSlot = slot;
-        marks.add(new Mark(slot, appliedBytes));
-        while (!marks.isEmpty() && isExpired(marks.element())) {
-            dueSlot = Math.max(dueSlot, marks.remove().slot());
-        }
+        marks.add(new Mark(slot, appliedBytes, environment.nanoTime()));
         maintain();
     }
 
     private boolean isExpired(Mark mark) {
-        long retained =
-                (appliedBytes - mark.appliedBytes()) / (mark.slot() > transferSlot.getAsLong() ? TRANSFER_FACTOR : 1);
-        return retained >= retainedBytes || committedSlot - mark.slot() >= retainedSlots;
+        long bytes = appliedBytes - mark.appliedBytes();
+        if (committedSlot - mark.slot() >= retainedSlots) {
+            return true;
+        }
+        if (mark.slot() > transferSlot.getAsLong()) {
+            return bytes / TRANSFER_FACTOR >= retainedBytes;
+        }
+        boolean isSmall = keyspace.storeBytes() < retainedBytes / SMALL_STORE_DIVISOR;
+        return bytes >= retainedBytes || (isSmall && environment.nanoTime() - mark.atNanos() >= SMALL_STORE_NANOS);
     }
 
     /** Drops the whole log that the last commit covers. */
@@ -85,6 +102,9 @@ final class LogRetention {
     void maintain() {
         if (committedSlot == 0) {
             return;
+        }
+        while (!marks.isEmpty() && isExpired(marks.element())) {
+            dueSlot = Math.max(dueSlot, marks.remove().slot());
         }
         consensus.accept(new PaxosInput.Checkpointed(Math.min(committedSlot, chosenSlot.getAsLong())));
         long through = Math.min(dueSlot, chosenSlot.getAsLong());

@@ -83,12 +83,12 @@ final class Replica {
     private final MemberEnvironment environment;
     private final Paxos paxos;
     private final MemberStorage storage;
-    private final AppliedEntryReader shelf = new AppliedEntryReader(this::readShelved);
+    private final AppliedEntryReader appliedEntries = new AppliedEntryReader(this::readShelved);
     private final ApplyQueue queue = new ApplyQueue(this::mustWaitToApply);
     private final EntryApplier applier;
     private final StatePersistence persistence;
-    private final StoreMaintenance keeper;
-    private final LeaderRequestHandler desk;
+    private final StoreMaintenance maintenance;
+    private final LeaderRequestHandler leaderRequests;
     private final PendingBatches batches;
     private final BatchProposer proposals;
     private final PeerTracker peers;
@@ -194,12 +194,12 @@ final class Replica {
                 environment,
                 input -> inputs.add(input),
                 peers::send);
-        desk = new LeaderRequestHandler(tags, this::input, this::announce);
+        leaderRequests = new LeaderRequestHandler(tags, this::input, this::announce);
         applier = new EntryApplier(state, queue, batches, environment, new AppliedEntries());
         var links = new StatePersistence.Links(
                 queue, storage, counters, this::input, this::sendSoon, applier::chosenSlot, this::stateReplaced);
         persistence = new StatePersistence(identity, settings, environment, opened, links);
-        keeper = new StoreMaintenance(
+        maintenance = new StoreMaintenance(
                 identity.memberId(), settings, state, queue, persistence, batches, environment, this::want);
         formats = new FormatUpgrader(environment, storage, peers, batches);
         formats.follow(state.format());
@@ -244,7 +244,7 @@ final class Replica {
         if (hasNobodyRoomFor(bytes)) {
             return refused(new io.headgate.store.Refusal.NoSpace());
         }
-        if (keeper.refuses(command, bytes) || (!peers.canStoreGrow() && Keyspace.needsSpace(command))) {
+        if (maintenance.refuses(command, bytes) || (!peers.canStoreGrow() && Keyspace.needsSpace(command))) {
             return refused(new io.headgate.store.Refusal.NoSpace());
         }
         counters.command();
@@ -395,7 +395,7 @@ final class Replica {
         if (isDiskFull) {
             wrong.add(environment.shortage().complaint);
         }
-        keeper.complaint().ifPresent(wrong::add);
+        maintenance.complaint().ifPresent(wrong::add);
         persistence.damage().ifPresent(wrong::add);
         return new View(
                 consensus,
@@ -403,7 +403,7 @@ final class Replica {
                 state.slot(),
                 members,
                 isDiskFull,
-                keeper.quotaBytes(),
+                maintenance.quotaBytes(),
                 state.format(),
                 formats.without(),
                 List.copyOf(wrong));
@@ -609,11 +609,11 @@ final class Replica {
             case PaxosEffect.Persist persist -> storage.persist(persist);
             case PaxosEffect.Send(var to, var message) -> send(to, message);
             case PaxosEffect.Chosen(var entry) -> chosen(entry);
-            case PaxosEffect.Proposed(var tag, var slot, var _) -> desk.proposed(tag, slot);
+            case PaxosEffect.Proposed(var tag, var slot, var _) -> leaderRequests.proposed(tag, slot);
             case PaxosEffect.Refused(var tag, var reason, var _) -> refused(tag, reason);
             case PaxosEffect.ReadReady(var tag, var slot) -> readReady(tag, slot);
             case PaxosEffect.LeadershipChanged(var now, var _) -> follow(now);
-            case PaxosEffect.TransferEnded(var to, var isDone) -> desk.transferEnded(to, isDone);
+            case PaxosEffect.TransferEnded(var to, var isDone) -> leaderRequests.transferEnded(to, isDone);
             case PaxosEffect.ReadSnapshot read -> persistence.read(read);
             case PaxosEffect.StorePart(var part) -> persistence.store(part);
             case PaxosEffect.InstallSnapshot(var sequence, var slot, var _) -> install(sequence, slot);
@@ -621,7 +621,7 @@ final class Replica {
     }
 
     private void send(long to, PaxosMessage message) {
-        PaxosMessage filled = shelf.fill(message);
+        PaxosMessage filled = appliedEntries.fill(message);
         if (filled != null) {
             peers.send(to, new PeerMessage.Consensus(filled));
         }
@@ -638,7 +638,7 @@ final class Replica {
 
     private void refused(long tag, PaxosRejection reason) {
         if (!proposals.refused(tag)) {
-            desk.refused(tag, reason);
+            leaderRequests.refused(tag, reason);
         }
     }
 
@@ -648,13 +648,13 @@ final class Replica {
     }
 
     private void readReady(long tag, long slot) {
-        if (desk.needsAppliedState(tag)) {
+        if (leaderRequests.needsAppliedState(tag)) {
             queue.add(() -> {
-                desk.readReady(tag, slot, environment.nanoTime());
+                leaderRequests.readReady(tag, slot, environment.nanoTime());
                 turn();
             });
         } else {
-            desk.readReady(tag, slot, environment.nanoTime());
+            leaderRequests.readReady(tag, slot, environment.nanoTime());
         }
     }
 
@@ -687,7 +687,7 @@ final class Replica {
 
         @Override
         public void applied(CommandBatch batch, @Nullable List<Reply> replies) {
-            keeper.applied();
+            maintenance.applied();
             for (int i = 0; replies != null && i < replies.size(); i++) {
                 applied(batch.contents().get(i), replies.get(i));
             }
@@ -701,10 +701,10 @@ final class Replica {
 
         private void applied(Content content, Reply reply) {
             switch (content) {
-                case Content.ForStore(var command) -> desk.applied(command, reply, environment.nanoTime());
+                case Content.ForStore(var command) -> leaderRequests.applied(command, reply, environment.nanoTime());
                 case Content.ForDirectory(var entry) -> {
                     followDirectory();
-                    desk.announced(reply.slot(), entry);
+                    leaderRequests.announced(reply.slot(), entry);
                 }
                 case Content.ForFormat(var later) -> {
                     if (state.format() >= later) {
@@ -720,9 +720,9 @@ final class Replica {
         @Override
         public void completed(LogEntry entry) {
             persistence.applied(entry);
-            desk.chosen(entry);
+            leaderRequests.chosen(entry);
             if (applier.isMembershipCurrent()) {
-                desk.retryChanges(state);
+                leaderRequests.retryChanges(state);
             }
             questions.applied(state.slot());
             if (!isStepping) {
@@ -745,7 +745,7 @@ final class Replica {
             batches.installed(last);
         }
         if (leads()) {
-            desk.restartLeases(LeaseClock.over(keyspace, environment.nanoTime()));
+            leaderRequests.restartLeases(LeaseClock.over(keyspace, environment.nanoTime()));
         }
         followDirectory();
         formats.follow(state.format());
@@ -778,12 +778,12 @@ final class Replica {
         counters.leaderChanged(next);
         if (leads()) {
             long now = environment.nanoTime();
-            desk.lead(LeaseClock.over(state.keyspace(), now));
+            leaderRequests.lead(LeaseClock.over(state.keyspace(), now));
             proposals.lead(LogClock.over(state.keyspace(), now));
         } else {
             proposals.follow(next);
             if (wasLeading) {
-                desk.stopLeading();
+                leaderRequests.stopLeading();
                 batches.stopLeading();
             }
         }
@@ -799,7 +799,7 @@ final class Replica {
         if (question instanceof Question.Change && !applier.isMembershipCurrent()) {
             queue.add(() -> answerAsLeader(name, question, asker));
         } else if (leads()) {
-            desk.asked(state, name, question, asker);
+            leaderRequests.asked(state, name, question, asker);
             turn();
         }
     }
@@ -885,7 +885,7 @@ final class Replica {
     private void expireLeases(long nowNanos) {
         List<Content> revocations = new ArrayList<>();
         int bytes = 0;
-        for (long lease : desk.expiredLeases(nowNanos)) {
+        for (long lease : leaderRequests.expiredLeases(nowNanos)) {
             Command revoke = new Command.RevokeLease(lease);
             revocations.add(new Content.ForStore(revoke));
             bytes += CommandCodec.size(revoke);
@@ -910,11 +910,11 @@ final class Replica {
         if (leads() && (applier.isStalled() || persistence.isRepairing() || persistence.isDiskFull())) {
             resign();
         }
-        keeper.maintain(leads());
+        maintenance.maintain(leads());
         publish();
         if (leads()) {
             if (applier.isMembershipCurrent()) {
-                desk.promote(state);
+                leaderRequests.promote(state);
             }
             formats.raise(state, deadlineNanos());
         }

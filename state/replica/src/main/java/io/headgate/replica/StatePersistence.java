@@ -78,7 +78,8 @@ final class StatePersistence {
                 files,
                 environment,
                 (received, file) -> replace(received, file, received.slot()));
-        retention = new LogRetention(settings, storage, links.chosenSlot(), sender::oldestSlot, consensus);
+        retention = new LogRetention(
+                settings, state.keyspace(), storage, environment, links.chosenSlot(), sender::oldestSlot, consensus);
         pages = new PageCheckpointer(settings, state, queue, files, storage, retention, environment, counters);
         repair = new DamageRepair(identity.memberId(), state, queue, receiver, peers);
         counters.pages(files.current().statistics());

@@ -23,6 +23,12 @@
  *   <li><b>Batching adapts to the load.</b> The busier the event loop, the longer each iteration and the more commands
  *       one entry holds. A second thread for applying entries would cost two wake-ups per batch, and would pay off only
  *       if applying saturated the loop.
+ *   <li><b>Consensus never waits for the page file.</b> An entry is applied on the event loop while its pages are
+ *       cached, and otherwise on a worker ({@code EntryApplier}). Checkpoints and state transfers use workers too.
+ *   <li><b>The log is the only log.</b> A commit of the page file records the applied slot, and the log is dropped only
+ *       behind a durable commit ({@code LogRetention}).
+ *   <li><b>A damaged page costs a state transfer</b> ({@code DamageRepair}). Fetching one page would need identical
+ *       files on all members, and so would tie merges, which depend on each member's cache and disk, to the log.
  *   <li><b>Batches have ids, and their origin resends them.</b> The usual table of client sessions in the replicated
  *       state needs session expiry. Here the member that a client talks to is the session: a {@code BatchId} is origin,
  *       incarnation and sequence. The table has one row per member, and a client notices a leader change only if it

@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.log.LogSettings;
 import io.headgate.replica.CommandBatch.Content;
 import io.headgate.replica.ManualCluster.Member;
 import io.headgate.store.Bytes;
@@ -75,7 +76,14 @@ final class BatchProposerTest {
         var cluster = new ManualCluster(3);
         Member[] members = {cluster.member(1), cluster.member(2), cluster.member(3)};
         for (Member member : members) {
-            member.settings = ReplicaSettings.DEFAULT;
+            ReplicaSettings usual = ReplicaSettings.DEFAULT;
+            member.settings = new ReplicaSettings(
+                    usual.consensus(),
+                    new LogSettings(8 << 20),
+                    usual.requestTimeout(),
+                    usual.repeatAfter(),
+                    usual.checkpointBytes(),
+                    usual.quotaBytes());
             member.heap = new HeapUsage(96 << 20, 0);
             member.start();
         }

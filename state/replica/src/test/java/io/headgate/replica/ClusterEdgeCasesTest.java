@@ -14,7 +14,6 @@ import io.headgate.store.Command;
 import io.headgate.store.KeyRange;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Operation;
-import io.headgate.store.Refusal;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import java.util.List;
@@ -286,7 +285,7 @@ final class ClusterEdgeCasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"log.*", "checkpoint.*"})
+    @ValueSource(strings = {"log.*", "pages|checkpoint.*"})
     void whoHasLostPartOfItsDiskVotesNoMore(String names) {
         two.disk.lose(name -> name.matches(names));
         two.failPower();
@@ -430,126 +429,6 @@ final class ClusterEdgeCasesTest {
         assertThat(founder.consensus().isForgetful()).isTrue();
     }
 
-    // Full disks.
-
-    /** So many puts as need more room than these members' logs have. */
-    private void fill(Member... full) {
-        for (Member member : full) {
-            member.disk.setFull(true);
-        }
-        for (int i = 0; i < 32; i++) {
-            put(one, "x".repeat(1_000));
-            cluster.run(one, two, three);
-        }
-        cluster.pass(3_000, one, two, three);
-    }
-
-    private static boolean isRefusedForRoom(CompletableFuture<Reply> answer) {
-        return answer.isDone()
-                && !answer.isCompletedExceptionally()
-                && answer.join().response() instanceof Response.Refused(Refusal.NoSpace());
-    }
-
-    @Test
-    void aLeaderWithoutRoomLetsSomebodyLeadWhoHasIt() {
-        fill(one);
-
-        assertThat(one.leads()).isFalse();
-        assertThat(two.leads() || three.leads()).isTrue();
-        CompletableFuture<Reply> answer = put(two, "taken");
-        cluster.run(two, three);
-        assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
-    }
-
-    @Test
-    void aLeaderRefusesWhatAMajorityHasNoRoomForUntilThereIsRoom() {
-        fill(one, two, three);
-
-        assertThat(one.leads()).isTrue();
-        assertThat(isRefusedForRoom(put(one, "refused"))).isTrue();
-        CompletableFuture<Long> read = one.replica().readIndex();
-        cluster.run(one, two, three);
-        assertThat(read).isCompleted();
-
-        List.of(one, two, three).forEach(member -> member.disk.setFull(false));
-        cluster.pass(5_000, one, two, three);
-        CompletableFuture<Reply> answer = put(one, "taken");
-        cluster.run(one, two, three);
-        assertThat(value(one)).isEqualTo("taken");
-        assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
-    }
-
-    /** Whoever is asked: nothing is sent to a leader that could only wait. */
-    @Test
-    void aFollowerRefusesAtOnceWhatAMajorityHasNoRoomFor() {
-        fill(one, two);
-
-        for (Member asked : List.of(one, two, three)) {
-            assertThat(isRefusedForRoom(put(asked, "refused")))
-                    .as("by member %d", asked.id)
-                    .isTrue();
-        }
-        two.disk.setFull(false);
-        cluster.pass(5_000, one, two, three);
-        CompletableFuture<Reply> answer = put(three, "taken");
-        cluster.pass(10, one, two, three);
-        assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
-    }
-
-    @Test
-    void aLeaderWithRoomRefusesAtOnceWhatAMajorityHasNoRoomFor() {
-        fill(two, three);
-
-        assertThat(one.leads()).isTrue();
-        assertThat(isRefusedForRoom(put(one, "refused"))).isTrue();
-
-        three.disk.setFull(false);
-        cluster.pass(5_000, one, two, three);
-        assertThat(value(one)).isNotEqualTo("refused");
-        CompletableFuture<Reply> answer = put(one, "taken");
-        cluster.run(one, two, three);
-        assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
-    }
-
-    @Test
-    void aMinorityWithoutRoomKeepsNobodyFromWriting() {
-        fill(three);
-
-        for (Member asked : List.of(one, two, three)) {
-            CompletableFuture<Reply> answer = put(asked, "taken by " + asked.id);
-            cluster.pass(10, one, two, three);
-            assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
-        }
-    }
-
-    @Test
-    void aMemberAloneRefusesAtOnceWhatItHasNoRoomForAndReadsOn() {
-        ManualCluster alone = new ManualCluster(1);
-        Member member = alone.member(1);
-        member.start();
-        alone.pass(1_000, member);
-        member.disk.setFull(true);
-        CompletableFuture<Reply> last = new CompletableFuture<>();
-        for (int i = 0; i < 60 && !isRefusedForRoom(last); i++) {
-            last = put(member, "x".repeat(1_000));
-            alone.run(member);
-            assertThat(last).isCompleted();
-        }
-        assertThat(isRefusedForRoom(last)).isTrue();
-        alone.pass(100, member);
-
-        CompletableFuture<Long> read = member.replica().readIndex();
-        alone.run(member);
-        assertThat(read).isCompleted();
-        assertThat(isRefusedForRoom(put(member, "x".repeat(1_000)))).isTrue();
-
-        member.disk.setFull(false);
-        alone.pass(3_000, member);
-        CompletableFuture<Reply> answer = put(member, "taken");
-        alone.run(member);
-        assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
-    }
-
     @Test
     void aMemberAloneReadsAtOnceUntilAnotherOneJoins() {
         ManualCluster young = new ManualCluster(1);
@@ -574,101 +453,5 @@ final class ClusterEdgeCasesTest {
         young.run(first);
         assertThat(first.replica().readIndexAtOnce()).isZero();
         assertThat(cutOff).isNotDone();
-    }
-
-    // Checkpoints.
-
-    /** A log that has given its reserve back for a checkpoint gets it back, and goes on, when there is room. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aCheckpointThatAFullDiskEndedIsTriedAgain(boolean isBegun) {
-        long applied = one.replica().view().appliedSlot();
-        if (!isBegun) {
-            one.disk.setFull(true);
-        }
-        CompletableFuture<Void> asked = one.replica().checkpoint();
-        one.disk.setFull(true);
-        cluster.pass(20_000, one, two, three);
-        assertThat(asked).isCompletedExceptionally();
-        assertThat(one.disk.list()).doesNotContain("log-spare");
-
-        one.disk.setFull(false);
-        cluster.pass(10_000, one, two, three);
-        assertThat(one.consensus().compactedThrough()).isGreaterThanOrEqualTo(applied);
-        assertThat(one.disk.list()).contains("log-spare");
-    }
-
-    /** Nobody asked for this one: nobody is there to be told either. */
-    @Test
-    void aMemberGoesOnThoughItsNextCheckpointCannotBeBegun() {
-        long before = two.consensus().compactedThrough();
-        two.disk.setFull(true);
-        // The log grows and the state does not: a checkpoint is due.
-        KeyRange absent = KeyRange.of(Bytes.of("x".repeat(1_000)));
-        for (int i = 0; i < 8; i++) {
-            var _ = one.replica().submit(new Command.Execute(new Operation.DeleteRange(absent, /* previous= */ false)));
-            cluster.run(one, two, three);
-        }
-        cluster.pass(3_000, one, two, three);
-        assertThat(two.consensus().compactedThrough()).isEqualTo(before);
-
-        two.disk.setFull(false);
-        cluster.pass(10_000, one, two, three);
-        assertThat(two.consensus().compactedThrough()).isGreaterThan(before);
-    }
-
-    @Test
-    void aCheckpointTakesThePlaceOfTheLogAtNoMomentTooEarly() {
-        boolean isOver = false;
-        for (int syncs = 0; !isOver; syncs++) {
-            long before = one.replica().view().appliedSlot();
-            put(one, "before cut " + syncs);
-            cluster.run(one, two, three);
-            two.disk.stall();
-            CompletableFuture<Void> checkpoint = two.replica().checkpoint();
-            cluster.run(two);
-            put(one, "beside checkpoint " + syncs);
-            cluster.run(one, two, three);
-            two.disk.goOn();
-            for (int i = 0; i < syncs; i++) {
-                two.disk.endSync();
-                two.disk.stall();
-                cluster.run(one, two, three);
-                two.disk.goOn();
-            }
-            isOver = checkpoint.isDone() && !two.disk.endSync();
-
-            two.failPower();
-            cluster.run(two);
-            assertThat(two.consensus().isForgetful())
-                    .as("after %s syncs", syncs)
-                    .isFalse();
-            assertThat(two.consensus().lastSlot()).isGreaterThan(before);
-            cluster.pass(ELECTION_MILLIS, one, two, three);
-            assertThat(value(two)).isEqualTo("beside checkpoint " + syncs);
-        }
-    }
-
-    /** What comes twice does not make two of each message that follows from it, and those four. */
-    @Test
-    void aCheckpointComesWholeThroughANetworkThatRepeatsItself() {
-        for (int i = 0; i < 600; i++) {
-            var _ = one.replica()
-                    .submit(new Command.Execute(Operation.Put.of(Bytes.of("key " + i), Bytes.of("x".repeat(6_000)))));
-            cluster.run(one, two, three);
-        }
-        CompletableFuture<Void> checkpoint = one.replica().checkpoint();
-        cluster.run(one, two, three);
-        assertThat(checkpoint).isCompleted();
-        Member four = cluster.member(4);
-        var _ = one.replica().ask(new Question.Change(new MembershipChange.Add(List.of(four.url()), true)));
-        cluster.run(one, two, three);
-
-        cluster.repeatAll();
-        four.start();
-        cluster.pass(ELECTION_MILLIS, one, two, three, four);
-        assertThat(four.replica().view().appliedSlot())
-                .isEqualTo(one.replica().view().appliedSlot());
-        assertThat(cluster.checkpointParts()).isBetween(20L, 40L);
     }
 }

@@ -15,12 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a cluster of three members, the third of which has a small heap and receives no client requests. */
+/** Tests a cluster of three members, the third of which has a small quota and receives no client requests. */
 final class FullStoreTest {
-    private static final HeapUsage SMALL = new HeapUsage(8 << 20, 0);
+    private static final long QUOTA_BYTES = 100_000;
 
-    /** Of 5 KB each: more than the least that a store may take. */
-    private static final int MOST_PUTS = 400;
+    /** Of 5 KB each: more than the quota. */
+    private static final int MOST_PUTS = 40;
 
     private static final Bytes KEY = Bytes.of("key");
     private static final Bytes VALUE = Bytes.wrap(new byte[5_000]);
@@ -32,7 +32,7 @@ final class FullStoreTest {
 
     @BeforeEach
     void theStoreIsFilled() {
-        three.heap = SMALL;
+        three.settings = three.settings.keeping(QUOTA_BYTES, new HistoryRetention.All());
         one.start();
         two.start();
         three.start();
@@ -81,8 +81,8 @@ final class FullStoreTest {
     }
 
     @Test
-    void aMemberThatComesBackWithALargerHeapEndsTheAlarm() {
-        three.heap = HeapUsage.ENDLESS;
+    void aMemberThatComesBackWithALargerQuotaEndsTheAlarm() {
+        three.settings = ManualCluster.SETTINGS;
         three.failPower();
         cluster.pass(5_000, one, two, three);
         assertThat(one.replica().keyspace().alarms()).isEmpty();

@@ -9,7 +9,6 @@ import io.headgate.store.Operation;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
@@ -32,13 +31,11 @@ final class LongWorkTest {
     private final NettyTransport sockets = NettyTransport.best();
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(/* nThreads= */ 1, sockets.handler());
     private final EventLoop loop = group.next();
-    private File unfinished;
     private FileDisk disk;
     private RunningMember member;
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        unfinished = folder.resolve("checkpoint-unfinished").toFile();
         disk = FileDisk.open(folder, loop);
         var self = new MemberInfo(1, "n1", List.of(), List.of(), /* learner= */ false);
         var identity = new MemberIdentity(7, self, List.of(), /* isJoining= */ false);
@@ -83,18 +80,6 @@ final class LongWorkTest {
             }
         };
         var _ = loop.schedule(once, 0, TimeUnit.NANOSECONDS);
-    }
-
-    @Test
-    void aCheckpointGrowsByAChunkInARound() {
-        int chunks = 40;
-        put(chunks, AppliedStateCodec.CHUNK_BYTES);
-        var done = new CompletableFuture<Void>();
-        var sizes = inEachRound(unfinished::length, done::isDone);
-
-        member.checkpoint().thenAccept(done::complete).join();
-
-        assertThat(sizes.join()).hasSizeGreaterThanOrEqualTo(chunks);
     }
 
     @Test

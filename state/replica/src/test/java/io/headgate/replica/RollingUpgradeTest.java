@@ -81,7 +81,8 @@ final class RollingUpgradeTest {
         cluster.pass(2 * LOOK_MILLIS, one, two, three);
 
         assertThat(List.of(one, two, three))
-                .allMatch(member -> format(member) == 1 && version(member) == DurableLog.NEWEST_VERSION);
+                .allMatch(member ->
+                        format(member) == ClusterFormats.NEWEST && version(member) == DurableLog.NEWEST_VERSION);
         assertThat(one.replica().view().withoutFormat()).isEmpty();
     }
 
@@ -106,7 +107,7 @@ final class RollingUpgradeTest {
 
         submit(three, RELEASE);
         cluster.pass(2 * LOOK_MILLIS, one, two, three);
-        assertThat(format(one)).isEqualTo(1);
+        assertThat(format(one)).isEqualTo(ClusterFormats.NEWEST);
     }
 
     /** Both are under way at one time. Whoever was told that the format is held may go back to the release before. */
@@ -164,7 +165,7 @@ final class RollingUpgradeTest {
 
         one.failPower();
         cluster.run(one);
-        assertThat(format(one)).isEqualTo(1);
+        assertThat(format(one)).isEqualTo(ClusterFormats.NEWEST);
 
         cluster.pass(LOOK_MILLIS, one, two, three);
         Member four = cluster.member(4);
@@ -173,7 +174,7 @@ final class RollingUpgradeTest {
         cluster.run(one, two, three);
         four.start();
         cluster.pass(LOOK_MILLIS, one, two, three, four);
-        assertThat(format(four)).isEqualTo(1);
+        assertThat(format(four)).isEqualTo(ClusterFormats.NEWEST);
         assertThat(four.replica().hash()).isEqualTo(leader.replica().hash());
     }
 
@@ -191,7 +192,7 @@ final class RollingUpgradeTest {
                     cluster.run(two);
                 })
                 .hasMessage(
-                        "the cluster has format 1, but this release supports formats up to 0. Start the member with a"
+                        "the cluster has format 2, but this release supports formats up to 0. Start the member with a"
                                 + " newer release of headgate.");
     }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests a member that writes a checkpoint of many chunks. */
+/** Tests a member that writes a checkpoint file of many chunks, as it does before the paged format. */
 final class StreamCheckpointerTest {
     private static final String UNFINISHED = "checkpoint-unfinished";
     private static final int VALUES = 60;
@@ -39,6 +39,7 @@ final class StreamCheckpointerTest {
                 usual.repeatAfter(),
                 usual.checkpointBytes(),
                 usual.quotaBytes());
+        member.newestFormat = ClusterFormats.PAGED - 1;
         member.start();
         cluster.pass(3_000, member);
         for (int i = 0; i < VALUES; i++) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>What is asked of a member that does not lead is forwarded to the one that does.
  */
 public interface Member {
-    /** What this member has applied: reading it takes no lock and asks nobody. */
+    /** Returns the state that this member has applied. Reading it contacts no other member. */
     Keyspace keyspace();
 
     /** Puts a command into the log and applies it. */
@@ -48,10 +48,7 @@ public interface Member {
     /** The round of {@link #status} alone: every answer to a client tells it. */
     long round();
 
-    /**
-     * Begins a backup of this member's state as it is now. Whoever has it must close it: the store frees nothing
-     * before.
-     */
+    /** Starts a backup of this member's current state. The caller closes it, which releases that state's pages. */
     CompletableFuture<BackupWriter> backup();
 
     /** Writes a checkpoint and drops the part of the log before it; what etcd calls defragmenting. */

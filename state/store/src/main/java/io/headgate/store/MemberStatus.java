@@ -9,7 +9,7 @@ import java.util.List;
  * @param round the ballot's round, which etcd calls term
  * @param chosenSlot the highest slot known to be chosen; etcd's raft index
  * @param appliedSlot the highest slot applied
- * @param storeBytes what the store takes in memory, as quotas count it
+ * @param storeBytes the logical size of the store, as quotas count it
  * @param liveBytes of those what would be left after compaction
  * @param quotaBytes what the store may take; 0 for a member that has no quota
  * @param heapBytes how large the process' heap may become
