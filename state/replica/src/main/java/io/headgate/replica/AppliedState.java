@@ -84,6 +84,13 @@ final class AppliedState {
         format = later.format;
     }
 
+    /**
+     * Returns false if the store is unusable, or a batch has stopped halfway at a damaged page. Called between slots.
+     */
+    boolean isConsistent() {
+        return keyspace.isUsable() && keyspace.slot() <= slot;
+    }
+
     /** Returns whether the cluster's format keeps checkpoints in the page file. */
     boolean isPaged() {
         return format >= ClusterFormats.PAGED;

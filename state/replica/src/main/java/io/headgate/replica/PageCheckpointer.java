@@ -160,13 +160,14 @@ final class PageCheckpointer {
         if (isRunning) {
             return;
         }
-        if (!state.keyspace().isUsable()) {
-            fail(requests, Unavailable.Reason.DISK, "the page file is damaged");
-            return;
-        }
         isRunning = true;
         queue.betweenSlots(() -> {
             lastStartNanos = environment.nanoTime();
+            if (!state.isConsistent()) {
+                isRunning = false;
+                fail(requests, Unavailable.Reason.DISK, "the page file is damaged");
+                return;
+            }
             uncommittedBytes = 0;
             var round =
                     new Round(new ArrayList<>(requests), lastStartNanos, files.current(), state, storage.clusterId());

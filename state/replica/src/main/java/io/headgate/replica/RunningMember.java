@@ -225,8 +225,11 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public CompletableFuture<BackupWriter> backup() {
-        return onLoop(() -> CompletableFuture.completedFuture(
-                new BackupWriter(replica.keyspace().snapshot(), clusterId)));
+        try {
+            return CompletableFuture.completedFuture(new BackupWriter(keyspace().snapshot(), clusterId));
+        } catch (Unavailable unreadable) {
+            return CompletableFuture.failedFuture(unreadable);
+        }
     }
 
     @Override

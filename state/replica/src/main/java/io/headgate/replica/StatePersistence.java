@@ -38,6 +38,9 @@ final class StatePersistence {
     private final DamageRepair repair;
     private boolean isDamageReported;
 
+    /** The received checkpoint files that have not been loaded yet. */
+    private int pendingLoads;
+
     /**
      * The parts of the replica that persistence calls.
      *
@@ -95,7 +98,7 @@ final class StatePersistence {
 
     /** Returns whether applying has to wait for a checkpoint or a repair. */
     boolean delaysApplying() {
-        return pages.isBehind() || repair.isInProgress();
+        return pendingLoads > 0 || pages.isBehind() || repair.isInProgress();
     }
 
     boolean isRepairing() {
@@ -237,24 +240,25 @@ final class StatePersistence {
             retention.dropCommitted();
         } else {
             Checkpoint received = streams.adoptReceived();
-            queue.betweenSlots(() -> {
-                queue.suspend();
-                load(received);
-            });
+            pendingLoads++;
+            queue.betweenSlots(() -> load(received));
         }
     }
 
     /** Builds a page file from a checkpoint file. As in the releases that send one, that occupies this thread. */
     private void load(Checkpoint received) {
-        PageFile.Opened empty = receiver.isBusy() ? null : createIncoming();
-        if (empty == null) {
-            environment.after(Replica.MAINTENANCE_NANOS, "load checkpoint", () -> load(received));
-            return;
+        if (state.slot() < received.header().slot()) {
+            PageFile.Opened empty = receiver.isBusy() ? null : createIncoming();
+            if (empty == null) {
+                environment.after(Replica.MAINTENANCE_NANOS, "load", () -> queue.betweenSlots(() -> load(received)));
+                return;
+            }
+            AppliedState loaded =
+                    AppliedStateCodec.read(received, new Keyspace(empty.snapshot(), environment.readers()));
+            files.renameIncoming();
+            replace(loaded, empty.file(), /* committedSlot= */ 0);
         }
-        AppliedState loaded = AppliedStateCodec.read(received, new Keyspace(empty.snapshot(), environment.readers()));
-        files.renameIncoming();
-        replace(loaded, empty.file(), /* committedSlot= */ 0);
-        queue.resume();
+        pendingLoads--;
     }
 
     private PageFile.@Nullable Opened createIncoming() {

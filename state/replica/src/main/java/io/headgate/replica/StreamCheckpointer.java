@@ -196,7 +196,8 @@ final class StreamCheckpointer {
             // The sender has stopped, and the log has led further.
             giveUpReceiving();
         }
-        boolean isWritable = state.slot() > 0 && !state.isPaged() && !isOlderThanOwn(state.slot());
+        boolean isWritable =
+                state.slot() > 0 && state.isConsistent() && !state.isPaged() && !isOlderThanOwn(state.slot());
         if (receiving != null || isFinishing || !isWritable) {
             future.completeExceptionally(Unavailable.answer(
                     Unavailable.Reason.OVERLOADED, /* definite= */ true, "the member has no state to checkpoint yet"));

@@ -21,8 +21,7 @@
  *
  * <ul>
  *   <li><b>Batching adapts to the load.</b> The busier the event loop, the longer each iteration and the more commands
- *       one entry holds. A second thread for applying entries would cost two wake-ups per batch, and would pay off only
- *       if applying saturated the loop.
+ *       one entry holds. Applying every entry on a second thread would cost two wake-ups per batch.
  *   <li><b>Consensus never waits for the page file.</b> An entry is applied on the event loop while its pages are
  *       cached, and otherwise on a worker ({@code EntryApplier}). Checkpoints and state transfers use workers too.
  *   <li><b>The log is the only log.</b> A commit of the page file records the applied slot, and the log is dropped only

@@ -1,6 +1,6 @@
 /**
- * The multi-version key-value store that a cluster replicates, with transactions, leases and watches. It uses no files
- * or sockets.
+ * The multi-version key-value store that a cluster replicates, with transactions, leases and watches. It keeps its data
+ * in the trees of a page file ({@code StoreTrees}), and opens no files or sockets itself.
  *
  * <h2>For applications</h2>
  *
