@@ -1,5 +1,8 @@
 package io.headgate.cli.store;
 
+import io.headgate.cli.ProgressReporter;
+import io.headgate.store.BackupScanner;
+import java.nio.channels.Channels;
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.SnapshotRequest;
@@ -48,53 +51,45 @@ final class StoreBackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (Files.exists(file)) {
-            throw new ParameterException(spec.commandLine(), "FILE: " + file + " already exists. Choose a new name.");
-        }
+        PendingFile.requireAbsent(spec, file);
         return client.run(session -> {
-            Path folder = file.toAbsolutePath().getParent();
-            if (folder == null || !Files.isDirectory(folder)) {
-                return client.failed(file + ": the parent directory does not exist");
-            }
-            Path part = PrivateFiles.create(folder, file.getFileName().toString(), ".part");
-            try {
-                write(
-                        part,
-                        session.connection().stream(
-                                EtcdMethods.SNAPSHOT, SnapshotRequest.getDefaultInstance(), client.timeout()));
-                BackupReader.Backup backup = read(part);
-                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-                PrivateFiles.keepNames(folder);
-                Map<String, Object> document = new LinkedHashMap<>();
-                document.put("file", file.toString());
-                document.put("bytes", Files.size(file));
-                document.put("cluster", StoreText.id(backup.header().clusterId()));
-                document.put("slot", backup.header().slot());
-                document.put("revision", backup.header().revision());
-                document.put("sha256", backup.digest());
-                client.print(
-                        file + ": " + document.get("bytes") + " bytes, revision "
-                                + backup.header().revision() + ", sha256 " + backup.digest() + "\n",
-                        document);
-                return CommandLine.ExitCode.OK;
+            BackupScanner.Summary backup;
+            try (ProgressReporter work = ProgressReporter.on(spec);
+                    var pending = new PendingFile(file)) {
+                BackupInput download = BackupInput.download(session, client.timeout());
+                work.isAt(() -> "writing " + file + ": " + download.progress());
+                write(download, pending.temporary());
+                backup = BackupInput.verify(pending.temporary(), file, work);
+                pending.commit();
             } catch (BackupException e) {
-                return client.failed(file + ":" + e.offset() + " " + e.getMessage() + "; no backup was made");
-            } finally {
-                Files.deleteIfExists(part);
+                return client.failed(file + ":" + e.offset() + ": " + e.getMessage() + "; no backup was made");
+            } catch (IOException e) {
+                return client.failed(file + ": " + PendingFile.reason(e) + "; no backup was made");
             }
+            print(backup, Files.size(file));
+            return CommandLine.ExitCode.OK;
         });
     }
 
-    private static void write(Path part, Iterator<SnapshotResponse> pieces) throws IOException {
-        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-            while (pieces.hasNext()) {
-                var bytes = pieces.next().getBlob().asReadOnlyByteBuffer();
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
-            }
-            channel.force(true);
+    private static void write(InputStream download, Path target) throws IOException {
+        try (FileChannel channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
+            download.transferTo(Channels.newOutputStream(channel));
+            channel.force(/* metaData= */ true);
         }
+    }
+
+    private void print(BackupScanner.Summary backup, long bytes) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("file", file.toString());
+        document.put("bytes", bytes);
+        document.put("cluster", StoreText.id(backup.header().clusterId()));
+        document.put("slot", backup.header().slot());
+        document.put("revision", backup.header().revision());
+        document.put("sha256", backup.digest());
+        client.print(
+                file + ": " + bytes + " bytes, revision " + backup.header().revision() + ", sha256 " + backup.digest()
+                        + "\n",
+                document);
     }
 
     /** Whether a file begins as a backup does. */

@@ -29,6 +29,7 @@ public final class StoreCommand {
             entry("verify", () -> new CommandLine(new StoreVerifyCommand())),
             entry("restore", () -> founding(new StoreRestoreCommand())),
             entry("import", () -> founding(new StoreImportCommand())),
+            entry("export", () -> new CommandLine(new StoreExportCommand())),
             entry("bench", () -> new CommandLine(new StoreBenchCommand())));
 
     private StoreCommand() {}

@@ -2,8 +2,8 @@ package io.headgate.cli.store;
 
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
-import io.headgate.etcd.EtcdSnapshot;
-import io.headgate.etcd.EtcdSnapshotException;
+import io.headgate.etcd.snapshot.EtcdSnapshot;
+import io.headgate.etcd.snapshot.EtcdSnapshotException;
 import io.headgate.replica.BackupRestore;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;

@@ -2,7 +2,7 @@ package io.headgate.cli.store;
 
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
-import io.headgate.etcd.EtcdSnapshot;
+import io.headgate.etcd.snapshot.EtcdSnapshot;
 import io.headgate.replica.BackupRestore;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupReader;

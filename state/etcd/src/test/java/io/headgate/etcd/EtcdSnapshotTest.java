@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.headgate.etcd.snapshot.EtcdSnapshot;
+import io.headgate.etcd.snapshot.EtcdSnapshotException;
 import io.headgate.etcd.EtcdProto.CompactionRequest;
 import io.headgate.etcd.EtcdProto.DeleteRangeRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
@@ -95,7 +97,7 @@ class EtcdSnapshotTest {
     }
 
     /** Without leases that would end while the test runs. */
-    private static Step<?, ?> drawn(TestCase tc, Requests requests) {
+    static Step<?, ?> drawn(TestCase tc, Requests requests) {
         return switch (tc.draw(integers(0, 15))) {
             case 0 -> new Step<>(EtcdClient.COMPACT, tc.draw(requests.compactions()));
             case 1, 2, 3, 4, 5, 6 -> new Step<>(EtcdClient.PUT, tc.draw(Requests.puts()));
@@ -106,7 +108,7 @@ class EtcdSnapshotTest {
         };
     }
 
-    private static Step<?, ?> grant(long lease) {
+    static Step<?, ?> grant(long lease) {
         return new Step<>(
                 EtcdClient.GRANT,
                 LeaseGrantRequest.newBuilder()
@@ -115,7 +117,7 @@ class EtcdSnapshotTest {
                         .build());
     }
 
-    private static List<Step<?, ?>> leases() {
+    static List<Step<?, ?>> leases() {
         return List.of(
                 new Step<>(EtcdClient.LEASES, LeaseLeasesRequest.getDefaultInstance()),
                 new Step<>(EtcdClient.TIME_TO_LIVE, timeToLive(1)),

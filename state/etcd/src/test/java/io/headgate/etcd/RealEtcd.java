@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A real single-member etcd on loopback, with its data in a directory of the test. */
@@ -29,12 +30,26 @@ final class RealEtcd implements AutoCloseable {
 
     /** Starts one and waits until it answers. */
     static RealEtcd start(Path folder) throws IOException {
+        return start(folder, Files.createTempDirectory(folder, "etcd"));
+    }
+
+    /** Restores a snapshot with etcdutl, starts etcd on the result and waits until it responds. */
+    static RealEtcd restore(Path folder, Path snapshot) throws IOException, InterruptedException {
+        Path data = Files.createTempDirectory(folder, "etcd").resolve("restored");
+        List<String> command = List.of("etcdutl", "snapshot", "restore", snapshot.toString(), "--data-dir=" + data);
+        Programs.Ended ended = Programs.run(folder, Map.of(), command, "");
+        if (ended.exitCode() != 0) {
+            throw new AssertionError(command + ": " + ended.output());
+        }
+        return start(folder, data);
+    }
+
+    private static RealEtcd start(Path folder, Path data) throws IOException {
         Counterparts.require("etcd");
         int port = FreePorts.next();
         int peerPort = FreePorts.next();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + peerPort;
-        Path data = Files.createTempDirectory(folder, "etcd");
         Path log = folder.resolve("etcd-" + port + ".log");
         Process process = new ProcessBuilder(
                         "etcd",

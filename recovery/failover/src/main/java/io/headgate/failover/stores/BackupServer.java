@@ -2,7 +2,7 @@ package io.headgate.failover.stores;
 
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
-import io.headgate.etcd.EtcdSnapshot;
+import io.headgate.etcd.snapshot.EtcdSnapshot;
 import io.headgate.store.BackupReader;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.Keyspace;

@@ -1,4 +1,4 @@
-package io.headgate.etcd;
+package io.headgate.etcd.snapshot;
 
 import static io.headgate.store.Limits.MAX_COMMAND_BYTES;
 import static io.headgate.store.Limits.MAX_LEASES;
@@ -13,6 +13,7 @@ import io.headgate.bbolt.BoltException;
 import io.headgate.bbolt.BoltFile;
 import io.headgate.etcd.EtcdProto.AlarmMember;
 import io.headgate.etcd.EtcdProto.AlarmType;
+import io.headgate.etcd.KvProto;
 import io.headgate.store.Bytes;
 import io.headgate.store.CodecException;
 import io.headgate.store.KeyValue;
@@ -197,10 +198,13 @@ public final class EtcdSnapshot {
         long revision = revision(entry, place);
         progress.more(place.length + entry.valueBytes());
         if (entry.valueBytes() == 0) {
-            return; // the mark of a revision that was raised
+            if (revision > Math.max(1, Math.max(compaction("scheduledCompactRev"), compaction("finishedCompactRev")))) {
+                builder.emptyRevision(revision);
+            }
+            return;
         }
         KvProto.KeyValue version = parsed(entry, KvProto.KeyValue::parseFrom);
-        Bytes key = KvRequests.bytes(version.getKey());
+        Bytes key = Bytes.wrap(version.getKey().toByteArray());
         requireSize(entry, key, version.getValue().size(), revision);
         try {
             if (place.length > REVISION_BYTES && place[REVISION_BYTES] == MARK) {
@@ -227,7 +231,7 @@ public final class EtcdSnapshot {
         }
         return new KeyValue(
                 key,
-                KvRequests.bytes(version.getValue()),
+                Bytes.wrap(version.getValue().toByteArray()),
                 version.getCreateRevision(),
                 revision,
                 version.getVersion(),

@@ -1,4 +1,4 @@
-package io.headgate.etcd;
+package io.headgate.etcd.snapshot;
 
 import java.io.Serial;
 import java.nio.file.Path;

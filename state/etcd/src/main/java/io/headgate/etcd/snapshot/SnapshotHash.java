@@ -1,4 +1,4 @@
-package io.headgate.etcd;
+package io.headgate.etcd.snapshot;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
 /**
@@ -33,27 +34,45 @@ record SnapshotHash(Path file, long contentBytes, boolean isThere) {
     }
 
     /**
-     * Compares the hash with what is before it.
+     * Compares the hash with the content.
      *
-     * @param progress told how many bytes have been read
-     * @throws EtcdSnapshotException if they do not fit
+     * @param progress receives the number of bytes read
+     * @throws EtcdSnapshotException if they differ
      */
     void check(LongConsumer progress) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            ByteBuffer stored = ByteBuffer.allocate(BYTES);
+            read(channel, contentBytes, stored);
+            if (!stored.equals(ByteBuffer.wrap(compute(channel, contentBytes, progress)))) {
+                throw new EtcdSnapshotException(contentBytes, "SHA-256 mismatch: the snapshot is corrupt");
+            }
+        }
+    }
+
+    /**
+     * Appends the hash to a database, and returns it in hexadecimal. It reads the file back, because the first pages of
+     * a database are written last.
+     */
+    static String append(FileChannel channel, long contentBytes, LongConsumer progress) throws IOException {
+        byte[] hash = compute(channel, contentBytes, progress);
+        ByteBuffer trailer = ByteBuffer.wrap(hash);
+        while (trailer.hasRemaining()) {
+            channel.write(trailer, contentBytes + trailer.position());
+        }
+        return HexFormat.of().formatHex(hash);
+    }
+
+    private static byte[] compute(FileChannel channel, long contentBytes, LongConsumer progress) throws IOException {
         MessageDigest digest = sha256();
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            long at = 0;
-            while (at < contentBytes) {
-                read(channel, at, buffer.clear().limit((int) Math.min(BUFFER_BYTES, contentBytes - at)));
-                at += buffer.remaining();
-                digest.update(buffer);
-                progress.accept(at);
-            }
-            read(channel, contentBytes, buffer.clear().limit(BYTES));
+        long at = 0;
+        while (at < contentBytes) {
+            read(channel, at, buffer.clear().limit((int) Math.min(BUFFER_BYTES, contentBytes - at)));
+            at += buffer.remaining();
+            digest.update(buffer);
+            progress.accept(at);
         }
-        if (!buffer.equals(ByteBuffer.wrap(digest.digest()))) {
-            throw new EtcdSnapshotException(contentBytes, "SHA-256 mismatch: the snapshot is corrupt");
-        }
+        return digest.digest();
     }
 
     private static void read(FileChannel channel, long at, ByteBuffer into) throws IOException {
