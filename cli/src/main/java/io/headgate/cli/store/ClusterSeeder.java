@@ -1,7 +1,6 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.ProgressReporter;
-import io.headgate.log.LogSettings;
 import io.headgate.member.ClusterBootstrap;
 import io.headgate.member.MemberFile;
 import io.headgate.member.MemberValues;
@@ -9,23 +8,19 @@ import io.headgate.member.StoreText;
 import io.headgate.node.config.MemberConfig;
 import io.headgate.node.config.NodeFile;
 import io.headgate.replica.BackupRestore;
-import io.headgate.replica.FileDisk;
 import io.headgate.replica.MemberIdentity;
 import io.headgate.store.Keyspace;
+import io.headgate.store.Unavailable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,13 +32,13 @@ import picocli.CommandLine.Spec;
  * that {@code restore} and {@code import} share.
  */
 final class ClusterSeeder {
-    /** A thousand years of a million revisions a second leave as many to come. */
+    /** A thousand years at a million revisions a second, which leaves ample room for later ones. */
     private static final long MOST_SKIPPED = 1L << 55;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    /** Read from what was given when it is first needed. */
+    /** Parsed when it is first needed. */
     private @Nullable MemberOptions given;
 
     @Option(
@@ -67,6 +62,16 @@ final class ClusterSeeder {
                             + " revisions than FILE has rebuild their watches and caches (default: 0).")
     private long skipped;
 
+    /** The data with which a cluster starts. */
+    interface Source {
+        /**
+         * Fills an empty store, once for each member.
+         *
+         * @return a digest of the data, from which members on different machines derive the same cluster id
+         */
+        String fill(Keyspace target) throws IOException;
+    }
+
     private MemberOptions folder() {
         if (given == null) {
             given = new MemberOptions(spec.commandLine().getParseResult());
@@ -74,7 +79,7 @@ final class ClusterSeeder {
         return given;
     }
 
-    /** Adds what is wrong with the options, and with the folders that they name. */
+    /** Adds the problems of the options, and of the directories that they name. */
     void problems(List<String> problems) throws IOException {
         if (node != null) {
             takeFrom(node, problems);
@@ -117,86 +122,83 @@ final class ClusterSeeder {
     }
 
     /**
-     * Makes the folders, and says so.
+     * Creates the directories, and prints a line for each. After any failure, none of their files is left.
      *
-     * @param keyspace what the cluster begins with, but for what the options say
-     * @param digest of that: members that are made elsewhere of the same are of the same cluster
-     * @throws IOException if one cannot be written; then none is there
+     * @throws IOException if one cannot be written
      */
-    void write(Keyspace keyspace, String digest, ProgressReporter work, PrintWriter out) throws IOException {
-        if (skipped > 0) {
-            keyspace.skip(skipped);
-        }
-        ClusterBootstrap founding = folder().origin().founding(peer, skipped > 0 ? digest + " and " + skipped : digest);
-        boolean isWhole = false;
+    void write(Source source, ProgressReporter work, PrintWriter out) throws IOException {
+        List<Path> created = new ArrayList<>();
+        List<Path> filled = new ArrayList<>();
+        List<String> lines = new ArrayList<>();
+        boolean isComplete = false;
         try {
             for (var member : folder().founders().entrySet()) {
-                work.isAt(() -> "writing " + member.getValue());
-                write(keyspace, founding, member.getKey(), member.getValue());
+                Path path = member.getValue();
+                created.addAll(0, missingDirectories(path));
+                try (BackupRestore restore = BackupRestore.open(path)) {
+                    filled.add(path);
+                    lines.add(write(restore, source, member.getKey(), path, work));
+                } catch (IOException e) {
+                    throw new IOException(path + ": " + PendingFile.reason(e), e);
+                } catch (UncheckedIOException | Unavailable e) {
+                    throw new IOException(path + ": " + e.getMessage(), e);
+                }
             }
-            isWhole = true;
+            isComplete = true;
         } finally {
-            if (!isWhole) {
-                empty();
+            if (!isComplete) {
+                undo(filled, created);
             }
         }
-        folder().founders()
-                .forEach((name, path) -> out.println(path + ": member " + name + " of the new cluster "
-                        + StoreText.id(founding.identity(name, List.of()).clusterId()) + " at revision "
-                        + keyspace.revision()));
+        lines.forEach(out::println);
     }
 
-    private static void write(Keyspace keyspace, ClusterBootstrap founding, String name, Path path) throws IOException {
+    private String write(BackupRestore restore, Source source, String name, Path path, ProgressReporter work)
+            throws IOException {
+        Keyspace keyspace = restore.keyspace();
+        String digest = source.fill(keyspace);
+        if (skipped > 0) {
+            work.isAt(() -> "discarding the history in " + path);
+            keyspace.skip(skipped);
+            digest += " and " + skipped;
+        }
+        work.isAt(() -> "writing " + path);
+        ClusterBootstrap founding = folder().origin().founding(peer, digest);
         MemberIdentity identity = founding.identity(name, List.of());
-        try {
-            write(keyspace, identity, path);
-            // Last, as a folder without it is not started.
-            MemberFile.of(identity, founding.origin()).write(path);
-        } catch (UncheckedIOException e) {
-            throw new IOException(path + ": " + e.getMessage(), e);
-        } catch (CompletionException e) {
-            throw new IOException(path + ": " + (e.getCause() == null ? e : e.getCause()).getMessage(), e);
-        }
+        restore.commit(identity);
+        // Last, because a directory without this file cannot be started.
+        MemberFile.of(identity, founding.origin()).write(path);
+        return path + ": member " + name + " of the new cluster " + StoreText.id(identity.clusterId()) + " at revision "
+                + keyspace.revision();
     }
 
-    private static void write(Keyspace keyspace, MemberIdentity identity, Path path) {
-        AtomicBoolean isClosed = new AtomicBoolean();
-        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-            // The log makes its next segment ahead, and would go on with that after the disk was closed.
-            Executor owner = task -> thread.execute(() -> {
-                if (!isClosed.get()) {
-                    task.run();
+    /** Returns a directory and its parents as far as they do not exist, innermost first. */
+    private static List<Path> missingDirectories(Path directory) {
+        List<Path> missing = new ArrayList<>();
+        Path path = directory.toAbsolutePath().normalize();
+        while (path != null && Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+            missing.add(path);
+            path = path.getParent();
+        }
+        return missing;
+    }
+
+    /** @param filled directories that were empty when they were locked */
+    private static void undo(List<Path> filled, List<Path> created) throws IOException {
+        for (Path path : filled) {
+            // First, so that a kill during the cleanup does not leave a directory that starts.
+            Files.deleteIfExists(path.resolve(MemberFile.NAME));
+            try (Stream<Path> entries = Files.list(path)) {
+                for (Path entry : entries.toList()) {
+                    Files.delete(entry);
                 }
-            });
-            FileDisk disk = CompletableFuture.supplyAsync(() -> FileDisk.open(path, owner), owner)
-                    .join();
-            try {
-                CompletableFuture.supplyAsync(
-                                () -> BackupRestore.write(disk, identity, LogSettings.DEFAULT, keyspace, new Random()),
-                                owner)
-                        .thenCompose(done -> done)
-                        .join();
-            } finally {
-                CompletableFuture.runAsync(
-                                () -> {
-                                    isClosed.set(true);
-                                    disk.close();
-                                },
-                                owner)
-                        .join();
             }
         }
-    }
-
-    /** Takes back what was written. The folders were empty, or not there. */
-    private void empty() throws IOException {
-        for (Path path : folder().founders().values()) {
-            if (Files.isDirectory(path)) {
-                try (Stream<Path> entries = Files.list(path)) {
-                    for (Path entry : entries.toList()) {
-                        Files.delete(entry);
-                    }
-                }
+        for (Path path : created) {
+            try {
+                Files.deleteIfExists(path);
+            } catch (DirectoryNotEmptyException _) {
+                // Another process uses it.
             }
         }
     }

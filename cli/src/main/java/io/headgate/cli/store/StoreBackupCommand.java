@@ -1,25 +1,17 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.ProgressReporter;
-import io.headgate.store.BackupScanner;
-import java.nio.channels.Channels;
 import io.headgate.cli.StoreClientOptions;
-import io.headgate.etcd.EtcdMethods;
-import io.headgate.etcd.EtcdProto.SnapshotRequest;
-import io.headgate.etcd.EtcdProto.SnapshotResponse;
 import io.headgate.member.StoreText;
-import io.headgate.pki.PrivateFiles;
 import io.headgate.store.BackupException;
-import io.headgate.store.BackupReader;
-import java.io.BufferedInputStream;
+import io.headgate.store.BackupScanner;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -27,7 +19,6 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -90,19 +81,5 @@ final class StoreBackupCommand implements Callable<Integer> {
                 file + ": " + bytes + " bytes, revision " + backup.header().revision() + ", sha256 " + backup.digest()
                         + "\n",
                 document);
-    }
-
-    /** Whether a file begins as a backup does. */
-    static boolean isOne(Path file) throws IOException {
-        try (InputStream from = Files.newInputStream(file)) {
-            return BackupReader.isOne(from);
-        }
-    }
-
-    /** @throws BackupException if it is not whole */
-    static BackupReader.Backup read(Path file) throws IOException {
-        try (InputStream from = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
-            return BackupReader.read(from);
-        }
     }
 }

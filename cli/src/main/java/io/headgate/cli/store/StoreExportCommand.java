@@ -54,8 +54,8 @@ final class StoreExportCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         PendingFile.requireAbsent(spec, file);
         if (backup == null) {
-            return client.run(
-                    session -> export(BackupInput.download(session, client.timeout()), "the backup of " + session.endpoint()));
+            return client.run(session ->
+                    export(BackupInput.download(session, client.timeout()), "the backup of " + session.endpoint()));
         }
         check(backup);
         try (BackupInput input = BackupInput.open(backup)) {

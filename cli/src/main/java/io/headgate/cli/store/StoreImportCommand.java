@@ -4,7 +4,6 @@ import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.etcd.snapshot.EtcdSnapshot;
 import io.headgate.etcd.snapshot.EtcdSnapshotException;
-import io.headgate.replica.BackupRestore;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Operation;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,47 +54,46 @@ final class StoreImportCommand implements Callable<Integer> {
             description = "The output of `etcdctl snapshot save`, or member/snap/db of a stopped etcd member.")
     private Path file = Path.of("");
 
-    /** From 0 to 1. Written by this command, read by whoever shows it. */
+    /** The fraction of the file that has been read. Written by the command's thread, read by the progress reporter. */
     private volatile double part;
+
+    private boolean hasPrinted;
 
     @Override
     public Integer call() {
         try (ProgressReporter work = ProgressReporter.on(spec)) {
             check();
-            work.isAt(() -> "reading " + file + ": " + (int) (100 * part) + "%");
-            return switch (EtcdSnapshot.read(file, BackupRestore.mostStoreBytes(), now -> part = now)) {
-                case EtcdSnapshot.Contents.Whole whole -> {
-                    tell(whole);
-                    work.isAt(() -> "making the cluster id from the imported data");
-                    founders.write(
-                            whole.keyspace(),
-                            digest(whole.keyspace()),
-                            work,
-                            spec.commandLine().getOut());
-                    yield CommandLine.ExitCode.OK;
-                }
-                case EtcdSnapshot.Contents.TooLarge(var storeBytes) ->
-                    CommandError.say(spec, file + ": " + BackupRestore.tooLarge(storeBytes) + "; nothing was written");
-            };
+            founders.write(
+                    target -> fill(target, work), work, spec.commandLine().getOut());
+            return CommandLine.ExitCode.OK;
         } catch (EtcdSnapshotException e) {
             return CommandError.say(spec, e.in(file) + "; nothing was written");
         } catch (IOException e) {
-            return CommandError.say(spec, e);
+            return CommandError.say(spec, PendingFile.reason(e) + "; nothing was written");
         }
     }
 
-    private void tell(EtcdSnapshot.Contents.Whole whole) {
+    private String fill(Keyspace target, ProgressReporter work) throws IOException {
+        work.isAt(() -> "reading " + file + ": " + (int) (100 * part) + "%");
+        EtcdSnapshot.Contents contents = EtcdSnapshot.read(file, target, now -> part = now);
+        if (!hasPrinted) {
+            hasPrinted = true;
+            print(contents, target);
+        }
+        return digest(target, work);
+    }
+
+    private void print(EtcdSnapshot.Contents contents, Keyspace store) {
         PrintWriter out = spec.commandLine().getOut();
-        Keyspace store = whole.keyspace();
         long oldest = Math.max(1, store.compactedRevision());
         out.println(file + ": "
-                + (whole.hasHash()
+                + (contents.hasHash()
                         ? "snapshot, hash verified"
                         : "member database without a hash, so corrupt values cannot be detected")
                 + "; keys: " + keys(store) + ", leases: " + store.leaseIds().size() + ", revisions: " + oldest + ".."
                 + store.revision());
         out.flush();
-        whole.leftOut().forEach(words -> CommandError.say(spec, "warning: " + words));
+        contents.warnings().forEach(warning -> CommandError.say(spec, "warning: " + warning));
     }
 
     private static long keys(Keyspace store) {
@@ -113,19 +112,22 @@ final class StoreImportCommand implements Callable<Integer> {
         return store.range(counted) instanceof Response.Ranged ranged ? ranged.count() : 0;
     }
 
-    /** Of the state itself: whatever made another one of the same file would have made another cluster. */
-    private static String digest(Keyspace store) {
+    /** Hashes the state, not the file, so that members that import a file differently get different cluster ids. */
+    private static String digest(Keyspace store, ProgressReporter work) {
+        var hashedBytes = new AtomicLong();
+        work.isAt(() -> "computing the cluster id from the imported data: " + (hashedBytes.get() >> 20) + " MiB");
         try (StateWriter state = store.snapshot()) {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
             boolean hasMore = true;
             while (hasMore) {
                 hasMore = state.write(chunk.clear());
+                hashedBytes.addAndGet(chunk.position());
                 digest.update(chunk.flip());
             }
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is unavailable", e);
         }
     }
 
@@ -133,7 +135,7 @@ final class StoreImportCommand implements Callable<Integer> {
         List<String> problems = new ArrayList<>();
         if (!Files.isRegularFile(file)) {
             problems.add("FILE: " + file + " does not exist or is not a file");
-        } else if (StoreBackupCommand.isOne(file)) {
+        } else if (BackupInput.isBackup(file)) {
             problems.add("FILE: " + file + " is a Headgate backup, not an etcd snapshot. Use headgate store restore.");
         }
         founders.problems(problems);

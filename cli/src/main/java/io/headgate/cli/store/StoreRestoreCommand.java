@@ -3,9 +3,9 @@ package io.headgate.cli.store;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.etcd.snapshot.EtcdSnapshot;
-import io.headgate.replica.BackupRestore;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupReader;
+import io.headgate.store.Keyspace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,20 +44,20 @@ final class StoreRestoreCommand implements Callable<Integer> {
     public Integer call() {
         try (ProgressReporter work = ProgressReporter.on(spec)) {
             check();
-            work.isAt(() -> "reading " + file);
-            BackupReader.Backup backup = StoreBackupCommand.read(file);
-            long storeBytes = backup.keyspace().storeBytes();
-            if (storeBytes > BackupRestore.mostStoreBytes()) {
-                return CommandError.say(
-                        spec, file + ": " + BackupRestore.tooLarge(storeBytes) + "; nothing was restored");
-            }
             founders.write(
-                    backup.keyspace(), backup.digest(), work, spec.commandLine().getOut());
+                    target -> fill(target, work), work, spec.commandLine().getOut());
             return CommandLine.ExitCode.OK;
         } catch (BackupException e) {
             return CommandError.say(spec, file + ":" + e.offset() + ": " + e.getMessage() + "; nothing was restored");
         } catch (IOException e) {
-            return CommandError.say(spec, e);
+            return CommandError.say(spec, PendingFile.reason(e) + "; nothing was restored");
+        }
+    }
+
+    private String fill(Keyspace target, ProgressReporter work) throws IOException {
+        try (BackupInput input = BackupInput.open(file)) {
+            work.isAt(() -> "restoring " + file + ": " + input.progress());
+            return BackupReader.read(input, target).digest();
         }
     }
 

@@ -1,15 +1,16 @@
 package io.headgate.cli.store;
 
 import io.headgate.cli.CommandError;
+import io.headgate.cli.ProgressReporter;
 import io.headgate.log.LogFormatException;
 import io.headgate.log.LogIdentity;
 import io.headgate.log.LogProblem;
-import io.headgate.log.LogVerifier;
 import io.headgate.member.MemberFile;
 import io.headgate.member.StoreText;
+import io.headgate.replica.DirectoryVerifier;
 import io.headgate.replica.FileDisk;
 import io.headgate.store.BackupException;
-import io.headgate.store.BackupReader;
+import io.headgate.store.BackupScanner;
 import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,12 +47,12 @@ final class StoreVerifyCommand implements Callable<Integer> {
         if (!Files.exists(path)) {
             throw new ParameterException(spec.commandLine(), path + ": no such file or directory");
         }
-        return Files.isDirectory(path) ? folder() : backup();
+        return Files.isDirectory(path) ? directory() : backup();
     }
 
     private int backup() throws IOException {
-        try {
-            BackupReader.Backup backup = StoreBackupCommand.read(path);
+        try (ProgressReporter work = ProgressReporter.on(spec)) {
+            BackupScanner.Summary backup = BackupInput.verify(path, path, work);
             say(path + ": intact: cluster " + StoreText.id(backup.header().clusterId()) + ", slot "
                     + backup.header().slot() + ", revision " + backup.header().revision() + ", sha256 "
                     + backup.digest());
@@ -61,14 +63,17 @@ final class StoreVerifyCommand implements Callable<Integer> {
         }
     }
 
-    private int folder() throws IOException {
+    private int directory() throws IOException {
         MemberFile member = MemberFile.read(path)
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(), path + ": not a member's data directory: it has no " + MemberFile.NAME));
-        var whose = new LogIdentity(
+        var identity = new LogIdentity(
                 Long.parseUnsignedLong(member.cluster(), 16), Long.parseUnsignedLong(member.member(), 16));
-        try (FileDisk disk = FileDisk.open(path, Runnable::run)) {
-            List<LogProblem> findings = LogVerifier.verify(disk, whose);
+        try (FileDisk disk = FileDisk.open(path, Runnable::run);
+                ProgressReporter work = ProgressReporter.on(spec)) {
+            var verifiedBytes = new AtomicLong();
+            work.isAt(() -> "verifying " + path + ": " + (verifiedBytes.get() >> 20) + " MiB");
+            List<LogProblem> findings = DirectoryVerifier.verify(disk, identity, verifiedBytes::set);
             findings.forEach(finding -> say(path.resolve(finding.file()) + ":" + finding.offset() + ": "
                     + finding.severity() + ": " + finding.text()));
             if (findings.isEmpty()) {

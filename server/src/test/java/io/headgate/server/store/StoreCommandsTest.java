@@ -133,9 +133,9 @@ final class StoreCommandsTest {
     @Test
     void theFormatIsShownHeldAndReleased() {
         assertThat(store.ok("format", "hold"))
-                .isEqualTo("held at format 0: members can be downgraded to releases that support it\n");
+                .isEqualTo("held at format 2: members can be downgraded to releases that support it\n");
         assertThat(format().path("formatHeld").asBoolean()).isTrue();
-        assertThat(format().path("newestFormat").asInt()).isEqualTo(1);
+        assertThat(format().path("newestFormat").asInt()).isEqualTo(2);
 
         assertThat(store.ok("format", "release")).startsWith("released");
         assertThat(format().path("formatHeld").asBoolean()).isFalse();
@@ -190,9 +190,9 @@ final class StoreCommandsTest {
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
     void aNodeWhoseClockIsWrongIsListedWithThat() throws IOException {
         Path front = Files.writeString(folder.resolve("timed.yaml"), """
-                listeners: { web: { bind: "127.0.0.1:1" } }
-                hosts: { "*": { routes: [{ respond: { body: ok } }] } }
-                """);
+            listeners: { web: { bind: "127.0.0.1:1" } }
+            hosts: { "*": { routes: [{ respond: { body: ok } }] } }
+            """);
         try (var shared = RunningStore.in(folder.resolve("clocks"))) {
             String endpoint = shared.endpoint;
             RunningStore.headgate("apply", front.toString(), "--wait", "0s", "--endpoints", endpoint);
@@ -353,15 +353,13 @@ final class StoreCommandsTest {
         RunningStore.headgate("store", "restore", file.toString(), "--data", restored.toString());
 
         flip(file, 300);
-        flip(restored.resolve("checkpoint"), 300);
+        flip(restored.resolve("pages"), 2 * 4_096 + 5);
 
         assertThat(RunningStore.headgate("store", "verify", file.toString()))
                 .isEqualTo(new Run(1, file + ":40: LOST: chunk 0: checksum mismatch\n", ""));
         Run folderRun = RunningStore.headgate("store", "verify", restored.toString());
         assertThat(folderRun.exitCode()).isEqualTo(1);
-        assertThat(folderRun.out())
-                .contains(restored.resolve("checkpoint") + ":")
-                .contains(": LOST: chunk");
+        assertThat(folderRun.out()).isEqualTo(restored.resolve("pages") + ":8192: LOST: page 2: checksum mismatch\n");
         assertThat(RunningStore.headgate(
                                 "store",
                                 "restore",
@@ -370,6 +368,7 @@ final class StoreCommandsTest {
                                 folder.resolve("none").toString())
                         .err())
                 .contains("nothing was restored");
+        assertThat(folder.resolve("none")).doesNotExist();
     }
 
     private static void flip(Path file, int at) throws IOException {

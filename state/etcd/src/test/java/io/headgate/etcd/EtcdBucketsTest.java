@@ -67,13 +67,10 @@ class EtcdBucketsTest {
                 .array();
     }
 
-    private EtcdSnapshot.Contents read(long mostBytes) throws IOException {
-        Path path = Files.write(folder.resolve("db"), file.bytes());
-        return EtcdSnapshot.read(path, mostBytes, _ -> {});
-    }
-
     private Keyspace read() throws IOException {
-        return ((EtcdSnapshot.Contents.Whole) read(Long.MAX_VALUE)).keyspace();
+        var store = new Keyspace();
+        EtcdSnapshot.read(Files.write(folder.resolve("db"), file.bytes()), store, _ -> {});
+        return store;
     }
 
     private static List<String> at(Keyspace store, long revision) {
@@ -155,16 +152,6 @@ class EtcdBucketsTest {
         assertThatThrownBy(this::read)
                 .isInstanceOf(EtcdSnapshotException.class)
                 .hasMessageContaining("large has 3145733 bytes at revision 2 (expected: at most 2097152");
-    }
-
-    @Test
-    void whatIsTooLargeIsMeasured() throws Exception {
-        for (int i = 2; i < 102; i++) {
-            put("key" + i, "value", i, i, 1);
-        }
-        long bytes = read().storeBytes();
-        assertThat(read(1_000)).isEqualTo(new EtcdSnapshot.Contents.TooLarge(bytes));
-        assertThat(read(bytes)).isInstanceOf(EtcdSnapshot.Contents.Whole.class);
     }
 
     /** Leases whose time is shorter than any here, and keys of one that has ended, as etcd has them after a crash. */

@@ -1,12 +1,10 @@
 package io.headgate.etcd;
 
-import static io.headgate.property.Generators.integers;
+import static io.headgate.etcd.EtcdSnapshotTest.imported;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.headgate.etcd.EtcdProto.CompactionRequest;
-import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
-import io.headgate.etcd.EtcdProto.LeaseLeasesRequest;
 import io.headgate.etcd.EtcdProto.LeaseRevokeRequest;
 import io.headgate.etcd.EtcdProto.LeaseTimeToLiveRequest;
 import io.headgate.etcd.EtcdProto.PutRequest;
@@ -20,22 +18,20 @@ import io.headgate.property.TestCase;
 import io.headgate.store.BackupWriter;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
+import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Operation;
+import io.headgate.store.TransactionId;
+import io.headgate.store.Write;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Arrays;
-import io.headgate.store.Write;
-import io.headgate.store.TransactionId;
-import io.headgate.store.IsolationLevel;
-import io.headgate.etcd.snapshot.EtcdSnapshot;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -217,10 +213,6 @@ class EtcdExportTest {
         Path snapshot = Files.createTempFile(directory, "export", ".db");
         EtcdExport.write(new ByteArrayInputStream(backup), snapshot, _ -> {});
         return snapshot;
-    }
-
-    private static Keyspace imported(Path snapshot) throws IOException {
-        return ((EtcdSnapshot.Contents.Whole) EtcdSnapshot.read(snapshot, Long.MAX_VALUE, _ -> {})).keyspace();
     }
 
     private static String run(String... command) throws Exception {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.headgate.etcd.snapshot.EtcdSnapshot;
-import io.headgate.etcd.snapshot.EtcdSnapshotException;
 import io.headgate.etcd.EtcdProto.CompactionRequest;
 import io.headgate.etcd.EtcdProto.DeleteRangeRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
@@ -18,9 +16,13 @@ import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.Requests.Step;
+import io.headgate.etcd.snapshot.EtcdSnapshot;
+import io.headgate.etcd.snapshot.EtcdSnapshotException;
 import io.headgate.property.HealthCheck;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.store.Keyspace;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,7 +76,7 @@ class EtcdSnapshotTest {
         for (int step = 0; step < steps; step++) {
             drawn(tc, requests).ask(theirs);
         }
-        try (var server = EphemeralServer.start(read(saved(etcd)).keyspace());
+        try (var server = EphemeralServer.start(imported(saved(etcd)));
                 var ours = EtcdClient.to(server.address());
                 var ourJson = new JsonClient(server.address())) {
             long newest = revision();
@@ -201,8 +203,14 @@ class EtcdSnapshotTest {
         assertThat(ended.exitCode()).as(ended.output()).isZero();
     }
 
-    private static EtcdSnapshot.Contents.Whole read(Path file) throws Exception {
-        return (EtcdSnapshot.Contents.Whole) EtcdSnapshot.read(file, Long.MAX_VALUE, _ -> {});
+    private static EtcdSnapshot.Contents read(Path file) throws IOException {
+        return EtcdSnapshot.read(file, new Keyspace(), _ -> {});
+    }
+
+    static Keyspace imported(Path file) throws IOException {
+        var store = new Keyspace();
+        EtcdSnapshot.read(file, store, _ -> {});
+        return store;
     }
 
     @HegelTest(testCases = 300)
@@ -233,7 +241,7 @@ class EtcdSnapshotTest {
         byte[] damaged = Arrays.copyOf(sample, sample.length - 32);
         damaged[tc.draw(integers(0, damaged.length - 1), "at")] ^= (byte) (1 << tc.draw(integers(0, 7), "bit"));
         try {
-            assertThat(read(write(damaged)).keyspace().revision()).isPositive();
+            assertThat(imported(write(damaged)).revision()).isPositive();
             tc.classify("read");
         } catch (EtcdSnapshotException refused) {
             assertThat(refused.in(Path.of("file"))).startsWith("file:");
@@ -284,7 +292,7 @@ class EtcdSnapshotTest {
             assertThatThrownBy(() -> read(closed))
                     .isInstanceOf(EtcdSnapshotException.class)
                     .hasMessageContaining("authentication is enabled");
-            assertThat(read(open).leftOut())
+            assertThat(read(open).warnings())
                     .containsExactly("users and roles are not imported; authentication was disabled");
         }
     }

@@ -111,7 +111,17 @@ public final class DurableLog {
      * @throws LogFormatException if a file is of another version, cluster or member; nothing was changed
      */
     public static void open(Disk disk, LogIdentity identity, LogSettings settings, Consumer<LogOpenResult> completion) {
-        new LogOpener(disk, identity, settings, completion).run();
+        open(disk, identity, settings, /* firstVersion= */ 1, completion);
+    }
+
+    /** Like the other {@code open}, but a new log starts in this version instead of waiting for {@link #raise}. */
+    public static void open(
+            Disk disk,
+            LogIdentity identity,
+            LogSettings settings,
+            int firstVersion,
+            Consumer<LogOpenResult> completion) {
+        new LogOpener(disk, identity, settings, firstVersion, completion).run();
     }
 
     /** Begins to write, with a sign that all that was read is durable, if there is room for one. */

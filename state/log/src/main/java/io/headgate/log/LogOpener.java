@@ -25,15 +25,22 @@ final class LogOpener {
     private final Disk disk;
     private final LogIdentity identity;
     private final LogSettings settings;
+    private final int firstVersion;
     private final LogScan scan;
     private final List<LogSegment> segments;
     private final SpareSegment spare;
     private final Consumer<LogOpenResult> completion;
 
-    LogOpener(Disk disk, LogIdentity identity, LogSettings settings, Consumer<LogOpenResult> completion) {
+    LogOpener(
+            Disk disk,
+            LogIdentity identity,
+            LogSettings settings,
+            int firstVersion,
+            Consumer<LogOpenResult> completion) {
         this.disk = disk;
         this.identity = identity;
         this.settings = settings;
+        this.firstVersion = firstVersion;
         this.completion = completion;
         this.scan = LogScan.of(disk, identity);
         this.segments = new ArrayList<>(scan.segments());
@@ -98,7 +105,7 @@ final class LogOpener {
         }
         try {
             LogSegment first = new LogSegment(
-                    /* version= */ 1,
+                    firstVersion,
                     /* number= */ 1,
                     spare.take(LogSegment.name(1)),
                     settings.segmentBytes(),

@@ -23,12 +23,29 @@ public final class PageVerifier {
      * @param entries the entries that were read
      * @param problems empty if the file is intact
      */
-    public record Findings(long entries, List<String> problems) {}
+    public record Findings(long entries, List<Problem> problems) {}
+
+    /** A damaged page, or the first page of a damaged node. */
+    public record Problem(int page, String text) {
+        public long offset() {
+            return (long) page * PageExtent.PAGE_BYTES;
+        }
+
+        /** Returns whether the page is a root block, of which a file with findings has an intact copy. */
+        public boolean hasIntactCopy() {
+            return page < RootBlock.COPIES;
+        }
+
+        @Override
+        public String toString() {
+            return "page " + page + " (offset " + offset() + "): " + text;
+        }
+    }
 
     private final PageStorage storage;
     private final LongConsumer progress;
     private final BitSet reached = new BitSet();
-    private final List<String> problems = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
     private long entries;
     private long bytes;
 
@@ -61,7 +78,7 @@ public final class PageVerifier {
         try {
             manifest = CommitManifest.read(storage, root);
         } catch (DamagedPageException e) {
-            problems.add(String.valueOf(e.getMessage()));
+            problems.add(e.toProblem());
             return;
         }
         reached.set(0, RootBlock.COPIES);
@@ -120,12 +137,12 @@ public final class PageVerifier {
         try {
             return problems.size() < MAX_PROBLEMS ? storage.loadOnce(extent) : null;
         } catch (DamagedPageException e) {
-            problems.add(String.valueOf(e.getMessage()));
+            problems.add(e.toProblem());
             return null;
         }
     }
 
     private void report(int page, String problem) {
-        problems.add(String.valueOf(new DamagedPageException(page, problem).getMessage()));
+        problems.add(new Problem(page, problem));
     }
 }

@@ -93,8 +93,8 @@ final class PageFileNode implements Node<Long>, DiskWorker {
         }
         check(found.get().snapshot(), model);
         PageVerifier.verify(disk, _ -> {}).orElseThrow().problems().stream()
-                .filter(problem -> !oracle.corrupts && !problem.endsWith("its other copy is intact"))
-                .forEach(problem -> probes.always(false, "the verifier accepts the file", () -> problem));
+                .filter(problem -> !oracle.corrupts && !problem.hasIntactCopy())
+                .forEach(problem -> probes.always(false, "the verifier accepts the file", problem::toString));
         found.get().file().confirm(result -> {
             if (result != CommitResult.DURABLE) {
                 environment.halt("confirm: " + result);

@@ -3,7 +3,7 @@ package io.headgate.replica;
 import io.headgate.consensus.HardState;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.QuorumSystem;
-import io.headgate.disk.Disk;
+import io.headgate.disk.DiskException;
 import io.headgate.disk.SyncOutcome;
 import io.headgate.log.CheckpointStore;
 import io.headgate.log.CheckpointWriter;
@@ -11,112 +11,187 @@ import io.headgate.log.DurableLog;
 import io.headgate.log.LogIdentity;
 import io.headgate.log.LogOpenResult;
 import io.headgate.log.LogSettings;
+import io.headgate.pages.DiskWorker;
+import io.headgate.pages.PageFile;
+import io.headgate.pages.PageSettings;
+import io.headgate.pages.PageSnapshot;
 import io.headgate.store.Keyspace;
+import io.headgate.store.KeyspaceView;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.random.RandomGenerator;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 
 /**
- * Initializes an empty data directory from a backup, for a founding member of a new cluster. It writes what a member
- * writes at its first start: an empty promise, then the initial state. A directory whose restore was interrupted must
- * not be started.
+ * Initializes an empty data directory with existing data, for a founding member of a new cluster. The caller fills
+ * {@link #keyspace}, which is on the directory's own page file, and then calls {@link #commit}. A directory whose
+ * restore was interrupted must not be started.
  *
- * <p>Confined to the thread that owns the disk.
+ * <p>Blocks; confined to one thread.
  */
-public final class BackupRestore {
-    private final Disk disk;
-    private final MemberIdentity identity;
-    private final AppliedState state;
-    private final CompletableFuture<Void> done = new CompletableFuture<>();
+public final class BackupRestore implements AutoCloseable {
+    /** A store of at most this size is cheap to write twice, and fits the quota of format 0 with any heap in use. */
+    private static final long SMALL_STORE_BYTES = 16 << 20;
 
-    private BackupRestore(Disk disk, MemberIdentity identity, AppliedState state) {
+    /** The cache takes at most this fraction of the heap, which leaves room for leases and large records. */
+    private static final int CACHE_DIVISOR = 8;
+
+    private final FileDisk disk;
+    private final BlockingQueue<Runnable> completions;
+    private final PageFile pages;
+    private final Keyspace keyspace;
+
+    private BackupRestore(FileDisk disk, BlockingQueue<Runnable> completions) {
         this.disk = disk;
-        this.identity = identity;
-        this.state = state;
+        this.completions = completions;
+        long cacheBytes =
+                Math.min(PageSettings.DEFAULT_CACHE_BYTES, Runtime.getRuntime().maxMemory() / CACHE_DIVISOR);
+        PageFile.Opened empty = PageFiles.createEmpty(disk, PageFiles.CURRENT, PageSettings.withCache(cacheBytes));
+        pages = empty.file();
+        keyspace = new Keyspace(empty.snapshot(), Runnable::run);
     }
 
     /**
-     * Writes a founder's folder.
+     * Locks a directory, which is created if necessary, and starts its page file.
      *
-     * @param disk empty
-     * @param identity the founder, under a cluster id that no cluster had before
-     * @param keyspace what the cluster begins with; not changed before this has ended
-     * @return ends on the disk's thread when all is durable; exceptionally if it may not be
+     * @throws IOException if it is not empty, in use or not writable; files that were there are unchanged
      */
-    public static CompletableFuture<Void> write(
-            Disk disk, MemberIdentity identity, LogSettings settings, Keyspace keyspace, RandomGenerator random) {
+    public static BackupRestore open(Path directory) throws IOException {
+        var completions = new LinkedBlockingQueue<Runnable>();
+        try {
+            FileDisk disk = FileDisk.open(directory, completions::add);
+            try {
+                List<String> present = disk.list();
+                if (!present.isEmpty()) {
+                    throw new IOException("contains " + present.getFirst() + ". Use an empty or new directory");
+                }
+                return new BackupRestore(disk, completions);
+            } catch (IOException | RuntimeException e) {
+                disk.close();
+                throw e;
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        } catch (DiskException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Returns the store, which is empty at first. Without a commit it is a scratch store of any size. */
+    public Keyspace keyspace() {
+        return keyspace;
+    }
+
+    /**
+     * Makes the store durable as the member's initial state, together with the empty promise of a first start.
+     *
+     * @param identity the founder, with a cluster id that no cluster had before
+     * @throws IOException if the disk is full or fails
+     */
+    public void commit(MemberIdentity identity) throws IOException {
         Map<Long, MemberDirectoryEntry> founders = new TreeMap<>();
         founders.put(identity.memberId(), new MemberDirectoryEntry(identity.self(), 0));
         identity.others().forEach(member -> founders.put(member.id(), new MemberDirectoryEntry(member, 0)));
         Membership membership = Membership.of(new TreeSet<>(founders.keySet()), QuorumSystem.majority());
         long slot = Math.max(ReplicaLoader.FOUNDING_SLOT, keyspace.slot());
-        var state = new AppliedState(slot, keyspace, membership, founders, Map.of());
-        var restore = new BackupRestore(disk, identity, state);
-        var whose = new LogIdentity(identity.clusterId(), identity.memberId());
-        DurableLog.open(disk, whose, settings, opening -> {
-            switch (opening) {
-                case LogOpenResult.Failed(var reason) -> restore.fail("the log cannot be opened: " + reason);
-                case LogOpenResult.Ready(var log, var _) -> restore.promiseNothing(log, random);
-            }
-        });
-        return restore.done;
-    }
-
-    /**
-     * What a store may take, see {@link Keyspace#storeBytes}, to be served by a process with such a heap as this one's.
-     */
-    public static long mostStoreBytes() {
-        return StoreCapacity.quotaBytes(0, HeapUsage.now().mostBytes(), /* format= */ 0);
-    }
-
-    /** What to say of a store that would take more than that. */
-    public static String tooLarge(long storeBytes) {
-        long heapMebibytes = ((storeBytes + storeBytes / 5) >> 20) + 65;
-        return "the data does not fit in the heap of " + (HeapUsage.now().mostBytes() >> 20)
-                + " MiB. This command and the members need about " + heapMebibytes + " MiB: set HEADGATE_OPTS=-Xmx"
-                + heapMebibytes + "m";
-    }
-
-    private void promiseNothing(DurableLog log, RandomGenerator random) {
-        log.keep(MemberStorage.CONSENSUS, VoteCodec.encode(HardState.INITIAL));
-        long number = Math.max(1, random.nextLong() & Long.MAX_VALUE);
-        log.keep(MemberStorage.DISK, ByteBuffer.allocate(Long.BYTES).putLong(0, number));
-        log.sync(outcome -> {
-            if (outcome == SyncOutcome.FAILED) {
-                fail("fsync of the log failed");
-            } else {
-                openCheckpoints();
-            }
-        });
-    }
-
-    private void openCheckpoints() {
-        CheckpointStore.open(disk, identity.clusterId(), opening -> {
-            switch (opening) {
-                case CheckpointStore.Opening.Failed(var reason) -> fail("the checkpoint cannot be opened: " + reason);
-                case CheckpointStore.Opening.Ready(var checkpoints) -> writeState(checkpoints);
-            }
-        });
-    }
-
-    private void writeState(CheckpointStore checkpoints) {
+        var state = new AppliedState(format(identity), slot, keyspace, membership, founders, Map.of());
         try {
-            CheckpointWriter writer = AppliedStateCodec.writeAll(identity.clusterId(), state, checkpoints);
-            writer.finish(end -> {
-                switch (end) {
-                    case CheckpointWriter.End.Durable _ -> done.complete(null);
-                    case CheckpointWriter.End.Failed(var reason) -> fail("the state cannot be written: " + reason);
-                }
-            });
-        } catch (RuntimeException e) {
-            done.completeExceptionally(e);
+            if (state.isPaged()) {
+                commitPages(identity.clusterId(), state);
+            } else {
+                writeCheckpoint(identity.clusterId(), state);
+            }
+            // Opening the log also syncs the directory, and with it the name of the page file.
+            startLog(identity, state.format());
+        } catch (DiskException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
-    private void fail(String reason) {
-        done.completeExceptionally(new IllegalStateException(reason));
+    /**
+     * Chooses the cluster's first format from facts that are the same for all founders. Format 0 lets older releases be
+     * among the founders, and rises once all members allow it, but limits the store to the heap until then.
+     */
+    private int format(MemberIdentity identity) {
+        boolean mayHaveOlderFounders = !identity.others().isEmpty() && keyspace.storeBytes() <= SMALL_STORE_BYTES;
+        return keyspace.isFormatHeld() || mayHaveOlderFounders ? 0 : ClusterFormats.PAGED;
+    }
+
+    private void commitPages(long clusterId, AppliedState state) throws IOException {
+        try (KeyspaceView view = keyspace.view();
+                PageSnapshot merged = view.pages().merge()) {
+            byte[] metadata = AppliedStateCodec.encodeMetadata(clusterId, state, view);
+            switch (this.<PageFile.CommitResult>await(
+                    done -> pages.commit(merged, metadata, DiskWorker.INLINE, done))) {
+                case DURABLE -> {}
+                case DISK_FULL -> throw new IOException("No space left on device");
+                case SYNC_FAILED -> throw new IOException("fsync of the page file failed");
+            }
+        }
+    }
+
+    /** Before {@link ClusterFormats#PAGED}, each start rebuilds the page file from the checkpoint file. */
+    private void writeCheckpoint(long clusterId, AppliedState state) throws IOException {
+        CheckpointStore checkpoints =
+                switch (this.<CheckpointStore.Opening>await(done -> CheckpointStore.open(disk, clusterId, done))) {
+                    case CheckpointStore.Opening.Ready(var opened) -> opened;
+                    case CheckpointStore.Opening.Failed(var reason) ->
+                        throw new IOException("the checkpoint cannot be opened: " + reason);
+                };
+        CheckpointWriter writer = AppliedStateCodec.writeAll(clusterId, state, checkpoints);
+        if (this.<CheckpointWriter.End>await(writer::finish) instanceof CheckpointWriter.End.Failed(var reason)) {
+            throw new IOException("the state cannot be written: " + reason);
+        }
+        disk.delete(PageFiles.CURRENT);
+    }
+
+    /** The log's version keeps an older release, which ignores the page file, from starting with an empty store. */
+    private void startLog(MemberIdentity identity, int format) throws IOException {
+        var owner = new LogIdentity(identity.clusterId(), identity.memberId());
+        int version = ClusterFormats.version(format);
+        DurableLog log = switch (this.<LogOpenResult>await(
+                done -> DurableLog.open(disk, owner, LogSettings.DEFAULT, version, done))) {
+            case LogOpenResult.Ready(var opened, var _) -> opened;
+            case LogOpenResult.Failed(var reason) -> throw new IOException("the log cannot be opened: " + reason);
+        };
+        log.keep(MemberStorage.CONSENSUS, VoteCodec.encode(HardState.INITIAL));
+        long diskNumber = new Random().nextLong(1, Long.MAX_VALUE);
+        log.keep(MemberStorage.DISK, ByteBuffer.allocate(Long.BYTES).putLong(0, diskNumber));
+        if (this.<SyncOutcome>await(log::sync) == SyncOutcome.FAILED) {
+            throw new IOException("fsync of the log failed");
+        }
+    }
+
+    /** Starts an operation of the disk, and runs the disk's completions on this thread until it has a result. */
+    private <T> T await(Consumer<Consumer<T>> operation) throws IOException {
+        List<T> result = new ArrayList<>(1);
+        operation.accept(result::add);
+        try {
+            while (result.isEmpty()) {
+                completions.take().run();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+        return result.getFirst();
+    }
+
+    /** Closes the files and unlocks the directory. It deletes nothing. */
+    @Override
+    public void close() {
+        keyspace.discard();
+        pages.close();
+        disk.close();
     }
 }

@@ -20,7 +20,7 @@ public final class BackupScanner {
 
     /** Receives the decoded records of a state. */
     interface RecordSink {
-        /** @throws CodecException if the record is inconsistent with the preceding ones */
+        /** Throws {@link CodecException} if the record is inconsistent with the preceding ones. */
         void add(StateRecord record) throws IOException;
     }
 

@@ -56,10 +56,6 @@ public final class KeyspaceBuilder {
         state.add(new StateRecord.Nothing(revision));
     }
 
-    public void emptyRevision(long revision) {
-        java.util.Objects.requireNonNull(state).add(new StateRecord.Nothing(revision));
-    }
-
     private void add(KeyValue version) {
         if (version.modRevision() > compactedRevision) {
             state.add(new StateRecord.Change(version));

@@ -53,8 +53,7 @@ final class StateScan {
             case StateRecord.End _ -> {
                 endCompacted();
                 if (visited != newest) {
-                    throw new CodecException(
-                            "the last revision is " + visited + " (expected: " + newest + ")");
+                    throw new CodecException("the last revision is " + visited + " (expected: " + newest + ")");
                 }
             }
             case StateRecord.Header header -> begin(header);
@@ -88,16 +87,15 @@ final class StateScan {
     private void advance(long next) throws IOException {
         endCompacted();
         if (next != visited + 1 || next > newest) {
-            throw new CodecException("changes of revision " + next + " (expected: of " + (visited + 1) + ", up to "
-                    + newest + ")");
+            throw new CodecException(
+                    "changes of revision " + next + " (expected: of " + (visited + 1) + ", up to " + newest + ")");
         }
         visited = next;
     }
 
     private void endCompacted() throws IOException {
         if (untracedKeys > 0) {
-            throw new CodecException(
-                    untracedKeys + " changes of the compacted revision " + compacted + " are missing");
+            throw new CodecException(untracedKeys + " changes of the compacted revision " + compacted + " are missing");
         }
         if (visited == 0) {
             visited = Math.max(1, compacted);

@@ -14,7 +14,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that reading a backup either restores the original state or reports where the backup is corrupt. */
@@ -109,6 +111,55 @@ class BackupTest {
             BackupReader.Backup read = BackupReader.read(new ByteArrayInputStream(bytes(writer, 4_096)));
             assertThat(read.keyspace().revision()).isEqualTo(revision);
         }
+    }
+
+    @Test
+    void aScanReportsEachVersionOnceAndEveryEmptyRevision() throws IOException {
+        var keyspace = new Keyspace();
+        List.of("b", "a", "c").forEach(key -> put(keyspace, key, new byte[1]));
+        keyspace.apply(keyspace.slot() + 1, 1, new Command.Compact(4));
+        put(keyspace, "a", new byte[1]);
+        assertThat(scanned(keyspace)).containsExactly("base a 3", "base b 2", "change c 4", "change a 5");
+
+        keyspace.skip(10);
+        assertThat(scanned(keyspace)).containsExactly("base a 5", "base b 2", "base c 4", "empty 15");
+    }
+
+    private static List<String> scanned(Keyspace keyspace) throws IOException {
+        List<String> calls = new ArrayList<>();
+        BackupScanner.scan(new ByteArrayInputStream(backup(keyspace, 4_096)), new BackupVisitor() {
+            @Override
+            public void base(KeyValue version) {
+                calls.add("base " + version.key() + " " + version.modRevision());
+            }
+
+            @Override
+            public void change(KeyValue version) {
+                calls.add("change " + version.key() + " " + version.modRevision());
+            }
+
+            @Override
+            public void emptyRevision(long revision) {
+                calls.add("empty " + revision);
+            }
+        });
+        return calls;
+    }
+
+    /** An export would silently lack these keys or revisions. */
+    @Test
+    void aScanRejectsMissingChanges() throws IOException {
+        var header = new StateRecord.Header(1, /* revision= */ 4, /* compactedRevision= */ 2, 0, 0, 0);
+        var untraced = new StateScan(BackupVisitor.NONE);
+        untraced.add(header);
+        untraced.add(new StateRecord.Base(new KeyValue(Bytes.of("a"), Bytes.EMPTY, 2, 2, 1, 0)));
+        var gap = new StateScan(BackupVisitor.NONE);
+        gap.add(header);
+
+        assertThatThrownBy(() -> untraced.add(new StateRecord.Nothing(3)))
+                .hasMessage("1 changes of the compacted revision 2 are missing");
+        assertThatThrownBy(() -> gap.add(new StateRecord.Nothing(4)))
+                .hasMessage("changes of revision 4 (expected: of 3, up to 4)");
     }
 
     private static Keyspace filled(int keys, int valueBytes) {

@@ -62,6 +62,9 @@ final class QuorumDataStore implements DataStore {
 
     private static final Duration START = Duration.ofMinutes(5);
 
+    /** A large copy gets more time to start, at a speed that a slow disk reaches. */
+    private static final long MIN_LOADED_BYTES_PER_SECOND = 2 << 20;
+
     /** Between two pieces of a backup. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -349,20 +352,23 @@ final class QuorumDataStore implements DataStore {
                 .orElseThrow(() -> new DataStoreException(Kind.UNREACHABLE, String.join("; ", unanswered)));
     }
 
-    /** A backup, which a process of its own reads and serves from memory. */
+    /** Takes a backup, which a child process loads into a scratch page file and serves. */
     @Override
     public DataStoreCopy fork(String site, CopyPlacement place, Consumer<CopyProgress> progress) {
         Answered member = member(site);
         CopyEstimate estimate = PostgresCopy.estimate(epochs, member.status().getDbSize(), place.folder());
-        PostgresCopy.requireRoom(name, site, estimate, place.folder());
+        // The backup and the page file exist together until the backup has been read.
+        PostgresCopy.requireRoom(
+                name, site, PostgresCopy.estimate(epochs, 2 * estimate.bytes(), place.folder()), place.folder());
         Path folder = new CopyDirectories(name, place.folder()).make(CommandHost.here());
         try {
             Path backup = folder.resolve("backup");
             write(member, backup, estimate, progress);
+            Duration timeout = START.plusSeconds(estimate.bytes() / MIN_LOADED_BYTES_PER_SECOND);
             var server = new TetheredProcess(new ExternalProgram(
-                    "the copy of " + name, command(place, backup), Map.of(), /* input= */ "", START, _ -> {}));
+                    "the copy of " + name, command(place, backup), Map.of(), /* input= */ "", timeout, _ -> {}));
             try {
-                String revision = server.answer(BackupServer.REVISION, START);
+                String revision = server.answer(BackupServer.REVISION, timeout);
                 String address = server.answer(BackupServer.ADDRESS, START);
                 return new ServedFork(folder, server, new ReplicationPosition(revision), address);
             } catch (RuntimeException e) {

@@ -7,8 +7,8 @@
  *
  * <h2>Design notes</h2>
  *
- * <p>A rehearsal's copy of Headgate's store is served from memory, by a {@code BackupServer} process. It starts in a
- * second or two and leaves nothing on disk.
+ * <p>A rehearsal's copy of Headgate's store is served by a {@code BackupServer} process, from a scratch page file that
+ * is deleted with the copy. It needs no log and no consensus, and the store may be larger than the heap.
  */
 @NullMarked
 package io.headgate.failover.stores;

@@ -108,15 +108,14 @@ final class EtcdAuthBuckets {
         AuthProto.Role role = AuthProto.Role.parseFrom(value);
         List<KeyPermission> permissions = new ArrayList<>();
         for (AuthProto.Permission permission : role.getKeyPermissionList()) {
-            KeyPermission.Type type =
-                    switch (permission.getPermType()) {
-                        case READ -> KeyPermission.Type.READ;
-                        case WRITE -> KeyPermission.Type.WRITE;
-                        case READWRITE -> KeyPermission.Type.READ_WRITE;
-                        case UNRECOGNIZED ->
-                            throw new IllegalArgumentException(
-                                    "permission type " + permission.getPermTypeValue() + " (expected: 0..2)");
-                    };
+            KeyPermission.Type type = switch (permission.getPermType()) {
+                case READ -> KeyPermission.Type.READ;
+                case WRITE -> KeyPermission.Type.WRITE;
+                case READWRITE -> KeyPermission.Type.READ_WRITE;
+                case UNRECOGNIZED ->
+                    throw new IllegalArgumentException(
+                            "permission type " + permission.getPermTypeValue() + " (expected: 0..2)");
+            };
             permissions.add(new KeyPermission(
                     type,
                     permission.getKey().toByteArray(),

@@ -30,7 +30,8 @@ public final class EtcdExport {
     private static final int SORT_BYTES = 16 << 20;
 
     /** The buckets that etcd fills itself when it restores a snapshot and starts. */
-    private static final List<String> EMPTY_BUCKETS = List.of(EtcdBuckets.ALARM, "cluster", "members", "members_removed");
+    private static final List<String> EMPTY_BUCKETS =
+            List.of(EtcdBuckets.ALARM, "cluster", "members", "members_removed");
 
     private final BoltWriter file;
     private final BoltBucketWriter keys;

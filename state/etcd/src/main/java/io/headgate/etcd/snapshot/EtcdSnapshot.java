@@ -1,5 +1,7 @@
 package io.headgate.etcd.snapshot;
 
+import static io.headgate.etcd.snapshot.EtcdBuckets.REVISION_BYTES;
+import static io.headgate.etcd.snapshot.EtcdBuckets.ascii;
 import static io.headgate.store.Limits.MAX_COMMAND_BYTES;
 import static io.headgate.store.Limits.MAX_LEASES;
 import static io.headgate.store.Limits.MAX_LEASE_TTL_SECONDS;
@@ -20,8 +22,8 @@ import io.headgate.store.KeyValue;
 import io.headgate.store.Keyspace;
 import io.headgate.store.KeyspaceBuilder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,32 +31,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 
-/**
- * Reads the state of etcd 3.0 or later from a snapshot or from a member's file {@code member/snap/db}.
- *
- * <h2>What etcd keeps, by bucket</h2>
- *
- * <pre>
- * key      revision 8, "_", place in the revision 8, "t" after a delete: a KeyValue, of a delete with the key only
- * lease    id 8: a Lease
- * meta     scheduledCompactRev, finishedCompactRev: a revision as in the bucket key
- * auth     authEnabled: 1 or 0
- * alarm    an AlarmMember: nothing
- * </pre>
- *
- * Numbers are big-endian. Later versions keep more in {@code meta} and {@code cluster}, about their own log and format.
- * That, the members and the users are of no use to another cluster.
- *
- * <p>A compaction is written down before what it supersedes is removed, bit by bit, so that some of it may still be
- * there. From 3.5.16 on, and 3.4.34, a delete in the compacted revision itself stays. Who restored a snapshot with
- * {@code --bump-revision} has a KeyValue of no bytes at the revision that it was raised to.
- */
+/** Imports the state of etcd 3.0 or later from a snapshot, or from a member's file {@code member/snap/db}. */
 public final class EtcdSnapshot {
-    private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
-    private static final int MARK = 't';
-
-    /** Nobody comes that far; what is above is damage, and would leave no revisions for later. */
-    private static final long MOST_REVISION = 1L << 60;
+    /** A higher revision can only be damage, and would leave too few for later writes. */
+    private static final long MAX_REVISION = 1L << 60;
 
     private final BoltFile file;
     private final Progress progress;
@@ -64,39 +44,32 @@ public final class EtcdSnapshot {
         this.progress = progress;
     }
 
-    /** What a file held. */
-    public sealed interface Contents {
-        /**
-         * All of it.
-         *
-         * @param keyspace the store as it was
-         * @param hasHash whether the file had one, which fits: it is a snapshot, and not a member's file
-         * @param leftOut what else was there, in words
-         */
-        record Whole(Keyspace keyspace, boolean hasHash, List<String> leftOut) implements Contents {
-            public Whole {
-                leftOut = List.copyOf(leftOut);
-            }
+    /**
+     * The properties of an imported file.
+     *
+     * @param hasHash whether it is a snapshot, whose hash matched, and not a member's file
+     * @param warnings for the operator
+     */
+    public record Contents(boolean hasHash, List<String> warnings) {
+        public Contents {
+            warnings = List.copyOf(warnings);
         }
-
-        /** More than was asked for; it would take about so much, see {@link Keyspace#storeBytes}. */
-        record TooLarge(long storeBytes) implements Contents {}
     }
 
-    /** Whether a file begins as a snapshot does. */
+    /** Returns whether a file starts with bbolt's magic number. */
     public static boolean isOne(Path file) throws IOException {
         return BoltFile.isOne(file);
     }
 
     /**
-     * Reads a file to its end. Takes as much of the heap as the store does.
+     * Fills a store from a file, in bounded memory if the store is on a page file.
      *
-     * @param mostBytes what the store may take, see {@link Keyspace#storeBytes}
-     * @param progress told again and again what part has been done, 0 to 1
-     * @throws EtcdSnapshotException if it is not as etcd writes it, or has users
-     * @throws IOException if it cannot be read
+     * @param target an empty store, which is unusable after a failure
+     * @param progress receives the fraction that is done, 0 to 1
+     * @throws EtcdSnapshotException if the file is damaged or exceeds the store's limits
+     * @throws IOException if it cannot be read, or the target's disk is full
      */
-    public static Contents read(Path path, long mostBytes, DoubleConsumer progress) throws IOException {
+    public static Contents read(Path path, Keyspace target, DoubleConsumer progress) throws IOException {
         if (!isOne(path)) {
             throw new EtcdSnapshotException(
                     "not an etcd snapshot. Use the output of etcdctl snapshot save, or member/snap/db of a stopped"
@@ -110,28 +83,34 @@ public final class EtcdSnapshot {
         }
         try (BoltFile file = BoltFile.open(path, hash.contentBytes(), steps::at)) {
             steps.next();
-            return new EtcdSnapshot(file, steps).read(mostBytes, hash.isThere());
+            return new EtcdSnapshot(file, steps).read(target, hash.isThere());
         } catch (BoltException e) {
             throw new EtcdSnapshotException(e.offset(), String.valueOf(e.getMessage()));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         } catch (InternalError e) {
-            // What the JVM makes of a mapped file that ends earlier than it did, or of a disk that fails.
+            // The JVM throws this when a mapped file shrinks or its disk fails.
             throw new IOException("the file changed while it was read, or the disk failed: " + e.getMessage(), e);
         }
     }
 
-    private Contents read(long mostBytes, boolean hasHash) {
+    private Contents read(Keyspace target, boolean hasHash) {
         requireNoUsers();
-        long compacted = Math.max(compaction("scheduledCompactRev"), compaction("finishedCompactRev"));
-        BoltBucket keys = bucket("key");
+        long compacted =
+                Math.max(compaction(EtcdBuckets.SCHEDULED_COMPACTION), compaction(EtcdBuckets.FINISHED_COMPACTION));
+        BoltBucket keys = bucket(EtcdBuckets.KEY);
         long newest = keys.last().map(last -> revision(last, last.key())).orElse(1L);
-        long revision = Math.max(Math.max(newest, compacted), 1);
-        var builder = new KeyspaceBuilder(new Keyspace(), revision, compacted, leases());
-        keys.forEach(entry -> add(entry, builder));
-        if (builder.storeBytes() > mostBytes) {
-            return new Contents.TooLarge(builder.storeBytes());
-        }
+        long oldest = Math.max(compacted, 1);
+        var builder = new KeyspaceBuilder(target, Math.max(newest, oldest), compacted, leases());
+        keys.forEach(entry -> {
+            add(entry, builder, oldest);
+            if (builder.hasRunOutOfSpace()) {
+                throw new UncheckedIOException(new IOException("No space left on device"));
+            }
+        });
         try {
-            return new Contents.Whole(builder.build(), hasHash, leftOut());
+            builder.build();
+            return new Contents(hasHash, warnings());
         } catch (CodecException e) {
             throw new EtcdSnapshotException(String.valueOf(e.getMessage()));
         }
@@ -141,10 +120,6 @@ public final class EtcdSnapshot {
         return file.root()
                 .bucket(ascii(name))
                 .orElseThrow(() -> new EtcdSnapshotException("not an etcd database: it has no bucket " + name));
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 
     private void requireNoUsers() {
@@ -163,7 +138,7 @@ public final class EtcdSnapshot {
 
     private long compaction(String name) {
         return file.root()
-                .bucket(ascii("meta"))
+                .bucket(ascii(EtcdBuckets.META))
                 .flatMap(meta -> meta.entry(ascii(name)))
                 .map(entry -> revision(entry, entry.value()))
                 .orElse(-1L);
@@ -172,15 +147,14 @@ public final class EtcdSnapshot {
     private SortedMap<Long, Long> leases() {
         var leases = new TreeMap<Long, Long>();
         file.root()
-                .bucket(ascii("lease"))
+                .bucket(ascii(EtcdBuckets.LEASE))
                 .ifPresent(all -> all.forEach(entry -> {
                     if (entry.key().length != Long.BYTES) {
                         throw new EtcdSnapshotException(
                                 entry.offset(), "a lease with an id of " + entry.key().length + " bytes (expected: 8)");
                     }
-                    // A Lease: 1 its id, 2 its time to live, 3 what a leader noted that is left of it.
                     List<Long> ttl = parsed(entry, UnknownFieldSet::parseFrom)
-                            .getField(2)
+                            .getField(EtcdBuckets.LEASE_TTL_FIELD)
                             .getVarintList();
                     long seconds = ttl.isEmpty() ? 0 : ttl.getLast();
                     leases.put(
@@ -193,21 +167,22 @@ public final class EtcdSnapshot {
         return leases;
     }
 
-    private void add(BoltEntry entry, KeyspaceBuilder builder) {
+    /** @param oldest the oldest readable revision; an empty revision matters only after it */
+    private void add(BoltEntry entry, KeyspaceBuilder builder, long oldest) {
         byte[] place = entry.key();
         long revision = revision(entry, place);
         progress.more(place.length + entry.valueBytes());
-        if (entry.valueBytes() == 0) {
-            if (revision > Math.max(1, Math.max(compaction("scheduledCompactRev"), compaction("finishedCompactRev")))) {
-                builder.emptyRevision(revision);
-            }
-            return;
-        }
-        KvProto.KeyValue version = parsed(entry, KvProto.KeyValue::parseFrom);
-        Bytes key = Bytes.wrap(version.getKey().toByteArray());
-        requireSize(entry, key, version.getValue().size(), revision);
         try {
-            if (place.length > REVISION_BYTES && place[REVISION_BYTES] == MARK) {
+            if (entry.valueBytes() == 0) {
+                if (revision > oldest) {
+                    builder.emptyRevision(revision);
+                }
+                return;
+            }
+            KvProto.KeyValue version = parsed(entry, KvProto.KeyValue::parseFrom);
+            Bytes key = Bytes.wrap(version.getKey().toByteArray());
+            requireSize(entry, key, version.getValue().size(), revision);
+            if (place.length > REVISION_BYTES && place[REVISION_BYTES] == EtcdBuckets.TOMBSTONE) {
                 builder.delete(key, revision);
             } else {
                 builder.put(checked(entry, version, key, revision));
@@ -238,7 +213,7 @@ public final class EtcdSnapshot {
                 version.getLease());
     }
 
-    /** etcd has no limit of its own once it has taken a request: {@code --max-request-bytes} may have been anything. */
+    /** etcd's values can be of any size, because {@code --max-request-bytes} is configurable. */
     private static void requireSize(BoltEntry entry, Bytes key, long valueBytes, long revision) {
         if (key.isEmpty()) {
             throw new EtcdSnapshotException(entry.offset(), "a version without a key at revision " + revision);
@@ -260,7 +235,7 @@ public final class EtcdSnapshot {
     private static long revision(BoltEntry entry, byte[] place) {
         boolean isOne = place.length == REVISION_BYTES || place.length == REVISION_BYTES + 1;
         long revision = isOne ? ByteBuffer.wrap(place).getLong() : -1;
-        if (revision < 0 || revision > MOST_REVISION || place[Long.BYTES] != '_') {
+        if (revision < 0 || revision > MAX_REVISION || place[Long.BYTES] != EtcdBuckets.REVISION_SEPARATOR) {
             throw new EtcdSnapshotException(
                     entry.offset(), Bytes.wrap(place) + " (expected: a revision, 8 bytes, _ and 8 bytes)");
         }
@@ -279,21 +254,21 @@ public final class EtcdSnapshot {
         }
     }
 
-    /** What a person should know of that is not in the store. */
-    private List<String> leftOut() {
-        var leftOut = new ArrayList<String>();
+    private List<String> warnings() {
+        var warnings = new ArrayList<String>();
         if (file.root().bucket(ascii("authUsers")).flatMap(BoltBucket::last).isPresent()) {
-            leftOut.add("users and roles are not imported; authentication was disabled");
+            warnings.add("users and roles are not imported; authentication was disabled");
         }
         file.root()
-                .bucket(ascii("alarm"))
+                .bucket(ascii(EtcdBuckets.ALARM))
                 .ifPresent(alarms -> alarms.forEach(entry -> {
                     if (isCorrupt(entry)) {
-                        leftOut.add("etcd had raised the alarm CORRUPT: its members had diverged, and this snapshot has"
-                                + " the data of one of them");
+                        warnings.add(
+                                "etcd had raised the alarm CORRUPT: its members had diverged, and this snapshot has"
+                                        + " the data of one of them");
                     }
                 }));
-        return leftOut;
+        return warnings;
     }
 
     private static boolean isCorrupt(BoltEntry alarm) {
@@ -304,7 +279,7 @@ public final class EtcdSnapshot {
         }
     }
 
-    /** Steps that each go through the whole file, as one number. */
+    /** Combines the progress of several passes over the file into one fraction. */
     private static final class Progress {
         private final DoubleConsumer told;
         private final double stepBytes;

@@ -15,18 +15,18 @@ public final class EtcdSnapshotException extends RuntimeException {
 
     private final long offset;
 
-    /** About the file as a whole. */
+    /** For a problem of the whole file. */
     EtcdSnapshotException(String message) {
         this(WHOLE, message);
     }
 
-    /** @param offset what it is about, in bytes from the file's beginning */
+    /** @param offset the position of the problem in the file, in bytes */
     EtcdSnapshotException(long offset, String message) {
         super(message);
         this.offset = offset;
     }
 
-    /** The message with its place. */
+    /** Returns the message, prefixed with the file and the offset. */
     public String in(Path file) {
         return file + (offset == WHOLE ? ": " : ":" + offset + ": ") + getMessage();
     }

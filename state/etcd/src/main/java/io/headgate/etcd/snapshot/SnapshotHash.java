@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
  * The SHA-256 trailer of an etcd snapshot, computed over everything before it. A member's own database file has none.
  * In both, the content is a multiple of 512 bytes, which is also how etcd's tools distinguish them.
  *
- * @param contentBytes how many bytes come before it
+ * @param contentBytes the size of the file without the trailer
  */
 record SnapshotHash(Path file, long contentBytes, boolean isThere) {
     private static final int BYTES = 32;
@@ -88,7 +88,7 @@ record SnapshotHash(Path file, long contentBytes, boolean isThere) {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is unavailable", e);
         }
     }
 }

@@ -99,8 +99,9 @@ final class SpillingSorter implements Closeable {
             return;
         }
         spill();
-        var cursors = new PriorityQueue<>(Comparator.<Cursor, Long>comparing(cursor -> cursor.key, Long::compareUnsigned)
-                .thenComparingLong(cursor -> cursor.run.offset()));
+        var cursors =
+                new PriorityQueue<>(Comparator.<Cursor, Long>comparing(cursor -> cursor.key, Long::compareUnsigned)
+                        .thenComparingLong(cursor -> cursor.run.offset()));
         int bufferBytes = Math.clamp(memoryBytes / runs.size(), MIN_BUFFER_BYTES, MAX_BUFFER_BYTES);
         for (Run run : runs) {
             var cursor = new Cursor(file, run, bufferBytes);
