@@ -28,6 +28,8 @@ class SecurityPageTest {
             entry("Repeated denied", "AdminServerTest whoIsRefusedAgainAndAgainIsCountedAndHidesNobodyElse"),
             entry("A store with", "TlsTest aClientWithoutCertificateIsRefusedWhereOneIsAskedFor"),
             entry("A store that other", "OpenStoreTest itGoesOnAndSaysWhatThatMeansAtTheStart"),
+            entry("Store authentication", "StoreAuthTest everyMethodHasARuleAndRejectsAnonymousClients"),
+            entry("A store watch", "StoreAuthTest aWatchEndsWhenItsPermissionIsRevoked"),
             entry("Without TLS", "StoreUsageTest badUsageSaysWhatWasGivenAndWhatWasExpected"),
             entry("With TLS", "StoreMembersTest whoHasAnotherNamesCertificateOfTheSameAuthorityIsNotListenedTo"),
             entry(

@@ -13,12 +13,13 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** A member's quota, cache, retention, watch and request size options, with etcd's names where it has them. */
+/** A member's quota, cache, retention, watch, request and token options, with etcd's names where it has them. */
 final class StoreLimits {
     private static final String CACHE_OPTION = "--cache-bytes";
     private static final String PROGRESS_OPTION = "--watch-progress-notify-interval";
     private static final String REQUEST_OPTION = "--max-request-bytes";
     private static final String TXN_OPTION = "--max-txn-ops";
+    private static final String TOKEN_OPTION = "--auth-token-ttl";
 
     private final long quotaBytes;
     private final long cacheBytes;
@@ -27,6 +28,7 @@ final class StoreLimits {
     private final String progressInterval;
     private final long maxRequestBytes;
     private final long maxTxnOps;
+    private final String authTokenTtl;
 
     /** As they were given. */
     StoreLimits(ParseResult given) {
@@ -38,6 +40,7 @@ final class StoreLimits {
                 given.matchedOptionValue(PROGRESS_OPTION, DurationBounds.format(EtcdServerSettings.PROGRESS_INTERVAL));
         maxRequestBytes = given.matchedOptionValue(REQUEST_OPTION, (long) Limits.MAX_REQUEST_BYTES);
         maxTxnOps = given.matchedOptionValue(TXN_OPTION, (long) Limits.MAX_TXN_OPERATIONS);
+        authTokenTtl = given.matchedOptionValue(TOKEN_OPTION, DurationBounds.format(EtcdRequestLimits.AUTH_TOKEN_TTL));
     }
 
     /** Adds these options to a command. */
@@ -84,7 +87,13 @@ final class StoreLimits {
                         "COUNT",
                         long.class,
                         "Maximum number of comparisons, or operations per branch, in a transaction, up to "
-                                + Limits.TXN_OPERATIONS_CEILING + " (default: " + Limits.MAX_TXN_OPERATIONS + ")."));
+                                + Limits.TXN_OPERATIONS_CEILING + " (default: " + Limits.MAX_TXN_OPERATIONS + ")."),
+                CommandSpecs.option(
+                        TOKEN_OPTION,
+                        "DURATION",
+                        String.class,
+                        "Lifetime of the tokens that this member issues at login. A number is in seconds, as in etcd"
+                                + " (default: 5m)."));
     }
 
     /** What is wrong with the options; empty if nothing is. */
@@ -106,6 +115,11 @@ final class StoreLimits {
         } catch (IllegalArgumentException e) {
             problems.add(String.valueOf(e.getMessage()));
         }
+        try {
+            authTokenTtl();
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
         if (!MemberValues.REQUEST_BYTES.contains(maxRequestBytes)) {
             problems.add(REQUEST_OPTION + ": " + maxRequestBytes + " (expected: " + MemberValues.REQUEST_BYTES + ")");
         }
@@ -117,7 +131,7 @@ final class StoreLimits {
 
     /** Returns the request limits; valid only if there are no {@link #problems}. */
     EtcdRequestLimits requestLimits() {
-        return new EtcdRequestLimits(Math.toIntExact(maxRequestBytes), Math.toIntExact(maxTxnOps));
+        return new EtcdRequestLimits(Math.toIntExact(maxRequestBytes), Math.toIntExact(maxTxnOps), authTokenTtl());
     }
 
     /**
@@ -132,6 +146,16 @@ final class StoreLimits {
                     + " (expected: a duration such as 5s, " + MemberValues.PROGRESS_INTERVALS + ")");
         }
         return interval;
+    }
+
+    /** @throws IllegalArgumentException if the option is invalid */
+    private Duration authTokenTtl() {
+        Duration ttl = DurationBounds.parse(authTokenTtl.matches("[0-9]+") ? authTokenTtl + "s" : authTokenTtl);
+        if (ttl == null || !MemberValues.AUTH_TOKEN_TTLS.contains(ttl)) {
+            throw new IllegalArgumentException(TOKEN_OPTION + ": " + authTokenTtl
+                    + " (expected: seconds or a duration such as 5m, " + MemberValues.AUTH_TOKEN_TTLS + ")");
+        }
+        return ttl;
     }
 
     /** Returns the replica's settings; valid only if there are no {@link #problems}. */

@@ -176,9 +176,20 @@ public record MemberRow(
                             counter("headgate_store_client_connections_slow_total")),
                     flag(
                             "isOpenToAnybody",
-                            "1 if remote clients can connect without a certificate from your own CA.",
+                            "1 if remote clients have full access without a password or a certificate from your own"
+                                    + " CA.",
                             row -> row.server.isOpenToAnybody(),
                             gauge("headgate_store_open_to_anybody")),
+                    flag(
+                            "isAuthEnabled",
+                            "1 if authentication is enabled.",
+                            row -> row.keyspace.auth().isEnabled(),
+                            gauge("headgate_store_auth_enabled")),
+                    count(
+                            "failedLogins",
+                            "Logins rejected for their user name or password.",
+                            row -> row.server.failedLogins(),
+                            counter("headgate_store_auth_failed_logins_total")),
                     count(
                             "format",
                             "Data format that the members have agreed to write.",

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param joinLogin the login at {@code join}; null for none
  * @param replica its sizes and times
  * @param progressInterval time between progress notifications for an idle watch
- * @param limits on the size of client requests
+ * @param limits on the size of client requests and the age of their tokens
  */
 public record MemberSettings(
         MemberSelector origin,

@@ -17,6 +17,10 @@ public final class MemberValues {
     public static final DurationBounds PROGRESS_INTERVALS =
             new DurationBounds(Duration.ofMillis(100), Duration.ofHours(24));
 
+    /** The range of {@code auth-token-ttl}. */
+    public static final DurationBounds AUTH_TOKEN_TTLS =
+            new DurationBounds(Duration.ofSeconds(1), Duration.ofHours(24));
+
     /** The range of {@code max-request-bytes}. */
     public static final IntRange REQUEST_BYTES = new IntRange(1, Limits.REQUEST_BYTES_CEILING);
 

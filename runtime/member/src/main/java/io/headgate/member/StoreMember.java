@@ -43,7 +43,7 @@ public final class StoreMember implements AutoCloseable {
      * @param clientTls null for plain text
      * @param peerTls likewise
      * @param progressInterval time between progress notifications for an idle watch
-     * @param limits on the size of client requests
+     * @param limits on the size of client requests and the age of their tokens
      */
     public record Settings(
             Path folder,

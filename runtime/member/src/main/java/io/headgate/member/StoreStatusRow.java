@@ -135,8 +135,18 @@ public record StoreStatusRow(StoreEndpoint endpoint, StatusResponse status, List
                     number("HEAP", StoreStatusRow::heap),
                     flag(
                             "openToAnybody",
-                            "Whether remote clients can connect without a certificate from your own CA.",
+                            "Whether remote clients have full access without a password or a certificate from your own"
+                                    + " CA.",
                             row -> row.status.getHeadgateOpenToAnybody()),
+                    flag(
+                            "authEnabled",
+                            "Whether authentication is enabled.",
+                            row -> row.status.getHeadgateAuthEnabled()),
+                    count(
+                            "failedLogins",
+                            "Logins that the member has rejected for their user name or password since it started.",
+                            row -> row.status.getHeadgateFailedLogins()),
+                    words("AUTH", row -> row.flag("authEnabled") ? "on" : "off"),
                     AGREED,
                     NEWEST,
                     HELD,

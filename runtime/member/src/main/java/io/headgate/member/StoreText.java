@@ -45,7 +45,7 @@ public final class StoreText {
     public static final String OPEN_TO_ANYBODY =
             "the store does not require client certificates from your own CA, so any client that reaches it can read"
                     + " and change everything, including the configuration and the nodes' secret. Start it with"
-                    + " --client-ca FILE.";
+                    + " --client-ca FILE, or enable authentication with etcdctl auth enable.";
 
     /** Returns the start-up line with a member's size, quota and memory limits. */
     public static String sizes(StoreMember member) {

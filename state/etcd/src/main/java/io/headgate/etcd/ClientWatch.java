@@ -1,6 +1,7 @@
 package io.headgate.etcd;
 
 import io.headgate.store.Event;
+import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
@@ -28,6 +29,7 @@ final class ClientWatch {
     }
 
     private final long id;
+    private final KeyRange range;
     private final long startRevision;
     private final boolean fragments;
     private final boolean progress;
@@ -65,6 +67,7 @@ final class ClientWatch {
             WatchEventEncoder encoder,
             Consumer<ClientWatch> signal) {
         this.id = id;
+        this.range = request.range();
         this.startRevision = startRevision;
         this.fragments = fragments;
         this.progress = progress;
@@ -74,6 +77,10 @@ final class ClientWatch {
 
     long id() {
         return id;
+    }
+
+    KeyRange range() {
+        return range;
     }
 
     /**

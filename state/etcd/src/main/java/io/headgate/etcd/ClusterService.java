@@ -35,27 +35,27 @@ final class ClusterService {
                         "MemberAdd",
                         MemberAddRequest.getDefaultInstance(),
                         MemberAddResponse.getDefaultInstance(),
-                        this::add)
+                        (request, _) -> add(request))
                 .unary(
                         "MemberRemove",
                         MemberRemoveRequest.getDefaultInstance(),
                         MemberRemoveResponse.getDefaultInstance(),
-                        this::remove)
+                        (request, _) -> remove(request))
                 .unary(
                         "MemberUpdate",
                         MemberUpdateRequest.getDefaultInstance(),
                         MemberUpdateResponse.getDefaultInstance(),
-                        this::update)
+                        (request, _) -> update(request))
                 .unary(
                         "MemberList",
                         MemberListRequest.getDefaultInstance(),
                         MemberListResponse.getDefaultInstance(),
-                        this::list)
+                        (request, _) -> list(request))
                 .unary(
                         "MemberPromote",
                         MemberPromoteRequest.getDefaultInstance(),
                         MemberPromoteResponse.getDefaultInstance(),
-                        this::promote)
+                        (request, _) -> promote(request))
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.headgate.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -21,6 +22,7 @@ import io.headgate.etcd.LockProto.LockRequest;
 import io.headgate.etcd.LockProto.LockResponse;
 import io.headgate.etcd.LockProto.UnlockRequest;
 import io.headgate.etcd.LockProto.UnlockResponse;
+import io.headgate.etcd.auth.EtcdCaller;
 import io.headgate.etcd.concurrency.CallStore;
 import io.headgate.etcd.concurrency.KeyQueue;
 import io.headgate.etcd.concurrency.LeaderObserver;
@@ -75,7 +77,8 @@ final class ConcurrencyServices {
                         "Lock",
                         LockRequest.getDefaultInstance(),
                         LockResponse.getDefaultInstance(),
-                        ServerCalls.asyncUnaryCall(this::lock))
+                        withCaller(caller ->
+                                ServerCalls.asyncUnaryCall((request, client) -> lock(request, client, caller))))
                 .unary("Unlock", UnlockRequest.getDefaultInstance(), UnlockResponse.getDefaultInstance(), this::unlock)
                 .build();
     }
@@ -86,7 +89,8 @@ final class ConcurrencyServices {
                         "Campaign",
                         CampaignRequest.getDefaultInstance(),
                         CampaignResponse.getDefaultInstance(),
-                        ServerCalls.asyncUnaryCall(this::campaign))
+                        withCaller(caller ->
+                                ServerCalls.asyncUnaryCall((request, client) -> campaign(request, client, caller))))
                 .unary(
                         "Proclaim",
                         ProclaimRequest.getDefaultInstance(),
@@ -97,13 +101,18 @@ final class ConcurrencyServices {
                         "Observe",
                         LeaderRequest.getDefaultInstance(),
                         LeaderResponse.getDefaultInstance(),
-                        ServerCalls.asyncServerStreamingCall(this::observe))
+                        withCaller(caller -> ServerCalls.asyncServerStreamingCall(
+                                (request, client) -> observe(request, client, caller))))
                 .unary("Resign", ResignRequest.getDefaultInstance(), ResignResponse.getDefaultInstance(), this::resign)
                 .build();
     }
 
-    private void lock(LockRequest request, StreamObserver<LockResponse> client) {
-        var waiter = new Waiter(store(), queue(request.getName()), /* value= */ null);
+    private static <Q, R> ServerCallHandler<Q, R> withCaller(Function<EtcdCaller, ServerCallHandler<Q, R>> handler) {
+        return (call, metadata) -> handler.apply(EtcdCaller.of(call)).startCall(call, metadata);
+    }
+
+    private void lock(LockRequest request, StreamObserver<LockResponse> client, EtcdCaller caller) {
+        var waiter = new Waiter(store(caller), queue(request.getName()), /* value= */ null);
         await(
                 waiter,
                 request,
@@ -116,8 +125,8 @@ final class ConcurrencyServices {
                         .build());
     }
 
-    private void campaign(CampaignRequest request, StreamObserver<CampaignResponse> client) {
-        var waiter = new Waiter(store(), queue(request.getName()), KvRequests.bytes(request.getValue()));
+    private void campaign(CampaignRequest request, StreamObserver<CampaignResponse> client, EtcdCaller caller) {
+        var waiter = new Waiter(store(caller), queue(request.getName()), KvRequests.bytes(request.getValue()));
         await(
                 waiter,
                 request,
@@ -162,9 +171,9 @@ final class ConcurrencyServices {
         });
     }
 
-    private void observe(LeaderRequest request, StreamObserver<LeaderResponse> client) {
+    private void observe(LeaderRequest request, StreamObserver<LeaderResponse> client, EtcdCaller caller) {
         var stream = (ServerCallStreamObserver<LeaderResponse>) client;
-        var observer = new LeaderObserver(store(), queue(request.getName()), new LeaderObserver.Sink() {
+        var observer = new LeaderObserver(store(caller), queue(request.getName()), new LeaderObserver.Sink() {
             @Override
             public boolean isReady() {
                 return stream.isReady();
@@ -201,16 +210,16 @@ final class ConcurrencyServices {
                 .orElseThrow(EtcdError.TOO_MANY_REQUESTS::exception);
     }
 
-    private CompletableFuture<UnlockResponse> unlock(UnlockRequest request) {
+    private CompletableFuture<UnlockResponse> unlock(UnlockRequest request, EtcdCaller caller) {
         requireSmall(request);
         var delete = new Operation.DeleteRange(KeyRange.of(key(request.getKey())), /* previous= */ false);
-        return withEtcdErrors(store().write(delete))
+        return withEtcdErrors(store(caller).write(delete))
                 .thenApply(reply -> UnlockResponse.newBuilder()
                         .setHeader(headers.at(reply.revision()))
                         .build());
     }
 
-    private CompletableFuture<ProclaimResponse> proclaim(ProclaimRequest request) {
+    private CompletableFuture<ProclaimResponse> proclaim(ProclaimRequest request, EtcdCaller caller) {
         if (!request.hasLeader()) {
             throw NO_LEADER_KEY.asRuntimeException();
         }
@@ -218,7 +227,7 @@ final class ConcurrencyServices {
         LeaderKey leader = request.getLeader();
         Bytes key = key(leader.getKey());
         Bytes value = KvRequests.bytes(request.getValue());
-        CallStore store = store();
+        CallStore store = store(caller);
         return withEtcdErrors(store.leaseOrDefault(leader.getLease())
                         .thenCompose(lease -> store.write(KeyQueue.update(key, leader.getRev(), value, lease))))
                 .thenApply(reply -> {
@@ -231,19 +240,19 @@ final class ConcurrencyServices {
                 });
     }
 
-    private CompletableFuture<LeaderResponse> leader(LeaderRequest request) {
-        return withEtcdErrors(store().read(queue(request.getName()).head()))
+    private CompletableFuture<LeaderResponse> leader(LeaderRequest request, EtcdCaller caller) {
+        return withEtcdErrors(store(caller).read(queue(request.getName()).head()))
                 .thenApply(reply -> leaderResponse(
                         KeyQueue.first(reply.response()).orElseThrow(NO_LEADER::asRuntimeException), reply.revision()));
     }
 
-    private CompletableFuture<ResignResponse> resign(ResignRequest request) {
+    private CompletableFuture<ResignResponse> resign(ResignRequest request, EtcdCaller caller) {
         if (!request.hasLeader()) {
             throw NO_LEADER_KEY.asRuntimeException();
         }
         requireSmall(request);
         LeaderKey leader = request.getLeader();
-        return withEtcdErrors(store().write(KeyQueue.remove(key(leader.getKey()), leader.getRev())))
+        return withEtcdErrors(store(caller).write(KeyQueue.remove(key(leader.getKey()), leader.getRev())))
                 .thenApply(reply -> ResignResponse.newBuilder()
                         .setHeader(headers.at(reply.revision()))
                         .build());
@@ -256,8 +265,8 @@ final class ConcurrencyServices {
                 .build();
     }
 
-    private CallStore store() {
-        return new CallStore(member, loops.current());
+    private CallStore store(EtcdCaller caller) {
+        return new CallStore(member, caller, loops.current());
     }
 
     private static KeyQueue queue(ByteString name) {

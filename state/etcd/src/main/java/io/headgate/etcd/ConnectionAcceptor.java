@@ -1,5 +1,6 @@
 package io.headgate.etcd;
 
+import io.headgate.etcd.auth.ClientCertificateNames;
 import io.headgate.grpcjson.GrpcPortHttpService;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +27,21 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     private final @Nullable Supplier<SslContext> tls;
     private final EtcdClientConnections connections;
     private final GrpcPortHttpService http;
+    private final @Nullable ClientCertificateNames certificates;
 
-    /** @param http answers what is not gRPC's */
+    /**
+     * @param http serves the requests that are not gRPC
+     * @param certificates null if client certificates do not name users
+     */
     ConnectionAcceptor(
-            @Nullable Supplier<SslContext> tls, EtcdClientConnections connections, GrpcPortHttpService http) {
+            @Nullable Supplier<SslContext> tls,
+            EtcdClientConnections connections,
+            GrpcPortHttpService http,
+            @Nullable ClientCertificateNames certificates) {
         this.tls = tls;
         this.connections = connections;
         this.http = http;
+        this.certificates = certificates;
     }
 
     /** Listening channels with this door. */
@@ -53,7 +63,11 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             return;
         }
         if (tls != null) {
-            connection.pipeline().addLast(tls.get().newHandler(connection.alloc()));
+            SslHandler handler = tls.get().newHandler(connection.alloc());
+            connection.pipeline().addLast(handler);
+            if (certificates != null) {
+                certificates.track(connection, handler);
+            }
         }
         connection.pipeline().addLast(new GrpcProtocolDetector(http));
         ctx.fireChannelRead(connection);

@@ -2,9 +2,12 @@ package io.headgate.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.headgate.etcd.auth.BcryptHashes;
 import io.headgate.store.Limits;
 import io.headgate.store.Refusal;
 import io.headgate.store.Unavailable;
+import io.headgate.store.auth.AuthFailure;
+import io.headgate.store.auth.AuthState;
 
 /**
  * The errors of the etcd API. Clients distinguish them by code and text, so both match etcd's exactly, except for those
@@ -43,6 +46,30 @@ enum EtcdError {
     INVALID_AUTH_TOKEN(Status.Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
     USER_EMPTY(Status.Code.INVALID_ARGUMENT, "etcdserver: user name is empty"),
     PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"),
+    ROOT_USER_MISSING(Status.Code.FAILED_PRECONDITION, "etcdserver: root user does not exist"),
+    ROOT_ROLE_MISSING(Status.Code.FAILED_PRECONDITION, "etcdserver: root user does not have root role"),
+    USER_EXISTS(Status.Code.FAILED_PRECONDITION, "etcdserver: user name already exists"),
+    USER_NOT_FOUND(Status.Code.FAILED_PRECONDITION, "etcdserver: user name not found"),
+    ROLE_EMPTY(Status.Code.INVALID_ARGUMENT, "etcdserver: role name is empty"),
+    ROLE_EXISTS(Status.Code.FAILED_PRECONDITION, "etcdserver: role name already exists"),
+    ROLE_NOT_FOUND(Status.Code.FAILED_PRECONDITION, "etcdserver: role name not found"),
+    ROLE_NOT_GRANTED(Status.Code.FAILED_PRECONDITION, "etcdserver: role is not granted to the user"),
+    PERMISSION_NOT_GIVEN(Status.Code.INVALID_ARGUMENT, "etcdserver: permission not given"),
+    PERMISSION_NOT_GRANTED(Status.Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
+    INVALID_AUTH_MANAGEMENT(Status.Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
+    NO_PASSWORD_USER(Status.Code.UNKNOWN, "auth: authentication failed, password was given for no password user"),
+    PASSWORD_TOO_LONG(Status.Code.UNKNOWN, "bcrypt: password length exceeds 72 bytes"),
+    BAD_PASSWORD_HASH(
+            Status.Code.INVALID_ARGUMENT,
+            "headgate: hashedPassword is invalid (expected: a bcrypt hash in base64, with a cost of 4.."
+                    + BcryptHashes.MAX_COST + ")"),
+    NAME_TOO_LONG(
+            Status.Code.INVALID_ARGUMENT,
+            "headgate: the name is too long (expected: at most " + AuthState.MAX_NAME_BYTES + " bytes)"),
+    AUTH_TOO_LARGE(
+            Status.Code.RESOURCE_EXHAUSTED,
+            "headgate: users and roles would be too large (expected: at most " + AuthState.MAX_RECORD_BYTES
+                    + " bytes each, and " + AuthState.MAX_BYTES + " in all)"),
     DISK(Status.Code.UNAVAILABLE, "headgate: the member's disk failed"),
     OLD_FORMAT(Status.Code.FAILED_PRECONDITION, "headgate: the cluster's format does not have this yet"),
     RESPONSE_TOO_LARGE(
@@ -89,6 +116,27 @@ enum EtcdError {
             case Refusal.NoSpace _ -> NO_SPACE;
             case Refusal.TooLarge(var what, var _, var _) ->
                 what.equals(Limits.RESPONSE_BYTES) ? RESPONSE_TOO_LARGE : REQUEST_TOO_LARGE;
+            case Refusal.Auth(var failure) -> of(failure);
+        };
+    }
+
+    static EtcdError of(AuthFailure failure) {
+        return switch (failure) {
+            case NO_CREDENTIALS, USER_NAME_EMPTY -> USER_EMPTY;
+            case INVALID_TOKEN -> INVALID_AUTH_TOKEN;
+            case PERMISSION_DENIED -> PERMISSION_DENIED;
+            case ROOT_USER_MISSING -> ROOT_USER_MISSING;
+            case ROOT_ROLE_MISSING -> ROOT_ROLE_MISSING;
+            case USER_EXISTS -> USER_EXISTS;
+            case USER_NOT_FOUND -> USER_NOT_FOUND;
+            case ROLE_NAME_EMPTY -> ROLE_EMPTY;
+            case ROLE_EXISTS -> ROLE_EXISTS;
+            case ROLE_NOT_FOUND -> ROLE_NOT_FOUND;
+            case ROLE_NOT_GRANTED -> ROLE_NOT_GRANTED;
+            case PERMISSION_NOT_GRANTED -> PERMISSION_NOT_GRANTED;
+            case INVALID_CHANGE -> INVALID_AUTH_MANAGEMENT;
+            case NAME_TOO_LONG -> NAME_TOO_LONG;
+            case TOO_LARGE -> AUTH_TOO_LARGE;
         };
     }
 

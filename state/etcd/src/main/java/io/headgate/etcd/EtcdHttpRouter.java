@@ -81,14 +81,14 @@ final class EtcdHttpRouter implements GrpcPortHttpService {
             Map.entry("election/resign", "v3electionpb.Election/Resign"));
 
     private final Map<String, ServerMethodDefinition<?, ?>> served = new HashMap<>();
-    private final UnsupportedMethods unserved;
+
     private final List<HttpEndpoint> endpoints;
     private final boolean isLoopback;
     private final int maxJsonBytes;
 
     /** @param isLoopback whether the port is one of loopback */
-    EtcdHttpRouter(UnsupportedMethods unserved, List<HttpEndpoint> endpoints, boolean isLoopback, int maxJsonBytes) {
-        this.unserved = unserved;
+    EtcdHttpRouter(List<HttpEndpoint> endpoints, boolean isLoopback, int maxJsonBytes) {
+
         this.endpoints = endpoints;
         this.isLoopback = isLoopback;
         this.maxJsonBytes = maxJsonBytes;
@@ -144,8 +144,7 @@ final class EtcdHttpRouter implements GrpcPortHttpService {
         for (String version : VERSIONS) {
             String name = path.startsWith(version) ? METHODS.get(path.substring(version.length())) : null;
             if (name != null) {
-                ServerMethodDefinition<?, ?> method = served.get(name);
-                return method != null ? method : unserved.lookupMethod(name, /* authority= */ null);
+                return served.get(name);
             }
         }
         return null;

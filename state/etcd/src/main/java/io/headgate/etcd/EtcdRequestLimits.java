@@ -2,6 +2,7 @@ package io.headgate.etcd;
 
 import com.google.protobuf.Message;
 import io.headgate.store.Limits;
+import java.time.Duration;
 
 /**
  * The adjustable limits of an {@link EtcdServer}, with the meaning of etcd's flags. A member checks them before it
@@ -10,8 +11,12 @@ import io.headgate.store.Limits;
  * @param maxRequestBytes the size of a write request, up to {@link Limits#REQUEST_BYTES_CEILING}
  * @param maxTxnOps the comparisons, or operations of one branch, of a transaction including nested ones, up to {@link
  *     Limits#TXN_OPERATIONS_CEILING}
+ * @param authTokenTtl the lifetime of the tokens that the server issues
  */
-public record EtcdRequestLimits(int maxRequestBytes, int maxTxnOps) {
+public record EtcdRequestLimits(int maxRequestBytes, int maxTxnOps, Duration authTokenTtl) {
+    /** etcd's default. */
+    public static final Duration AUTH_TOKEN_TTL = Duration.ofMinutes(5);
+
     /** etcd's defaults: 1.5 MiB and 128 operations. */
     public static final EtcdRequestLimits DEFAULT =
             new EtcdRequestLimits(Limits.MAX_REQUEST_BYTES, Limits.MAX_TXN_OPERATIONS);
@@ -22,6 +27,14 @@ public record EtcdRequestLimits(int maxRequestBytes, int maxTxnOps) {
     public EtcdRequestLimits {
         requireWithin("maxRequestBytes", maxRequestBytes, Limits.REQUEST_BYTES_CEILING);
         requireWithin("maxTxnOps", maxTxnOps, Limits.TXN_OPERATIONS_CEILING);
+        if (!authTokenTtl.isPositive()) {
+            throw new IllegalArgumentException("authTokenTtl: " + authTokenTtl + " (expected: more than 0)");
+        }
+    }
+
+    /** Limits with the default token lifetime. */
+    public EtcdRequestLimits(int maxRequestBytes, int maxTxnOps) {
+        this(maxRequestBytes, maxTxnOps, AUTH_TOKEN_TTL);
     }
 
     private static void requireWithin(String name, int value, int ceiling) {

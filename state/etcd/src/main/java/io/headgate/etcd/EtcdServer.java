@@ -7,6 +7,9 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.headgate.etcd.auth.ClientCertificateNames;
+import io.headgate.etcd.auth.HashingQueue;
+import io.headgate.etcd.auth.PasswordLogin;
 import io.headgate.etcd.concurrency.WaitingCalls;
 import io.headgate.etcd.metrics.GrpcCallCounter;
 import io.headgate.etcd.metrics.GrpcMethodStats;
@@ -24,9 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster, Maintenance, Lock and Election,
- * health and reflection, and Headgate's own {@code headgate.v1.Transactions}. The same port serves the HTTP paths of
- * {@link EtcdHttpRouter}. Thread-safe.
+ * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster, Maintenance, Auth, Lock and
+ * Election, health and reflection, and Headgate's own {@code headgate.v1.Transactions}. The same port serves the HTTP
+ * paths of {@link EtcdHttpRouter}. Thread-safe.
  *
  * <p>Handlers run on the event loops and block nowhere; what waits for the log goes on where the member ends its
  * futures.
@@ -35,7 +38,8 @@ public final class EtcdServer implements AutoCloseable {
     private final Server server;
     private final InetSocketAddress address;
     private final Parts parts;
-    private final boolean isOpenToAnybody;
+    private final Member member;
+    private final EtcdServerSettings settings;
 
     /**
      * What serves beside gRPC.
@@ -47,6 +51,9 @@ public final class EtcdServer implements AutoCloseable {
             @Nullable FileReloader<SslContext> tls,
             EtcdClientConnections connections,
             RequireLeaderInterceptor leaderWatch,
+            AuthInterceptor auth,
+            HashingQueue hashing,
+            PasswordLogin login,
             ResponseMemoryInterceptor answers,
             WaitingCalls waiting,
             GrpcCallCounter calls,
@@ -69,6 +76,7 @@ public final class EtcdServer implements AutoCloseable {
         @Override
         public void close() {
             leaderWatch.close();
+            hashing.close();
             if (tls != null) {
                 tls.close();
             }
@@ -76,11 +84,12 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    private EtcdServer(Server server, Parts parts, boolean isOpenToAnybody) {
+    private EtcdServer(Server server, Parts parts, Member member, EtcdServerSettings settings) {
         this.server = server;
         this.address = (InetSocketAddress) server.getListenSockets().getFirst();
         this.parts = parts;
-        this.isOpenToAnybody = isOpenToAnybody;
+        this.member = member;
+        this.settings = settings;
     }
 
     /**
@@ -133,7 +142,8 @@ public final class EtcdServer implements AutoCloseable {
             loops.close();
             throw failed;
         }
-        var unserved = new UnsupportedMethods();
+        var hashing = new HashingQueue();
+        var certificates = new ClientCertificateNames();
         var connections = new EtcdClientConnections(settings.maxConnections());
         var answers = new ResponseMemoryInterceptor(room, loops, connections::disconnect);
         var parts = new Parts(
@@ -141,6 +151,9 @@ public final class EtcdServer implements AutoCloseable {
                 tls,
                 connections,
                 new RequireLeaderInterceptor(member, loops),
+                new AuthInterceptor(member, loops, certificates),
+                hashing,
+                new PasswordLogin(member, hashing, settings.limits().authTokenTtl()),
                 answers,
                 new WaitingCalls(EtcdLimits.WAITING_CALLS),
                 new GrpcCallCounter(),
@@ -150,7 +163,6 @@ public final class EtcdServer implements AutoCloseable {
             List<ServerServiceDefinition> services = services(member, settings, parts);
             boolean isLoopback = settings.listen().getAddress().isLoopbackAddress();
             var http = new EtcdHttpRouter(
-                    unserved,
                     List.of(new HealthAndVersionEndpoint(member), new HealthProbes(member), parts.metrics),
                     isLoopback,
                     settings.limits().jsonBytes());
@@ -159,17 +171,18 @@ public final class EtcdServer implements AutoCloseable {
             limit(builder, settings.limits());
             GrpcWarningFilter.ofGrpc();
             Server server = builder.addServices(services)
-                    .addService(parts.health.getHealthService())
-                    .addService(ProtoReflectionServiceV1.newInstance())
-                    .fallbackHandlerRegistry(unserved)
-                    .channelFactory(new ConnectionAcceptor(tls, connections, http).of(loops.serverChannel()))
+                    .addService(ServerInterceptors.intercept(parts.health.getHealthService(), parts.auth))
+                    .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), parts.auth))
+                    .channelFactory(new ConnectionAcceptor(
+                                    tls, connections, http, settings.hasOwnClientCa() ? certificates : null)
+                            .of(loops.serverChannel()))
                     .bossEventLoopGroup(loops.group())
                     .workerEventLoopGroup(loops.group())
                     .directExecutor()
                     .build()
                     .start();
             parts.health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
-            return new EtcdServer(server, parts, settings.isOpenToAnybody());
+            return new EtcdServer(server, parts, member, settings);
         } catch (IOException | RuntimeException failed) {
             parts.close();
             throw failed;
@@ -201,14 +214,16 @@ public final class EtcdServer implements AutoCloseable {
                                         member,
                                         headers,
                                         loops,
-                                        settings.isOpenToAnybody(),
+                                        () -> isOpenToAnybody(member, settings),
+                                        parts.login::failures,
                                         () -> parts.problems(settings))
                                 .definition(),
+                        new AuthService(member, headers, parts.login, parts.hashing).definition(),
                         concurrency.lockDefinition(),
                         ServerInterceptors.intercept(concurrency.electionDefinition(), parts.answers),
                         new TransactionsService(member, settings.limits()).definition())
                 .stream()
-                .map(service -> ServerInterceptors.intercept(service, parts.leaderWatch))
+                .map(service -> ServerInterceptors.intercept(service, parts.auth, parts.leaderWatch))
                 .map(parts.calls::count)
                 .toList();
     }
@@ -223,9 +238,23 @@ public final class EtcdServer implements AutoCloseable {
         return address;
     }
 
-    /** As {@link EtcdServerSettings#isOpenToAnybody}. */
+    /** Returns whether remote clients have full access without a trusted certificate, and without logging in. */
     public boolean isOpenToAnybody() {
-        return isOpenToAnybody;
+        return isOpenToAnybody(member, settings);
+    }
+
+    private static boolean isOpenToAnybody(Member member, EtcdServerSettings settings) {
+        return settings.isOpenToAnybody() && !member.keyspace().auth().isEnabled();
+    }
+
+    /** Returns the number of logins that were rejected for their user name or password. */
+    public long failedLogins() {
+        return parts.login.failures();
+    }
+
+    /** Returns all registered services. */
+    List<ServerServiceDefinition> registeredServices() {
+        return server.getServices();
     }
 
     /** How many connections of clients there are. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param progressInterval how often a watch that asked for it is told how far it is when there are no events
  * @param problem what is wrong with whoever serves beside the member and {@code tls}, for its status; gives null for
  *     nothing
- * @param limits on the size of requests
+ * @param limits on the size of requests and the age of their tokens
  */
 public record EtcdServerSettings(
         InetSocketAddress listen,
@@ -68,14 +68,18 @@ public record EtcdServerSettings(
     }
 
     /**
-     * Whether others than this machine's users may connect without being known. There are no users with rights of their
-     * own: whoever connects may read and change everything.
+     * Returns whether remote clients can connect without a certificate from the operator's own CA. Unless
+     * authentication is enabled, they can then read and change everything.
      */
     public boolean isOpenToAnybody() {
         boolean isReached = listen.isUnresolved() || !listen.getAddress().isLoopbackAddress();
+        return isReached && !hasOwnClientCa();
+    }
+
+    /** The system's CAs do not count, because they issue certificates to the public. */
+    boolean hasOwnClientCa() {
         Path authority = tls == null ? null : tls.clientAuthority();
-        // Those that a machine trusts sign for everybody.
-        return isReached && (authority == null || authority.equals(TrustedCas.SYSTEM));
+        return authority != null && !authority.equals(TrustedCas.SYSTEM);
     }
 
     public EtcdServerSettings withTls(EtcdServerTls with) {

@@ -29,6 +29,12 @@ final class GrpcServiceBuilder {
         return method(name, request, answer, new UnaryHandler<>(answerer));
     }
 
+    /** Binds a unary method that has a descriptor. */
+    <Q, R> GrpcServiceBuilder unary(io.grpc.MethodDescriptor<Q, R> method, UnaryHandler.Answerer<Q, R> answerer) {
+        methods.put(method, ServerMethodDefinition.create(method, new UnaryHandler<>(answerer)));
+        return this;
+    }
+
     /** A method of any kind. */
     <Q extends Message, R extends Message> GrpcServiceBuilder method(
             String name, Q request, R answer, ServerCallHandler<Q, R> handler) {

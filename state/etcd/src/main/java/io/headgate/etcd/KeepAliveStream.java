@@ -5,8 +5,10 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.headgate.etcd.EtcdProto.LeaseKeepAliveRequest;
 import io.headgate.etcd.EtcdProto.LeaseKeepAliveResponse;
+import io.headgate.etcd.auth.EtcdCaller;
 import io.headgate.store.Member;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ final class KeepAliveStream extends ServerCall.Listener<LeaseKeepAliveRequest> {
     private final Member member;
     private final EtcdResponseHeaders headers;
     private final ServerCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
+    private final EtcdCaller caller;
     private final EventExecutor loop;
     private boolean renewing;
     private boolean asked;
@@ -31,6 +34,7 @@ final class KeepAliveStream extends ServerCall.Listener<LeaseKeepAliveRequest> {
         this.member = member;
         this.headers = headers;
         this.call = call;
+        this.caller = EtcdCaller.of(call);
         this.loop = loop;
         call.sendHeaders(new Metadata());
         askForNext();
@@ -40,8 +44,20 @@ final class KeepAliveStream extends ServerCall.Listener<LeaseKeepAliveRequest> {
     public void onMessage(LeaseKeepAliveRequest request) {
         asked = false;
         renewing = true;
-        member.keepAlive(request.getID())
+        renew(request.getID())
                 .whenComplete((ttl, failure) -> loop.execute(() -> renewed(request.getID(), ttl, failure)));
+    }
+
+    private CompletableFuture<Long> renew(long id) {
+        if (caller.rights(member.keyspace().auth()).isRoot()) {
+            return member.keepAlive(id);
+        }
+        return member.keyspace()
+                .query(view -> {
+                    caller.require(view, check -> check.mayUse(id));
+                    return id;
+                })
+                .thenCompose(member::keepAlive);
     }
 
     private void renewed(long id, @Nullable Long ttl, @Nullable Throwable failure) {

@@ -13,6 +13,7 @@ import io.headgate.etcd.EtcdProto.RangeResponse;
 import io.headgate.etcd.EtcdProto.RequestOp;
 import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.etcd.EtcdProto.TxnResponse;
+import io.headgate.etcd.auth.EtcdCaller;
 import io.headgate.store.Command;
 import io.headgate.store.Member;
 import io.headgate.store.Operation;
@@ -52,52 +53,53 @@ final class KvService {
                 .build();
     }
 
-    private CompletableFuture<RangeResponse> range(RangeRequest request) {
+    private CompletableFuture<RangeResponse> range(RangeRequest request, EtcdCaller caller) {
         Operation.Range range = KvRequests.range(request);
         if (request.getSerializable()) {
-            return range(range);
+            return range(range, caller);
         }
         if (range.range().isPoint()) {
-            return member.readIndex().thenCompose(_ -> range(range));
+            return member.readIndex().thenCompose(_ -> range(range, caller));
         }
-        return member.readIndex().thenComposeAsync(_ -> range(range), longReads());
+        return member.readIndex().thenComposeAsync(_ -> range(range, caller), longReads());
     }
 
-    private CompletableFuture<RangeResponse> range(Operation.Range range) {
-        return read(range).thenApply(reply -> KvResponses.range(headers.at(reply.revision()), reply.response()));
+    private CompletableFuture<RangeResponse> range(Operation.Range range, EtcdCaller caller) {
+        return read(range, caller)
+                .thenApply(reply -> KvResponses.range(headers.at(reply.revision()), reply.response()));
     }
 
     /** Executes an operation that writes nothing on this member's state, without the log. */
-    private CompletableFuture<Reply> read(Operation operation) {
-        return member.keyspace().query(view -> view.read(operation));
+    private CompletableFuture<Reply> read(Operation operation, EtcdCaller caller) {
+        return member.keyspace().query(view -> caller.read(view, operation));
     }
 
-    private CompletableFuture<PutResponse> put(PutRequest request) {
+    private CompletableFuture<PutResponse> put(PutRequest request, EtcdCaller caller) {
         Operation.Put put = KvRequests.put(request);
-        return execute(request, put)
+        return execute(request, put, caller)
                 .thenApply(reply -> KvResponses.put(headers.at(reply.revision()), reply.response()));
     }
 
-    private CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
+    private CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request, EtcdCaller caller) {
         Operation.DeleteRange delete = KvRequests.delete(request);
-        return execute(request, delete)
+        return execute(request, delete, caller)
                 .thenApply(reply -> KvResponses.delete(headers.at(reply.revision()), reply.response()));
     }
 
-    private CompletableFuture<TxnResponse> txn(TxnRequest request) {
+    private CompletableFuture<TxnResponse> txn(TxnRequest request, EtcdCaller caller) {
         Operation.Txn txn = KvRequests.txn(request, limits);
         if (!isReadOnly(txn)) {
-            return execute(request, txn)
+            return execute(request, txn, caller)
                     .thenApply(reply -> KvResponses.txn(headers.at(reply.revision()), reply.response()));
         }
         if (isSerializable(request)) {
-            return txn(txn);
+            return txn(txn, caller);
         }
-        return member.readIndex().thenComposeAsync(_ -> txn(txn), longReads());
+        return member.readIndex().thenComposeAsync(_ -> txn(txn, caller), longReads());
     }
 
-    private CompletableFuture<TxnResponse> txn(Operation.Txn txn) {
-        return read(txn).thenApply(reply -> KvResponses.txn(headers.at(reply.revision()), reply.response()));
+    private CompletableFuture<TxnResponse> txn(Operation.Txn txn, EtcdCaller caller) {
+        return read(txn, caller).thenApply(reply -> KvResponses.txn(headers.at(reply.revision()), reply.response()));
     }
 
     /** Returns whether no branch of an operation can change anything. */
@@ -125,8 +127,8 @@ final class KvService {
     }
 
     /** Compacted versions are unreadable at once and freed in the background, also with {@code physical}. */
-    private CompletableFuture<CompactionResponse> compact(CompactionRequest request) {
-        return member.submit(new Command.Compact(request.getRevision())).thenApply(reply -> {
+    private CompletableFuture<CompactionResponse> compact(CompactionRequest request, EtcdCaller caller) {
+        return caller.submit(member, new Command.Compact(request.getRevision())).thenApply(reply -> {
             KvResponses.orThrow(reply.response());
             return CompactionResponse.newBuilder()
                     .setHeader(headers.at(reply.revision()))
@@ -134,11 +136,11 @@ final class KvService {
         });
     }
 
-    private CompletableFuture<Reply> execute(Message request, Operation operation) {
+    private CompletableFuture<Reply> execute(Message request, Operation operation, EtcdCaller caller) {
         if (limits.isTooLarge(request)) {
             throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
-        return member.submit(new Command.Execute(operation));
+        return caller.submit(member, new Command.Execute(operation));
     }
 
     /**

@@ -12,7 +12,10 @@ import io.headgate.etcd.EtcdProto.LeaseRevokeResponse;
 import io.headgate.etcd.EtcdProto.LeaseStatus;
 import io.headgate.etcd.EtcdProto.LeaseTimeToLiveRequest;
 import io.headgate.etcd.EtcdProto.LeaseTimeToLiveResponse;
+import io.headgate.etcd.auth.EtcdCaller;
+import io.headgate.store.AccessCheck;
 import io.headgate.store.Command;
+import io.headgate.store.Keyspace;
 import io.headgate.store.Member;
 import io.headgate.store.Response;
 import java.util.concurrent.CompletableFuture;
@@ -56,26 +59,27 @@ final class LeaseService {
                         "LeaseLeases",
                         LeaseLeasesRequest.getDefaultInstance(),
                         LeaseLeasesResponse.getDefaultInstance(),
-                        _ -> leases())
+                        (_, caller) -> leases(caller))
                 .build();
     }
 
-    private CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request) {
+    private CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, EtcdCaller caller) {
         long id = request.getID() != 0
                 ? request.getID()
                 : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        return member.submit(new Command.GrantLease(id, request.getTTL())).thenApply(reply -> {
-            var granted = (Response.LeaseGranted) KvResponses.orThrow(reply.response());
-            return LeaseGrantResponse.newBuilder()
-                    .setHeader(headers.at(reply.revision()))
-                    .setID(granted.id())
-                    .setTTL(granted.ttlSeconds())
-                    .build();
-        });
+        return caller.submit(member, new Command.GrantLease(id, request.getTTL()))
+                .thenApply(reply -> {
+                    var granted = (Response.LeaseGranted) KvResponses.orThrow(reply.response());
+                    return LeaseGrantResponse.newBuilder()
+                            .setHeader(headers.at(reply.revision()))
+                            .setID(granted.id())
+                            .setTTL(granted.ttlSeconds())
+                            .build();
+                });
     }
 
-    private CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request) {
-        return member.submit(new Command.RevokeLease(request.getID())).thenApply(reply -> {
+    private CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, EtcdCaller caller) {
+        return caller.submit(member, new Command.RevokeLease(request.getID())).thenApply(reply -> {
             KvResponses.orThrow(reply.response());
             return LeaseRevokeResponse.newBuilder()
                     .setHeader(headers.at(reply.revision()))
@@ -83,9 +87,10 @@ final class LeaseService {
         });
     }
 
-    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, EtcdCaller caller) {
         return member.timeToLive(request.getID())
                 .thenCompose(seconds -> member.keyspace().query(view -> {
+                    caller.require(view, check -> !request.getKeys() || check.mayReadKeysOf(request.getID()));
                     var answer = LeaseTimeToLiveResponse.newBuilder()
                             .setHeader(headers.now())
                             .setID(request.getID())
@@ -100,13 +105,26 @@ final class LeaseService {
                 }));
     }
 
-    private CompletableFuture<LeaseLeasesResponse> leases() {
-        return member.readIndex().thenApply(_ -> {
+    private CompletableFuture<LeaseLeasesResponse> leases(EtcdCaller caller) {
+        return member.readIndex().thenCompose(_ -> requireAllLeases(caller)).thenApply(_ -> {
             var answer = LeaseLeasesResponse.newBuilder().setHeader(headers.now());
             for (long id : member.keyspace().leaseIds()) {
                 answer.addLeases(LeaseStatus.newBuilder().setID(id));
             }
             return answer.build();
         });
+    }
+
+    /** The check may read every lease, so it runs on a reader thread. */
+    private CompletableFuture<Boolean> requireAllLeases(EtcdCaller caller) {
+        Keyspace keyspace = member.keyspace();
+        if (caller.rights(keyspace.auth()).isRoot()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return keyspace.offload(() -> keyspace.query(view -> {
+                    caller.require(view, AccessCheck::mayReadKeysOfAllLeases);
+                    return true;
+                }))
+                .thenCompose(checked -> checked);
     }
 }

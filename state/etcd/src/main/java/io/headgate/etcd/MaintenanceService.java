@@ -17,6 +17,7 @@ import io.headgate.etcd.EtcdProto.SnapshotRequest;
 import io.headgate.etcd.EtcdProto.SnapshotResponse;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.StatusResponse;
+import io.headgate.etcd.auth.EtcdCaller;
 import io.headgate.store.Alarm;
 import io.headgate.store.Command;
 import io.headgate.store.Member;
@@ -24,6 +25,8 @@ import io.headgate.store.MemberInfo;
 import io.headgate.store.MemberStatus;
 import io.headgate.store.Response;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -37,7 +40,8 @@ final class MaintenanceService {
     private final Member member;
     private final EtcdResponseHeaders headers;
     private final EtcdEventLoops loops;
-    private final boolean isOpenToAnybody;
+    private final BooleanSupplier isOpenToAnybody;
+    private final LongSupplier failedLogins;
     private final Supplier<Stream<String>> problems;
 
     /** @param problems what is wrong beside what the member knows */
@@ -45,12 +49,14 @@ final class MaintenanceService {
             Member member,
             EtcdResponseHeaders headers,
             EtcdEventLoops loops,
-            boolean isOpenToAnybody,
+            BooleanSupplier isOpenToAnybody,
+            LongSupplier failedLogins,
             Supplier<Stream<String>> problems) {
         this.member = member;
         this.headers = headers;
         this.loops = loops;
         this.isOpenToAnybody = isOpenToAnybody;
+        this.failedLogins = failedLogins;
         this.problems = problems;
     }
 
@@ -61,22 +67,22 @@ final class MaintenanceService {
                         "Status",
                         StatusRequest.getDefaultInstance(),
                         StatusResponse.getDefaultInstance(),
-                        _ -> CompletableFuture.completedFuture(status()))
+                        (_, _) -> CompletableFuture.completedFuture(status()))
                 .unary(
                         "Defragment",
                         DefragmentRequest.getDefaultInstance(),
                         DefragmentResponse.getDefaultInstance(),
-                        _ -> defragment())
+                        (_, _) -> defragment())
                 .unary(
                         "Hash",
                         HashRequest.getDefaultInstance(),
                         HashResponse.getDefaultInstance(),
-                        _ -> member.keyspace().offload(this::hash))
+                        (_, _) -> member.keyspace().offload(this::hash))
                 .unary(
                         "HashKV",
                         HashKVRequest.getDefaultInstance(),
                         HashKVResponse.getDefaultInstance(),
-                        request -> member.keyspace().offload(() -> hashKv(request)))
+                        (request, _) -> member.keyspace().offload(() -> hashKv(request)))
                 .method(
                         "Snapshot",
                         SnapshotRequest.getDefaultInstance(),
@@ -86,15 +92,15 @@ final class MaintenanceService {
                         "MoveLeader",
                         MoveLeaderRequest.getDefaultInstance(),
                         MoveLeaderResponse.getDefaultInstance(),
-                        this::moveLeader)
+                        (request, _) -> moveLeader(request))
                 .build();
     }
 
-    private CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
+    private CompletableFuture<AlarmResponse> alarm(AlarmRequest request, EtcdCaller caller) {
         return switch (request.getAction()) {
             case GET, UNRECOGNIZED -> CompletableFuture.completedFuture(raised(request.getAlarm()));
-            case ACTIVATE -> set(request, /* raised= */ true);
-            case DEACTIVATE -> set(request, /* raised= */ false);
+            case ACTIVATE -> set(request, caller, /* raised= */ true);
+            case DEACTIVATE -> set(request, caller, /* raised= */ false);
         };
     }
 
@@ -109,7 +115,7 @@ final class MaintenanceService {
     }
 
     /** What is no alarm, or is already as asked for, changes nothing and is not told back. */
-    private CompletableFuture<AlarmResponse> set(AlarmRequest request, boolean raised) {
+    private CompletableFuture<AlarmResponse> set(AlarmRequest request, EtcdCaller caller, boolean raised) {
         Alarm.Kind kind = switch (request.getAlarm()) {
             case NOSPACE -> Alarm.Kind.NO_SPACE;
             case CORRUPT -> Alarm.Kind.CORRUPT;
@@ -121,7 +127,7 @@ final class MaintenanceService {
         }
         var alarm = new Alarm(request.getMemberID(), kind);
         boolean changes = raised != member.keyspace().alarms().contains(alarm);
-        return member.submit(new Command.SetAlarm(alarm, raised)).thenApply(reply -> {
+        return caller.submit(member, new Command.SetAlarm(alarm, raised)).thenApply(reply -> {
             KvResponses.orThrow(reply.response());
             var answer = AlarmResponse.newBuilder().setHeader(headers.at(reply.revision()));
             if (changes) {
@@ -155,7 +161,9 @@ final class MaintenanceService {
                 .setDbSizeQuota(status.quotaBytes())
                 .setHeadgateHeapBytes(status.heapBytes())
                 .setHeadgateHeapLiveBytes(status.heapLiveBytes())
-                .setHeadgateOpenToAnybody(isOpenToAnybody)
+                .setHeadgateOpenToAnybody(isOpenToAnybody.getAsBoolean())
+                .setHeadgateAuthEnabled(member.keyspace().auth().isEnabled())
+                .setHeadgateFailedLogins(failedLogins.getAsLong())
                 .setHeadgateFormat(status.format().agreed())
                 .setHeadgateNewestFormat(status.format().newest())
                 .setHeadgateFormatHeld(status.format().isHeld())
@@ -176,11 +184,12 @@ final class MaintenanceService {
                         DefragmentResponse.newBuilder().setHeader(headers.now()).build());
     }
 
+    /** As in etcd, it covers users and roles, which HashKV does not. */
     private HashResponse hash() {
         var hashed = (Response.Hashed) KvResponses.orThrow(member.keyspace().hash(/* revision= */ 0));
         return HashResponse.newBuilder()
                 .setHeader(headers.at(hashed.revision()))
-                .setHash(fold(hashed.hash()))
+                .setHash(fold(hashed.hash()) ^ member.keyspace().auth().hashCode())
                 .build();
     }
 

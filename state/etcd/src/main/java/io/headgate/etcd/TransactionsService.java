@@ -11,6 +11,7 @@ import io.headgate.etcd.TransactionsProto.Conflict;
 import io.headgate.etcd.TransactionsProto.Level;
 import io.headgate.etcd.TransactionsProto.TooOld;
 import io.headgate.etcd.TransactionsProto.Unknown;
+import io.headgate.etcd.auth.EtcdCaller;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.CommitOutcome;
@@ -46,7 +47,11 @@ final class TransactionsService {
 
     ServerServiceDefinition definition() {
         return new GrpcServiceBuilder(TransactionsProto.getDescriptor().findServiceByName("Transactions"))
-                .unary("Begin", BeginRequest.getDefaultInstance(), BeginResponse.getDefaultInstance(), this::begin)
+                .unary(
+                        "Begin",
+                        BeginRequest.getDefaultInstance(),
+                        BeginResponse.getDefaultInstance(),
+                        (request, _) -> begin(request))
                 .unary("Commit", CommitRequest.getDefaultInstance(), CommitResponse.getDefaultInstance(), this::commit)
                 .build();
     }
@@ -61,12 +66,12 @@ final class TransactionsService {
                 at -> BeginResponse.newBuilder().setRevision(at).build());
     }
 
-    private CompletableFuture<CommitResponse> commit(CommitRequest request) {
+    private CompletableFuture<CommitResponse> commit(CommitRequest request, EtcdCaller caller) {
         if (limits.isTooLarge(request)) {
             throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
         Command.Commit commit = decode(request);
-        return member.submit(commit).handle((reply, failure) -> {
+        return caller.submit(member, commit).handle((reply, failure) -> {
             if (failure == null) {
                 return encode(((Response.Ended) KvResponses.orThrow(reply.response())).outcome());
             }

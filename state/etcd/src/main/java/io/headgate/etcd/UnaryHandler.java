@@ -5,6 +5,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.headgate.etcd.auth.EtcdCaller;
+import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -20,10 +22,11 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         /**
          * Begins to answer.
          *
-         * @return ends exceptionally with {@link Unavailable} or {@link StatusRuntimeException} only
+         * @return ends exceptionally with {@link Unavailable}, {@link RefusedException} or {@link
+         *     StatusRuntimeException} only
          * @throws StatusRuntimeException if the request is refused at once
          */
-        CompletableFuture<R> answer(Q request);
+        CompletableFuture<R> answer(Q request, EtcdCaller caller);
     }
 
     private final Answerer<Q, R> answerer;
@@ -67,7 +70,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 return;
             }
             try {
-                answerer.answer(request).whenComplete(this::end);
+                answerer.answer(request, EtcdCaller.of(call)).whenComplete(this::end);
             } catch (StatusRuntimeException refused) {
                 close(refused.getStatus());
             }
@@ -97,6 +100,12 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return switch (cause) {
             case StatusRuntimeException refused -> refused.getStatus();
+            case RefusedException refused -> EtcdError.of(refused.refusal()).status();
+            case Unavailable unavailable
+            when unavailable.reason() == Unavailable.Reason.FORMAT ->
+                EtcdError.OLD_FORMAT
+                        .exception(String.valueOf(unavailable.getMessage()))
+                        .getStatus();
             case Unavailable unavailable -> EtcdError.of(unavailable).status();
             case null -> Status.INTERNAL.withDescription("no response");
             default -> Status.INTERNAL.withDescription(cause.toString()).withCause(cause);

@@ -7,9 +7,12 @@ import io.headgate.etcd.EtcdProto.WatchCreateRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest.FilterType;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
+import io.headgate.etcd.auth.EtcdCaller;
+import io.headgate.store.AccessCheck;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Unavailable;
+import io.headgate.store.auth.AccessRights;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
@@ -49,6 +52,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
     private final EtcdResponseHeaders headers;
     private final WatchEventEncoder encoder;
     private final ServerCall<WatchRequest, WatchResponse> call;
+    private final EtcdCaller caller;
     private final EventExecutor loop;
     private final Duration progressInterval;
     private final int maxResponseBytes;
@@ -92,6 +96,7 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         this.headers = headers;
         this.encoder = encoder;
         this.call = call;
+        this.caller = EtcdCaller.of(call);
         this.loop = loop;
         this.progressInterval = settings.progressInterval();
         this.maxResponseBytes = settings.limits().watchResponseBytes();
@@ -154,6 +159,10 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         if (request.getStartRevision() < 0) {
             return EtcdError.COMPACTED.text();
         }
+        String denial = denial(range);
+        if (denial != null) {
+            return denial;
+        }
         if (range.isEmpty()) {
             return "mvcc: watcher range is empty";
         }
@@ -165,6 +174,21 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
                     + EtcdLimits.WATCHES_PER_STREAM + ")";
         }
         return null;
+    }
+
+    /** Returns why the caller may not watch a range, as etcd's Go client compares it; null if it may. */
+    private @Nullable String denial(KeyRange range) {
+        AccessRights rights = caller.rights(keyspace.auth());
+        if (AccessCheck.mayRead(rights, range)) {
+            return null;
+        }
+        EtcdError error = EtcdError.of(rights.denial());
+        String code = switch (error) {
+            case USER_EMPTY -> "InvalidArgument";
+            case INVALID_AUTH_TOKEN -> "Unauthenticated";
+            default -> "PermissionDenied";
+        };
+        return "rpc error: code = " + code + " desc = " + error.text();
     }
 
     /** No key is the least there is, which is a zero byte. */
@@ -257,7 +281,20 @@ final class WatchStream extends ServerCall.Listener<WatchRequest> {
         }
     }
 
+    /** The permission is checked after the poll, so against a state that is at least as new as the events. */
     private void send(ClientWatch watch, ClientWatch.Next next) {
+        String denial = denial(watch.range());
+        if (denial != null) {
+            watches.remove(watch.id());
+            watch.close();
+            call.sendMessage(WatchResponse.newBuilder()
+                    .setHeader(headers.now())
+                    .setWatchId(watch.id())
+                    .setCanceled(true)
+                    .setCancelReason(denial)
+                    .build());
+            return;
+        }
         switch (next) {
             case ClientWatch.Next.Loading() -> loading.add(watch);
             case ClientWatch.Next.Events(var events, var revision, var fragment, var more) -> {

@@ -3,10 +3,12 @@ package io.headgate.etcd;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -140,6 +142,16 @@ final class EtcdClient implements AutoCloseable {
         return new EtcdClient(NettyChannelBuilder.forAddress(address)
                 .usePlaintext()
                 .maxInboundMessageSize(maxAnswerBytes)
+                .build());
+    }
+
+    /** One that sends a token with every call. */
+    static EtcdClient withToken(InetSocketAddress address, String token) {
+        var headers = new Metadata();
+        headers.put(EtcdAuthMethods.TOKEN, token);
+        return new EtcdClient(NettyChannelBuilder.forAddress(address)
+                .usePlaintext()
+                .intercept(MetadataUtils.newAttachHeadersInterceptor(headers))
                 .build());
     }
 

@@ -120,13 +120,13 @@ class EtcdHttpRouterTest {
     }
 
     @Test
-    void whatIsNotServedIsRefusedAsOverGrpc() throws Exception {
+    void errorsAreThoseOfGrpc() throws Exception {
         assertThat(curl(HTTP_1, "/v3/auth/authenticate", "--data", "{\"name\":\"a\",\"password\":\"b\"}"))
                 .startsWith("{\"error\":\"etcdserver: authentication is not enabled\"")
                 .contains("\"code\":9");
-        assertThat(curl(HTTP_1, "/v3/auth/user/add", "--data", "{}"))
-                .startsWith("{\"error\":\"headgate: etcdserverpb.Auth/UserAdd is not served: ")
-                .endsWith("\"code\":12} 501");
+        assertThat(curl(HTTP_1, "/v3/auth/role/add", "--data", "{}"))
+                .startsWith("{\"error\":\"etcdserver: role name is empty")
+                .endsWith("\"code\":3} 400");
         assertThat(curl(HTTP_1, "/v3/kv/range")).endsWith(" 405");
         assertThat(curl(HTTP_1, "/v3/kv/nothing", "--data", "{}")).endsWith(" 404");
     }

@@ -109,9 +109,23 @@ class EtcdctlTest {
     }
 
     @Test
-    void aUserNameIsNoObstacleAndUsersAreNotServed() throws Exception {
+    void usersAndRolesRestrictClientsOnceAuthenticationIsEnabled() throws Exception {
         assertThat(etcdctl("--user=root:secret", "put", "a", "1")).contains("OK");
-        assertThat(fails("user", "list")).contains("headgate: etcdserverpb.Auth/UserList is not served");
+        etcdctl("user", "add", "root:secret");
+        etcdctl("user", "add", "app:password");
+        etcdctl("role", "add", "app");
+        etcdctl("role", "grant-permission", "app", "readwrite", "app/", "--prefix");
+        etcdctl("user", "grant-role", "app", "app");
+        assertThat(etcdctl("auth", "enable")).contains("Authentication Enabled");
+
+        assertThat(fails("get", "a")).contains("user name is empty");
+        assertThat(fails("--user=app:password", "get", "a")).contains("permission denied");
+        assertThat(etcdctl("--user=app:password", "lock", "app/lock", "echo", "locked"))
+                .contains("locked");
+        assertThat(etcdctl("--user=app:password", "endpoint", "health")).contains("is healthy");
+        assertThat(etcdctl("--user=root:secret", "role", "get", "app")).contains("[app/, app0) (prefix app/)");
+        etcdctl("--user=root:secret", "auth", "disable");
+        assertThat(etcdctl("get", "a")).isEqualTo("a\n1\n");
     }
 
     @Test

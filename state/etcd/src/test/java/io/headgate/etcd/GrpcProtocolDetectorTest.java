@@ -46,7 +46,6 @@ class GrpcProtocolDetectorTest {
         Connection(ChannelHandler grpc) {
             channel.freezeTime();
             var http = new EtcdHttpRouter(
-                    new UnsupportedMethods(),
                     List.of(new HealthAndVersionEndpoint(member)),
                     /* isLoopback= */ true,
                     EtcdRequestLimits.DEFAULT.jsonBytes());

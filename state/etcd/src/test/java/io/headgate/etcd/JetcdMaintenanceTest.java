@@ -137,8 +137,7 @@ class JetcdMaintenanceTest extends OverJetcd {
     }
 
     @Test
-    void whatIsNotBuiltIsSaidToBeNotServedAndWhatToDoInstead() {
-        assertThatThrownBy(() -> end(client().getAuthClient().userList()))
-                .hasMessageContaining("headgate: etcdserverpb.Auth/UserList is not served");
+    void aNewStoreHasNoUsers() throws Exception {
+        assertThat(end(client().getAuthClient().userList()).getUsers()).isEmpty();
     }
 }

@@ -86,6 +86,37 @@ class TlsTest {
     }
 
     @Test
+    void theCommonNameOfACertificateIsTheUserOnGrpcAndJson() throws Exception {
+        try (EphemeralServer server = serve(new EtcdServerTls(certificate, key, certificate));
+                EtcdClient known = EtcdClient.to(
+                        server.address(),
+                        client().keyManager(certificate.toFile(), key.toFile()).build())) {
+            AuthRequests.addUser(known, "root");
+            AuthRequests.addUser(known, "localhost");
+            AuthRequests.grant(known, "localhost", AuthProto.Permission.Type.WRITE, "a", "");
+            AuthRequests.enable(known);
+            String token = AuthRequests.login(known, "root", AuthRequests.PASSWORD);
+
+            known.call(EtcdClient.PUT, AuthRequests.put("a").build());
+            assertThat(AuthRequests.outcome(() ->
+                            known.call(EtcdClient.PUT, AuthRequests.put("b").build())))
+                    .startsWith("PERMISSION_DENIED");
+            for (String http : List.of("--http1.1", "--http2")) {
+                assertThat(readWithCurl(server, http, /* token= */ "")).contains("permission denied");
+                assertThat(readWithCurl(server, http, token)).contains("\"count\":\"1\"");
+            }
+        }
+    }
+
+    private static String readWithCurl(EphemeralServer server, String http, String token) throws Exception {
+        String url = "https://127.0.0.1:" + server.address().getPort() + "/v3/kv/range";
+        List<String> curl = new ArrayList<>(List.of("curl", http, "-sS", url, "-d", "{\"key\":\"YQ==\"}"));
+        curl.addAll(List.of("--cacert", certificate.toString(), "-H", "Authorization: " + token));
+        curl.addAll(List.of("--cert", certificate.toString(), "--key", key.toString()));
+        return Programs.run(folder, Map.of(), curl, "").output();
+    }
+
+    @Test
     void etcdctlShowsItsCertificate() throws Exception {
         try (EphemeralServer server = serve(new EtcdServerTls(certificate, key, certificate))) {
             Programs.Ended ended = Programs.run(

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.util.AsciiString;
 import java.util.ArrayDeque;
@@ -31,6 +32,9 @@ public record GrpcJsonMethod<Q, R>(ServerMethodDefinition<Q, R> method, int maxB
     private static final Metadata.Key<String> HAS_LEADER_KEY =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> AUTHORIZATION_KEY =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
     /** Answers a request for this method. */
     public void answer(GrpcPortExchange exchange) {
         if (exchange.head().method().equals(HttpMethod.POST)) {
@@ -53,6 +57,10 @@ public record GrpcJsonMethod<Q, R>(ServerMethodDefinition<Q, R> method, int maxB
         if (hasLeader != null) {
             metadata.put(HAS_LEADER_KEY, hasLeader);
         }
+        String authorization = exchange.head().headers().get(HttpHeaderNames.AUTHORIZATION);
+        if (authorization != null) {
+            metadata.put(AUTHORIZATION_KEY, authorization);
+        }
         new JsonServerCall<>(method.getMethodDescriptor(), exchange, requests, endsWithBody)
                 .start(method.getServerCallHandler(), metadata);
     }
@@ -63,7 +71,7 @@ public record GrpcJsonMethod<Q, R>(ServerMethodDefinition<Q, R> method, int maxB
         var descriptor = method.getMethodDescriptor();
         if (!(descriptor.getRequestMarshaller() instanceof PrototypeMarshaller<Q> marshaller)
                 || !(marshaller.getMessagePrototype() instanceof Message prototype)) {
-            return new ArrayDeque<>(); // of a method that refuses whatever it is asked
+            throw new IllegalStateException(descriptor.getFullMethodName() + " has no protobuf messages");
         }
         List<Message> read = ProtobufJsonReader.read(body, prototype);
         boolean isNone = read.isEmpty() && descriptor.getType().clientSendsOneMessage();

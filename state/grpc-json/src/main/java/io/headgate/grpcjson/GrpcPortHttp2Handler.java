@@ -39,6 +39,7 @@ public final class GrpcPortHttp2Handler extends Http2FrameListenerDecorator {
             HttpHeaderNames.ORIGIN,
             HttpHeaderNames.CONTENT_LENGTH,
             HttpHeaderNames.EXPECT,
+            HttpHeaderNames.AUTHORIZATION,
             GrpcJsonMethod.HAS_LEADER);
 
     private final Http2ConnectionHandler grpc;

@@ -133,7 +133,7 @@ final class AppliedState {
         long store = keyspace.hash(0) instanceof Response.Hashed hashed
                 ? hashed.hash() * 31 + hashed.compactedRevision()
                 : 0;
-        return store * 31 + Objects.hash(membership, directory, lastBatches, format);
+        return store * 31 + Objects.hash(membership, directory, lastBatches, format, keyspace.auth());
     }
 
     /** The last batch of each origin. */

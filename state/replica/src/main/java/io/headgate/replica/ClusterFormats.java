@@ -76,6 +76,7 @@ final class ClusterFormats {
                     Command.GrantLease _,
                     Command.RevokeLease _,
                     Command.SetAlarm _ -> 0;
+            case Command.ChangeAuth _, Command.OnBehalfOf _ -> PAGED;
         };
     }
 

@@ -15,6 +15,7 @@ import io.headgate.store.Command;
 import io.headgate.store.LeaseClock;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.MembershipChange;
+import io.headgate.store.Refusal;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
@@ -408,7 +409,8 @@ final class LeaderRequestHandler {
     void applied(Command command, Reply reply, long nowNanos) {
         if (reply.response() instanceof Response.LeaseGranted(var id, var ttlSeconds, var _)) {
             leases.granted(id, ttlSeconds, nowNanos);
-        } else if (command instanceof Command.RevokeLease(var id)) {
+        } else if (command.withoutPrincipal() instanceof Command.RevokeLease(var id)
+                && !(reply.response() instanceof Response.Refused(Refusal.Auth _))) {
             leases.revoked(id);
         }
     }

@@ -23,6 +23,7 @@ import io.headgate.store.MemberInfo;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
+import io.headgate.store.auth.AuthPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -886,7 +887,8 @@ final class Replica {
         List<Content> revocations = new ArrayList<>();
         int bytes = 0;
         for (long lease : leaderRequests.expiredLeases(nowNanos)) {
-            Command revoke = new Command.RevokeLease(lease);
+            Command revoke = new Command.RevokeLease(lease)
+                    .from(AuthPrincipal.TRUSTED, state.keyspace().auth());
             revocations.add(new Content.ForStore(revoke));
             bytes += CommandCodec.size(revoke);
         }

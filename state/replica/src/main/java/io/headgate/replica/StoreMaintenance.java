@@ -5,6 +5,7 @@ import io.headgate.store.Alarm;
 import io.headgate.store.Command;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Reply;
+import io.headgate.store.auth.AuthPrincipal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -115,12 +116,17 @@ final class StoreMaintenance {
         long old = compaction.due(keyspace.revision(), keyspace.compactedRevision(), leads, environment.nanoTime());
         if (old != 0) {
             environment.log("compacting to revision " + old);
-            var _ = log.apply(new Command.Compact(old));
+            var _ = log.apply(trusted(new Command.Compact(old)));
         }
         if (!isTidying) {
             isTidying = true;
             queue.add(this::tidy);
         }
+    }
+
+    /** A command that races with the enabling of authentication is denied, and is repeated when it is next due. */
+    private Command trusted(Command command) {
+        return command.from(AuthPrincipal.TRUSTED, keyspace.auth());
     }
 
     private void raise() {
@@ -141,7 +147,7 @@ final class StoreMaintenance {
 
     private void change(boolean raised) {
         isAlarmChanging = true;
-        var _ = log.apply(new Command.SetAlarm(alarm, raised)).whenComplete((_, _) -> isAlarmChanging = false);
+        var _ = log.apply(trusted(new Command.SetAlarm(alarm, raised))).whenComplete((_, _) -> isAlarmChanging = false);
     }
 
     /** Frees compacted versions in steps that take turns with the entries. */

@@ -57,6 +57,7 @@ final class StoreRefusals {
             case Refusal.Corrupt _ -> new SqlRefused(SqlState.DATA_CORRUPTED, "members of the store differ");
             case Refusal.KeyNotFound _, Refusal.LeaseNotFound _, Refusal.LeaseExists _, Refusal.LeaseTtl _ ->
                 new SqlRefused(SqlState.INTERNAL, "the store refused: " + refused.getMessage());
+            case Refusal.Auth _ -> new SqlRefused(SqlState.INSUFFICIENT_PRIVILEGE, "the store denied access");
             case Refusal.DuplicateKey _, Refusal.NotANumber _ ->
                 new SqlRefused(SqlState.INTERNAL, "the store refused: " + refused.getMessage());
         };

@@ -1,5 +1,8 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthChange;
+import io.headgate.store.auth.AuthPrincipal;
+import io.headgate.store.auth.AuthState;
 import java.util.List;
 
 /**
@@ -57,4 +60,33 @@ public sealed interface Command {
 
     /** Raises or clears an alarm of a member. */
     record SetAlarm(Alarm alarm, boolean raised) implements Command {}
+
+    /** Changes users or roles, or enables or disables authentication. */
+    record ChangeAuth(AuthChange change) implements Command {}
+
+    /**
+     * A command with its principal. Any other command is anonymous, and is denied while authentication is enabled.
+     *
+     * @param command not itself of this kind
+     */
+    record OnBehalfOf(AuthPrincipal principal, Command command) implements Command {
+        public OnBehalfOf {
+            if (command instanceof OnBehalfOf) {
+                throw new IllegalArgumentException("command: it already has a principal");
+            }
+        }
+    }
+
+    /** Returns this command without its principal, if it has one. */
+    default Command withoutPrincipal() {
+        return this instanceof OnBehalfOf(var _, var inner) ? inner : this;
+    }
+
+    /**
+     * Returns this command with a principal if authentication is enabled. Otherwise it needs none, and remains readable
+     * for members of an earlier cluster format.
+     */
+    default Command from(AuthPrincipal principal, AuthState auth) {
+        return auth.isEnabled() ? new OnBehalfOf(principal, this) : this;
+    }
 }

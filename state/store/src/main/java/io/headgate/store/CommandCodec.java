@@ -1,8 +1,10 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Encodes and decodes a {@link Command} for the log and the wire. Version 1:
@@ -10,6 +12,8 @@ import java.util.Optional;
  * <pre>
  * command    version (1)  kind  fields of the kind, in the order of the record's components
  * kind       1 execute  2 commit  3 compact  4 grant lease  5 revoke lease  6 set alarm
+ *            since cluster format 2: 7 change auth (bytes)  8 on behalf of (bytes, then a kind and its fields), where
+ *            the bytes are a change or a principal of {@link AuthCodec}
  * operation  kind (1 range  2 put  3 delete range  4 txn)  fields
  * write      kind (1 put  2 delete  3 add)  fields
  * subject    kind (1 version  2 create revision  3 mod revision  4 value  5 lease)  its field
@@ -48,7 +52,7 @@ public final class CommandCodec {
      * commands from strangers asks this first.
      */
     public static Optional<Refusal> check(Command command) {
-        if (command instanceof Command.Execute(var operation)) {
+        if (command.withoutPrincipal() instanceof Command.Execute(var operation)) {
             int depth = depth(operation);
             if (depth > Limits.MAX_TXN_DEPTH) {
                 return Optional.of(new Refusal.TooLarge("nested transactions", depth, Limits.MAX_TXN_DEPTH));
@@ -134,6 +138,10 @@ public final class CommandCodec {
 
     private static void write(Command command, CodecOutput sink) {
         sink.octet(VERSION);
+        writeKind(command, sink);
+    }
+
+    private static void writeKind(Command command, CodecOutput sink) {
         switch (command) {
             case Command.Execute(var operation) -> {
                 sink.octet(1);
@@ -161,6 +169,15 @@ public final class CommandCodec {
                 sink.signed(alarm.member());
                 sink.octet(ALARMS.indexOf(alarm.kind()));
                 sink.flag(raised);
+            }
+            case Command.ChangeAuth(var change) -> {
+                sink.octet(7);
+                sink.bytes(Bytes.wrap(AuthCodec.encode(change)));
+            }
+            case Command.OnBehalfOf(var principal, var inner) -> {
+                sink.octet(8);
+                sink.bytes(Bytes.wrap(AuthCodec.encode(principal)));
+                writeKind(inner, sink);
             }
         }
     }
@@ -301,6 +318,20 @@ public final class CommandCodec {
                 throw source.wrong("version " + version, "at most " + VERSION);
             }
             int kind = source.octet();
+            return kind == 8
+                    ? new Command.OnBehalfOf(auth(AuthCodec::decodePrincipal), command(source.octet()))
+                    : command(kind);
+        }
+
+        private <T> T auth(Function<byte[], T> decoder) {
+            try {
+                return decoder.apply(source.bytes().toArray());
+            } catch (IllegalArgumentException malformed) {
+                throw source.wrong(String.valueOf(malformed.getMessage()), "a well-formed value");
+            }
+        }
+
+        private Command command(int kind) {
             return switch (kind) {
                 case 1 -> new Command.Execute(operation(0));
                 case 2 -> commit();
@@ -309,7 +340,8 @@ public final class CommandCodec {
                 case 5 -> new Command.RevokeLease(source.signed());
                 case 6 ->
                     new Command.SetAlarm(new Alarm(source.signed(), source.oneOf(ALARMS, "alarm")), source.flag());
-                default -> throw source.wrong("command " + kind, "1..6");
+                case 7 -> new Command.ChangeAuth(auth(AuthCodec::decodeChange));
+                default -> throw source.wrong("command " + kind, "1..7, or first 8");
             };
         }
 

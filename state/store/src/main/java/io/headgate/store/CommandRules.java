@@ -1,5 +1,9 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AccessRights;
+import io.headgate.store.auth.AuthChange;
+import io.headgate.store.auth.AuthPrincipal;
+import io.headgate.store.auth.AuthState;
 import java.util.Optional;
 
 /**
@@ -24,7 +28,20 @@ final class CommandRules {
 
     /** @throws RefusedException if the response is too large; the edit must then be dropped */
     Response apply(Command command) {
-        if (summary.isRaised(Alarm.Kind.CORRUPT) && !(command instanceof Command.SetAlarm)) {
+        return apply(AuthPrincipal.ANONYMOUS, command);
+    }
+
+    private Response apply(AuthPrincipal principal, Command command) {
+        if (command instanceof Command.OnBehalfOf(var identified, var inner)) {
+            return apply(identified, inner);
+        }
+        AccessRights rights = summary.auth.rightsOf(principal);
+        if (!rights.isRoot() && !new AccessCheck(rights, edit.pages).allows(command)) {
+            return new Response.Refused(new Refusal.Auth(rights.denial()));
+        }
+        // Clearing the alarm needs a login, which may need a token key.
+        if (summary.isRaised(Alarm.Kind.CORRUPT)
+                && !(command instanceof Command.SetAlarm || command instanceof Command.ChangeAuth)) {
             return new Response.Refused(new Refusal.Corrupt());
         }
         if (summary.isRaised(Alarm.Kind.NO_SPACE) && needsSpace(command)) {
@@ -37,6 +54,8 @@ final class CommandRules {
             case Command.GrantLease(var id, var ttlSeconds) -> grant(id, ttlSeconds);
             case Command.RevokeLease(var id) -> revoke(id);
             case Command.SetAlarm(var alarm, var raised) -> set(alarm, raised);
+            case Command.ChangeAuth(var change) -> change(change);
+            case Command.OnBehalfOf _ -> throw new IllegalStateException("unwrapped above");
         };
     }
 
@@ -44,8 +63,10 @@ final class CommandRules {
     static boolean needsSpace(Command command) {
         return switch (command) {
             case Command.Execute(var operation) -> needsSpace(operation);
+            case Command.OnBehalfOf(var _, var inner) -> needsSpace(inner);
             case Command.GrantLease _ -> true;
-            case Command.Commit _, Command.Compact _, Command.RevokeLease _, Command.SetAlarm _ -> false;
+            case Command.Commit _, Command.Compact _, Command.RevokeLease _, Command.SetAlarm _, Command.ChangeAuth _ ->
+                false;
         };
     }
 
@@ -99,6 +120,16 @@ final class CommandRules {
         execution.deleteAttached(id);
         leases.remove(id, edit.pages);
         return new Response.LeaseRevoked();
+    }
+
+    private Response change(AuthChange change) {
+        return switch (summary.auth.apply(change)) {
+            case AuthState.Outcome.Rejected(var failure) -> new Response.Refused(new Refusal.Auth(failure));
+            case AuthState.Outcome.Changed(var state) -> {
+                edit.setAuth(state);
+                yield new Response.AuthChanged();
+            }
+        };
     }
 
     private Response set(Alarm alarm, boolean raised) {

@@ -1,5 +1,6 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthPrincipal;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +70,8 @@ public final class EphemeralMember implements Member, AutoCloseable {
                 clock.granted(id, ttlSeconds, System.nanoTime());
                 notifyAll();
             }
-            case Response.LeaseRevoked _ when command instanceof Command.RevokeLease(var id) -> clock.revoked(id);
+            case Response.LeaseRevoked _
+            when command.withoutPrincipal() instanceof Command.RevokeLease(var id) -> clock.revoked(id);
             default -> {}
         }
         return CompletableFuture.completedFuture(reply);
@@ -84,7 +86,8 @@ public final class EphemeralMember implements Member, AutoCloseable {
         try {
             while (!isClosed && !isCutOff) {
                 for (long lease : clock.expired(System.nanoTime(), REVOKED_AT_ONCE)) {
-                    submit(new Command.RevokeLease(lease)).join();
+                    submitAs(AuthPrincipal.TRUSTED, new Command.RevokeLease(lease))
+                            .join();
                 }
                 OptionalLong next = clock.nextNanos();
                 long waitNanos = next.isPresent() ? next.getAsLong() - System.nanoTime() : IDLE_NANOS;

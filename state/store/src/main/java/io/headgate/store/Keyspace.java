@@ -1,6 +1,7 @@
 package io.headgate.store;
 
 import io.headgate.pages.DamagedPageException;
+import io.headgate.pages.EntryCursor;
 import io.headgate.pages.MemoryFile;
 import io.headgate.pages.PageAccess;
 import io.headgate.pages.PageFile;
@@ -8,7 +9,12 @@ import io.headgate.pages.PageMiss;
 import io.headgate.pages.PageReader;
 import io.headgate.pages.PageSettings;
 import io.headgate.pages.PageSnapshot;
+import io.headgate.pages.TreeEntry;
+import io.headgate.pages.TreeScan;
+import io.headgate.store.auth.AuthRecords;
+import io.headgate.store.auth.AuthState;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -83,8 +89,8 @@ public final class Keyspace {
     }
 
     /**
-     * Opens a stored state. Blocks, but reads only the leases and the recent commit outcomes. If their pages are
-     * damaged, the result is not {@linkplain #isUsable usable}.
+     * Opens a stored state. Blocks, but reads only the users, roles, leases and recent commit outcomes. If their pages
+     * are damaged, the result is not {@linkplain #isUsable usable}.
      *
      * @param pages the trees of a {@link KeyspaceView}, which this keyspace closes
      * @param summary the result of {@link KeyspaceView#encodeSummary} for the same view
@@ -94,12 +100,22 @@ public final class Keyspace {
         var keyspace = new Keyspace(pages, StoreSummary.decode(summary), readers);
         try {
             PageReader reader = pages.reader(PageAccess.BLOCKING);
+            keyspace.state.summary.auth = loadAuth(reader);
             keyspace.leases.load(reader);
             keyspace.outcomes.load(reader);
         } catch (DamagedPageException damage) {
             keyspace.loadFailure = damage;
         }
         return keyspace;
+    }
+
+    private static AuthState loadAuth(PageReader reader) {
+        var records = new AuthRecords();
+        EntryCursor cursor = reader.scan(StoreTrees.AUTH, TreeScan.ALL);
+        for (TreeEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+            records.add(entry.key(), Arrays.copyOfRange(entry.data(), entry.from(), entry.to()));
+        }
+        return records.build();
     }
 
     /** Returns false if all reads and commands fail, because damaged pages were found when the store was opened. */
@@ -140,6 +156,9 @@ public final class Keyspace {
             edit.summary.revision += execution.takesRevision() ? 1 : 0;
             publish(edit);
             execution.signal(watches);
+            if (response instanceof Response.AuthChanged) {
+                watches.missed(revision() + 1); // their owners check their permissions when they poll
+            }
             signalledRevision = revision();
             return new Reply(slot, revision(), response);
         } catch (RefusedException tooLarge) {
@@ -274,6 +293,14 @@ public final class Keyspace {
         }
         signalledRevision = revision();
         tidy(Integer.MAX_VALUE);
+    }
+
+    /** Disables authentication in a restored store, and keeps users and roles. Called before it has readers. */
+    public void disableAuth() {
+        try (StoreEdit edit = edit(PageAccess.BLOCKING)) {
+            edit.setAuth(auth().disabled());
+            publish(edit);
+        }
     }
 
     /** Releases the pages of a store that is not used any more. Open views remain readable. */
@@ -427,6 +454,11 @@ public final class Keyspace {
     /** Returns the raised alarms, by member and kind. */
     public List<Alarm> alarms() {
         return state.summary.alarms;
+    }
+
+    /** Returns the users and roles, and whether authentication is enabled. Never blocks. */
+    public AuthState auth() {
+        return state.summary.auth;
     }
 
     /** Returns whether {@link #FORMAT_HOLD} exists. */

@@ -1,5 +1,7 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthRecords;
+import io.headgate.store.auth.AuthState;
 import java.util.Map;
 import java.util.SortedMap;
 
@@ -54,6 +56,12 @@ public final class KeyspaceBuilder {
     /** Like {@link #put}, for a revision after the compacted one that changed no key. */
     public void emptyRevision(long revision) {
         state.add(new StateRecord.Nothing(revision));
+    }
+
+    /** Adds users and roles. Called at most once. */
+    public void auth(AuthState auth) {
+        AuthRecords.of(auth)
+                .forEach((key, value) -> state.add(new StateRecord.Auth(Bytes.wrap(key), Bytes.wrap(value))));
     }
 
     private void add(KeyValue version) {

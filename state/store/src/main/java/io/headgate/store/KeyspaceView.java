@@ -3,6 +3,7 @@ package io.headgate.store;
 import io.headgate.pages.PageAccess;
 import io.headgate.pages.PageSnapshot;
 import io.headgate.pages.TreeEntry;
+import io.headgate.store.auth.AuthState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,11 @@ public final class KeyspaceView implements AutoCloseable {
     /** Returns the newest revision. */
     public long revision() {
         return summary.revision;
+    }
+
+    /** Returns the users and roles of this state. */
+    public AuthState auth() {
+        return summary.auth;
     }
 
     /** Returns the trees, to write them to disk or to another member. They are valid until this view is closed. */

@@ -1,5 +1,7 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthFailure;
+import io.headgate.store.auth.AuthPrincipal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,6 +17,25 @@ public interface Member {
 
     /** Puts a command into the log and applies it. */
     CompletableFuture<Reply> submit(Command command);
+
+    /**
+     * Submits a command that is checked against the rights of a principal when it is applied. If authentication is
+     * enabled while the command is in flight without its principal, it is denied, and this submits it again.
+     */
+    default CompletableFuture<Reply> submitAs(AuthPrincipal principal, Command command) {
+        if (principal instanceof AuthPrincipal.Anonymous) {
+            return submit(command);
+        }
+        var identified = new Command.OnBehalfOf(principal, command);
+        if (keyspace().auth().isEnabled()) {
+            return submit(identified);
+        }
+        return submit(command)
+                .thenCompose(reply -> reply.response() instanceof Response.Refused(Refusal.Auth(var failure))
+                                && failure == AuthFailure.NO_CREDENTIALS
+                        ? submit(identified)
+                        : CompletableFuture.completedFuture(reply));
+    }
 
     /**
      * Ends when the {@link #keyspace} contains all that was done, anywhere in the cluster, before this call; gives the

@@ -1,5 +1,6 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthPrincipal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +147,8 @@ public final class MemberStore implements Store {
         if (tooLarge.isPresent()) {
             throw new RefusedException(tooLarge.get());
         }
-        Response response = await(member.submit(command)).response();
+        Response response =
+                await(member.submitAs(AuthPrincipal.TRUSTED, command)).response();
         if (response instanceof Response.Refused(var refusal)) {
             throw new RefusedException(refusal);
         }

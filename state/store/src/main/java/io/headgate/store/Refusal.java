@@ -1,5 +1,7 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthFailure;
+
 /** The reason why the store rejected a request. The request definitely had no effect. */
 public sealed interface Refusal {
     /** The revision asked for is not there any more. */
@@ -32,4 +34,7 @@ public sealed interface Refusal {
 
     /** A named limit was passed. */
     record TooLarge(String what, long size, long limit) implements Refusal {}
+
+    /** The request was denied, or a change of users or roles is invalid. */
+    record Auth(AuthFailure failure) implements Refusal {}
 }

@@ -53,6 +53,8 @@ public sealed interface Response {
 
     record AlarmSet() implements Response {}
 
+    record AuthChanged() implements Response {}
+
     /** All versions that can be read at {@code compactedRevision..revision} have this hash. */
     record Hashed(long hash, long revision, long compactedRevision) implements Response {}
 

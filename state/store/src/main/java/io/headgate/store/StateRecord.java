@@ -7,10 +7,11 @@ package io.headgate.store;
  * <pre>
  * kind 1  header    version (1)  slot  revision  compacted revision  log time  last fencing token  forgotten through
  *      2  alarm     member  kind (1 byte, as {@link CommandCodec} writes it)
+ *     10  auth      key  value                                      users and roles, by key (cluster format 2)
  *      3  lease     id  ttl  fencing token                          by id
  *      4  outcome   id (2 numbers)  revision  time                  oldest first
  *      5  base      key  value  created  modified  version  lease   what the compacted revision left, by key
- *      6  trace     as base                                         what the compacted revision itself changed, in order
+ *      6  trace     as base                                         what the compacted revision changed, in order
  *      7  change    as base                                         what later revisions changed, in order
  *      8  nothing   a later revision that changed nothing           in its place among the changes
  *      9  end       number of records before
@@ -30,6 +31,15 @@ sealed interface StateRecord {
             implements StateRecord {}
 
     record Raised(Alarm alarm) implements StateRecord {}
+
+    /** One of the {@link io.headgate.store.auth.AuthRecords}. */
+    record Auth(Bytes key, Bytes value) implements StateRecord {
+        /** Omits the value, which may contain a password hash. */
+        @Override
+        public String toString() {
+            return "Auth[" + key + "]";
+        }
+    }
 
     record Granted(LeaseTable.Terms terms) implements StateRecord {}
 
@@ -62,6 +72,11 @@ sealed interface StateRecord {
                 sink.octet(2);
                 sink.signed(alarm.member());
                 sink.octet(CommandCodec.ALARMS.indexOf(alarm.kind()));
+            }
+            case Auth(var key, var value) -> {
+                sink.octet(10);
+                sink.bytes(key);
+                sink.bytes(value);
             }
             case Granted(var terms) -> {
                 sink.octet(3);
@@ -121,7 +136,8 @@ sealed interface StateRecord {
             case 7 -> new Change(version(source));
             case 8 -> new Nothing(source.signed());
             case 9 -> new End(source.signed());
-            default -> throw source.wrong("record " + kind, "1..9");
+            case 10 -> new Auth(source.bytes(), source.bytes());
+            default -> throw source.wrong("record " + kind, "1..10");
         };
     }
 

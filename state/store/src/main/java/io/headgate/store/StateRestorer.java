@@ -2,6 +2,7 @@ package io.headgate.store;
 
 import io.headgate.pages.PageAccess;
 import io.headgate.pages.TreeEntry;
+import io.headgate.store.auth.AuthRecords;
 
 /** Fills an empty store from the records of a serialized state, in bounded memory. Blocks; confined to one thread. */
 final class StateRestorer {
@@ -9,6 +10,7 @@ final class StateRestorer {
     private final Keyspace target;
     private final StoreEdit edit;
     private final CommitOutcomeTable outcomes;
+    private final AuthRecords auth = new AuthRecords();
 
     /** The revision whose changes are being added, and how many of them there have been. */
     private long revision;
@@ -46,12 +48,21 @@ final class StateRestorer {
             case StateRecord.Base(var version) -> addBase(version);
             case StateRecord.Trace(var version) -> addTrace(version);
             case StateRecord.Raised(var alarm) -> edit.summary.setAlarm(alarm, /* isRaised= */ true);
+            case StateRecord.Auth(var key, var value) -> decodeAuth(() -> auth.add(key.array(), value.array()));
             case StateRecord.Granted(var terms) -> target.leaseTable().add(terms, edit.pages);
             case StateRecord.Remembered(var outcome) -> outcomes.add(outcome);
             case StateRecord.Nothing(var empty) -> advance(empty);
             case StateRecord.Header _, StateRecord.End _ -> throw new CodecException("unexpected " + record);
         }
         hasRunOutOfSpace |= !edit.pages.spillIfFull();
+    }
+
+    private static void decodeAuth(Runnable step) {
+        try {
+            step.run();
+        } catch (IllegalArgumentException malformed) {
+            throw new CodecException(String.valueOf(malformed.getMessage()));
+        }
     }
 
     /** A base replaces an earlier base of its key, and a tombstone removes it. */
@@ -125,6 +136,7 @@ final class StateRestorer {
             throw new CodecException("the last revision is " + revision + " (expected: " + header.revision() + ")");
         }
         try (edit) {
+            decodeAuth(() -> edit.setAuth(auth.build()));
             target.restored(edit, outcomes);
         }
         return target;

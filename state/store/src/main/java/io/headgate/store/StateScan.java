@@ -46,6 +46,7 @@ final class StateScan {
                 advance(revision);
                 visitor.emptyRevision(revision);
             }
+            case StateRecord.Auth _ -> {}
             case StateRecord.Granted(var terms) -> visitor.lease(terms.id(), terms.ttlSeconds());
             case StateRecord.Raised _, StateRecord.Remembered _ -> {
                 // These concern only the cluster that wrote them.

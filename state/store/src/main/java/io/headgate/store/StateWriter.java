@@ -4,6 +4,9 @@ import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
+import io.headgate.store.auth.AuthRecords;
+import io.headgate.store.auth.AuthSecret;
+import io.headgate.store.auth.AuthState;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -59,6 +62,7 @@ public final class StateWriter implements AutoCloseable {
         section = listed(List.of(header));
         sections.add(() ->
                 listed(summary.alarms.stream().map(StateRecord.Raised::new).toList()));
+        sections.add(() -> listed(authRecords(summary.auth)));
         sections.add(() -> scanned(StoreTrees.LEASES, entry -> new StateRecord.Granted(LeaseTable.Terms.of(entry))));
         sections.add(() -> scanned(
                 StoreTrees.OUTCOMES, entry -> new StateRecord.Remembered(CommitOutcomeTable.Outcome.of(entry))));
@@ -66,6 +70,13 @@ public final class StateWriter implements AutoCloseable {
             sections.add(() -> scanned(StoreTrees.KEYS, this::base));
         }
         sections.add(HistorySection::new);
+    }
+
+    /** Omits the token key, so that a backup cannot be used to forge tokens. */
+    private static List<StateRecord.Auth> authRecords(AuthState auth) {
+        return AuthRecords.of(auth.withTokenKey(AuthSecret.NONE)).entrySet().stream()
+                .map(record -> new StateRecord.Auth(Bytes.wrap(record.getKey()), Bytes.wrap(record.getValue())))
+                .toList();
     }
 
     private static Section listed(List<? extends StateRecord> records) {

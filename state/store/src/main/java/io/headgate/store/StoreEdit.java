@@ -2,6 +2,8 @@ package io.headgate.store;
 
 import io.headgate.pages.PageEditor;
 import io.headgate.pages.TreeEntry;
+import io.headgate.store.auth.AuthRecords;
+import io.headgate.store.auth.AuthState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,16 @@ final class StoreEdit implements AutoCloseable {
         summary.storeBytes -= StoreSummary.keyBytes(key);
         summary.liveBytes -= liveBytes(key, version);
         summary.isFormatHeld &= !key.equals(Keyspace.FORMAT_HOLD);
+    }
+
+    /** Replaces the users and roles. */
+    void setAuth(AuthState auth) {
+        AuthRecords.diff(
+                summary.auth,
+                auth,
+                (key, value) -> pages.put(StoreTrees.AUTH, TreeEntry.of(key, value)),
+                key -> pages.delete(StoreTrees.AUTH, key));
+        summary.auth = auth;
     }
 
     /** Frees a version that the caller has removed from its tree. */

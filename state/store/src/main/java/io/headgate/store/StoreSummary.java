@@ -1,5 +1,6 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthState;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -44,6 +45,9 @@ final class StoreSummary {
     /** Sorted by member and kind. */
     List<Alarm> alarms = List.of();
 
+    /** Only whether it is enabled is stored here. The rest is loaded from {@link StoreTrees#AUTH}. */
+    AuthState auth = AuthState.INITIAL;
+
     StoreSummary copy() {
         var copy = new StoreSummary();
         copy.slot = slot;
@@ -59,6 +63,7 @@ final class StoreSummary {
         copy.format = format;
         copy.isFormatHeld = isFormatHeld;
         copy.alarms = alarms;
+        copy.auth = auth;
         return copy;
     }
 
@@ -110,6 +115,7 @@ final class StoreSummary {
                 sink.signed(alarm.member());
                 sink.octet(CommandCodec.ALARMS.indexOf(alarm.kind()));
             }
+            sink.flag(auth.isEnabled());
         });
     }
 
@@ -130,6 +136,7 @@ final class StoreSummary {
         summary.isFormatHeld = source.flag();
         summary.alarms = List.copyOf(source.list(
                 "alarms", () -> new Alarm(source.signed(), source.oneOf(CommandCodec.ALARMS, "alarm"))));
+        summary.auth = source.flag() ? AuthState.UNREADABLE : AuthState.INITIAL;
         source.end();
         return summary;
     }

@@ -29,7 +29,7 @@ final class StoreTrees {
     /** Revision to the id and time of the transaction that committed at it. */
     static final int OUTCOMES = 5;
 
-    /** Users and roles. */
+    /** The {@link io.headgate.store.auth.AuthRecords} of users and roles. */
     static final int AUTH = 6;
 
     private StoreTrees() {}

@@ -58,6 +58,8 @@ final class StoreModel {
             case Command.Compact(var to) -> compact(to);
             case Command.GrantLease(var id, var ttl) -> grant(id, ttl);
             case Command.RevokeLease(var id) -> revoke(id, draft);
+            case Command.ChangeAuth _, Command.OnBehalfOf _ ->
+                throw new UnsupportedOperationException("the model has no users");
             case Command.SetAlarm(var alarm, var raised) -> {
                 if (raised) {
                     alarms.add(alarm);

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param cacheBytes the size of the page cache
  * @param retention which history is forgotten without being asked
  * @param progressInterval time between progress notifications for an idle watch
- * @param limits on the size of client requests
+ * @param limits on the size of client requests and the age of their tokens
  */
 public record MemberConfig(
         URI client,

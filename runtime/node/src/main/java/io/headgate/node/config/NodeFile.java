@@ -438,7 +438,10 @@ public record NodeFile(
                     "watch-progress-notify-interval", value -> value.duration(MemberValues.PROGRESS_INTERVALS));
             var limits = new EtcdRequestLimits(
                     section.integer("max-request-bytes", Limits.MAX_REQUEST_BYTES, MemberValues.REQUEST_BYTES),
-                    section.integer("max-txn-ops", Limits.MAX_TXN_OPERATIONS, MemberValues.TXN_OPS));
+                    section.integer("max-txn-ops", Limits.MAX_TXN_OPERATIONS, MemberValues.TXN_OPS),
+                    Objects.requireNonNullElse(
+                            section.read("auth-token-ttl", value -> value.duration(MemberValues.AUTH_TOKEN_TTLS)),
+                            EtcdRequestLimits.AUTH_TOKEN_TTL));
             if (section.has("join") && section.has("cluster")) {
                 section.conflict(
                         "join",

@@ -1,6 +1,8 @@
 package io.headgate.etcd.concurrency;
 
+import io.headgate.etcd.auth.EtcdCaller;
 import io.headgate.store.Command;
+import io.headgate.store.Keyspace;
 import io.headgate.store.Member;
 import io.headgate.store.Operation;
 import io.headgate.store.RefusedException;
@@ -9,6 +11,7 @@ import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
+import io.headgate.store.auth.AuthState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads, watches and writes the store for one call. Confined to the call's event loop, on which all futures complete
- * and all callbacks run. Futures fail with {@link RefusedException} or {@link Unavailable}.
+ * Reads, watches and writes the store with the rights of one call's client. Confined to the call's event loop, on which
+ * all futures complete and all callbacks run. Futures fail with {@link RefusedException} or {@link Unavailable}.
  */
 public final class CallStore {
     /** The TTL of the lease of a caller that names none, as in etcd. */
@@ -28,16 +31,21 @@ public final class CallStore {
     private static final long RETRY_MILLIS = 250;
 
     private final Member member;
+    private final EtcdCaller caller;
     private final ScheduledExecutorService loop;
 
-    public CallStore(Member member, ScheduledExecutorService loop) {
+    /** The users and roles that allowed the last read. */
+    private volatile AuthState checkedAuth = AuthState.INITIAL;
+
+    public CallStore(Member member, EtcdCaller caller, ScheduledExecutorService loop) {
         this.member = member;
+        this.caller = caller;
         this.loop = loop;
     }
 
     /** Executes an operation through the log. */
     public CompletableFuture<Reply> write(Operation operation) {
-        return onLoop(member.submit(new Command.Execute(operation)));
+        return onLoop(caller.submit(member, new Command.Execute(operation)));
     }
 
     /** Returns the lease itself, or a newly granted one for 0. */
@@ -46,7 +54,7 @@ public final class CallStore {
             return CompletableFuture.completedFuture(lease);
         }
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        return onLoop(member.submit(new Command.GrantLease(id, DEFAULT_TTL_SECONDS)))
+        return onLoop(caller.submit(member, new Command.GrantLease(id, DEFAULT_TTL_SECONDS)))
                 .thenApply(_ -> id);
     }
 
@@ -57,7 +65,10 @@ public final class CallStore {
 
     /** Reads what this member has applied, which needs no leader. */
     CompletableFuture<Reply> readLocally(Operation operation) {
-        return onLoop(member.keyspace().query(view -> view.read(operation)));
+        return onLoop(member.keyspace().query(view -> {
+            checkedAuth = view.auth();
+            return caller.read(view, operation);
+        }));
     }
 
     /** Opens a watch. {@code ready} runs when it should be polled again, possibly once more after it is closed. */
@@ -66,12 +77,16 @@ public final class CallStore {
     }
 
     /**
-     * Returns at most one event, or null if the watch will signal when it has read from the disk.
+     * Returns at most one event, or null if the watch will signal when it has read from the disk. After a change of
+     * users or roles it reports a compaction instead, so that the call reads again and its permission is checked.
      *
      * @throws Unavailable if the history cannot be read
      */
     Watch.@Nullable Polled poll(Watch watch) {
-        return watch.pollCached(/* maxEvents= */ 1, /* maxBytes= */ Long.MAX_VALUE, /* lastRevision= */ Long.MAX_VALUE);
+        Watch.Polled polled = watch.pollCached(
+                /* maxEvents= */ 1, /* maxBytes= */ Long.MAX_VALUE, /* lastRevision= */ Long.MAX_VALUE);
+        Keyspace keyspace = member.keyspace();
+        return keyspace.auth().equals(checkedAuth) ? polled : new Watch.Polled.Compacted(keyspace.revision());
     }
 
     /** Runs a task after the loop's other work. */

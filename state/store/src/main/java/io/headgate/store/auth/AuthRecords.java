@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -40,7 +40,7 @@ public final class AuthRecords {
     private long bytes;
 
     /** Returns all records of a state, by key. */
-    public static SortedMap<byte[], byte[]> of(AuthState state) {
+    public static NavigableMap<byte[], byte[]> of(AuthState state) {
         var records = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
         diff(AuthState.INITIAL, state, records::put, records::remove);
         return records;

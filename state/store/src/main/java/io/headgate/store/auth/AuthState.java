@@ -27,6 +27,15 @@ public final class AuthState {
     /** The state of a store that has never had a user or a role. As in etcd, its revision is 1. */
     public static final AuthState INITIAL = of(/* isEnabled= */ false, /* revision= */ 1, List.of(), List.of());
 
+    /** Stands in for an enabled state that cannot be read from the disk. It has no users, so it denies every client. */
+    public static final AuthState UNREADABLE = new AuthState(
+            /* isEnabled= */ true,
+            /* revision= */ 1,
+            AuthSecret.NONE,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            /* bytes= */ 0);
+
     private final boolean isEnabled;
     private final long revision;
     private final AuthSecret tokenKey;
@@ -196,12 +205,13 @@ public final class AuthState {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof AuthState state
-                && isEnabled == state.isEnabled
-                && revision == state.revision
-                && tokenKey.equals(state.tokenKey)
-                && users.equals(state.users)
-                && roles.equals(state.roles);
+        return this == other
+                || (other instanceof AuthState state
+                        && isEnabled == state.isEnabled
+                        && revision == state.revision
+                        && tokenKey.equals(state.tokenKey)
+                        && users.equals(state.users)
+                        && roles.equals(state.roles));
     }
 
     /** The same in every process. It omits the token key, which a restored store does not have. */
