@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +127,20 @@ final class AppliedState {
             }
         }
         return members;
+    }
+
+    /** Returns a member's directory entry with its own name, client URLs and disk, if the applied one differs. */
+    Optional<MemberDirectoryEntry> correctedEntry(MemberInfo self, long disk) {
+        MemberDirectoryEntry known = directory.get(self.id());
+        if (known == null) {
+            return Optional.empty();
+        }
+        MemberInfo listed = known.member();
+        if (listed.name().equals(self.name()) && listed.clientUrls().equals(self.clientUrls()) && known.disk() != 0) {
+            return Optional.empty();
+        }
+        var correct = new MemberInfo(self.id(), self.name(), listed.peerUrls(), self.clientUrls(), listed.learner());
+        return Optional.of(new MemberDirectoryEntry(correct, disk));
     }
 
     /** A hash over all of it: the same on every member after the same slot. Walks all keys. */

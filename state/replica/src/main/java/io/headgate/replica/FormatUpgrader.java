@@ -17,6 +17,8 @@ final class FormatUpgrader {
     /** As of the last {@link #look}. */
     private List<Long> without = List.of();
 
+    private int followed;
+
     FormatUpgrader(MemberEnvironment environment, MemberStorage storage, PeerTracker peers, PendingBatches batches) {
         this.environment = environment;
         this.storage = storage;
@@ -36,8 +38,18 @@ final class FormatUpgrader {
         if (format > 0) {
             environment.log("the cluster has format " + format);
         }
+        followed = format;
         storage.raise(format);
         environment.greetIn(format);
+    }
+
+    /** Follows a rise that the log has brought. A new cluster has no data that an older release could have kept. */
+    void risen(AppliedState state) {
+        if (state.format() > followed && state.keyspace().revision() > 1) {
+            environment.warn("the cluster has switched to format " + state.format()
+                    + ". Its members cannot be downgraded to a release without that format.");
+        }
+        follow(state.format());
     }
 
     /** To be called about every second on the leader: proposes the useful format if all know it, unless held. */

@@ -20,6 +20,7 @@ import io.headgate.store.Keyspace;
 import io.headgate.store.LeaseClock;
 import io.headgate.store.LogClock;
 import io.headgate.store.MemberInfo;
+import io.headgate.store.Refusal;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
@@ -89,6 +90,7 @@ final class Replica {
     private final EntryApplier applier;
     private final StatePersistence persistence;
     private final StoreMaintenance maintenance;
+    private final CommandAdmission admission;
     private final LeaderRequestHandler leaderRequests;
     private final PendingBatches batches;
     private final BatchProposer proposals;
@@ -99,8 +101,6 @@ final class Replica {
 
     /** As in {@link MemberDirectoryEntry}. */
     private final long disk;
-
-    private final long startNanos;
 
     private final AppliedState state;
 
@@ -170,7 +170,6 @@ final class Replica {
         this.settings = settings;
         this.environment = environment;
         disk = opened.disk();
-        startNanos = environment.nanoTime();
         state = opened.state();
         keyspace = state.keyspace();
         members = state.members();
@@ -202,6 +201,7 @@ final class Replica {
         persistence = new StatePersistence(identity, settings, environment, opened, links);
         maintenance = new StoreMaintenance(
                 identity.memberId(), settings, state, queue, persistence, batches, environment, this::want);
+        admission = new CommandAdmission(settings, state, storage, peers, maintenance, environment);
         formats = new FormatUpgrader(environment, storage, peers, batches);
         formats.follow(state.format());
         formats.look(state.membership());
@@ -225,55 +225,23 @@ final class Replica {
         if (!over.isEmpty()) {
             return CompletableFuture.failedFuture(refusal());
         }
-        if (since > state.format() && mayFormatRiseSoon(since)) {
+        if (admission.awaits(since)) {
             var risen = new CompletableFuture<Void>();
             environment.after(settings.repeatAfter().toNanos(), "await format", () -> risen.complete(null));
             return risen.thenCompose(_ -> submit(command, since));
         }
-        if (since > state.format()) {
-            return CompletableFuture.failedFuture(Unavailable.answer(
-                    Unavailable.Reason.FORMAT,
-                    /* definite= */ true,
-                    "the cluster has format " + state.format() + ", but this request needs format " + since
-                            + ". Upgrade all members, and run headgate store format release if the format is held."));
-        }
-        Optional<io.headgate.store.Refusal> refusal = CommandCodec.check(command);
-        if (refusal.isPresent()) {
-            return refused(refusal.get());
+        Optional<Unavailable> tooNew = admission.checkFormat(since);
+        if (tooNew.isPresent()) {
+            return CompletableFuture.failedFuture(tooNew.get());
         }
         int bytes = CommandCodec.size(command);
-        if (hasNobodyRoomFor(bytes)) {
-            return refused(new io.headgate.store.Refusal.NoSpace());
-        }
-        if (maintenance.refuses(command, bytes) || (!peers.canStoreGrow() && Keyspace.needsSpace(command))) {
-            return refused(new io.headgate.store.Refusal.NoSpace());
+        Optional<Refusal> refusal = admission.check(command, bytes, leads());
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    new Reply(state.slot(), keyspace.revision(), new Response.Refused(refusal.get())));
         }
         counters.command();
         return put(new Content.ForStore(command), bytes);
-    }
-
-    /** A new cluster reaches its format a few seconds after its members have started. */
-    private boolean mayFormatRiseSoon(int format) {
-        return format <= environment.usefulFormat()
-                && !keyspace.isFormatHeld()
-                && environment.nanoTime() - startNanos
-                        < settings.requestTimeout().toNanos();
-    }
-
-    /**
-     * Whether a command would wait for room: for sure if this member decides alone, otherwise as far as it can tell.
-     */
-    private boolean hasNobodyRoomFor(int commandBytes) {
-        return !peers.isRoomThere()
-                || (leads()
-                        && state.membership().voters().size() == 1
-                        && storage.refuses(BatchCodec.BYTES_BESIDE_ONE + commandBytes));
-    }
-
-    /** Answers without the log: nothing was done, and nothing will be. */
-    private CompletableFuture<Reply> refused(io.headgate.store.Refusal refusal) {
-        return CompletableFuture.completedFuture(
-                new Reply(state.slot(), keyspace.revision(), new Response.Refused(refusal)));
     }
 
     private Unavailable refusal() {
@@ -709,7 +677,7 @@ final class Replica {
                 }
                 case Content.ForFormat(var later) -> {
                     if (state.format() >= later) {
-                        formats.follow(state.format());
+                        formats.risen(state);
                     } else {
                         // The format is held, so the member may return to a release that cannot read this entry.
                         persistence.coverLastEntry();
@@ -846,24 +814,10 @@ final class Replica {
      * so the member catches up first: a stale copy would undo an update of its peer URLs.
      */
     private void publish() {
-        if (unpublished().isPresent()) {
-            var _ = ask(new Question.ReadIndex()).thenRun(() -> unpublished().ifPresent(this::announce));
+        if (state.correctedEntry(identity.self(), disk).isPresent()) {
+            var _ = ask(new Question.ReadIndex())
+                    .thenRun(() -> state.correctedEntry(identity.self(), disk).ifPresent(this::announce));
         }
-    }
-
-    /** Returns this member's correct directory entry if the applied one differs. */
-    private Optional<MemberDirectoryEntry> unpublished() {
-        MemberInfo self = identity.self();
-        MemberDirectoryEntry known = state.directory().get(self.id());
-        if (known == null) {
-            return Optional.empty();
-        }
-        MemberInfo listed = known.member();
-        if (listed.name().equals(self.name()) && listed.clientUrls().equals(self.clientUrls()) && known.disk() != 0) {
-            return Optional.empty();
-        }
-        var correct = new MemberInfo(self.id(), self.name(), listed.peerUrls(), self.clientUrls(), listed.learner());
-        return Optional.of(new MemberDirectoryEntry(correct, disk));
     }
 
     /** Expiry waits in the queue behind the keep-alives that have arrived, so that a slow entry expires no lease. */

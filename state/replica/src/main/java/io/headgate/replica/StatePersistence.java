@@ -155,7 +155,7 @@ final class StatePersistence {
         if (!state.isPaged()) {
             streams.replaceUnreadable(slot);
         } else if (!pages.isRunning() && !pages.isDiskFull()) {
-            environment.log(StreamCheckpointer.unreadable(slot));
+            environment.warn(StreamCheckpointer.unreadable(slot));
             var _ = pages.request();
         }
     }
@@ -276,7 +276,7 @@ final class StatePersistence {
         if (committedSlot > 0) {
             retention.committed(committedSlot);
         }
-        environment.log((isDamageReported ? "repaired the damaged state: " : "") + "installed a snapshot up to slot "
+        environment.warn((isDamageReported ? "repaired the damaged state: " : "") + "installed a snapshot up to slot "
                 + state.slot() + " from another member");
         isDamageReported = false;
         counters.installed();

@@ -108,7 +108,7 @@ final class StateReceiver {
             stored.accept(0);
             return;
         }
-        environment.log("receiving the state up to slot " + part.slot() + " from another member");
+        environment.warn("receiving the state up to slot " + part.slot() + " from another member");
         transfer = started;
         advance(started, part, stored);
     }
@@ -117,7 +117,7 @@ final class StateReceiver {
         current.nextOffset = part.offset() + part.bytes().size();
         current.partNanos = environment.nanoTime();
         if (current.nextOffset / PROGRESS_BYTES > part.offset() / PROGRESS_BYTES) {
-            environment.log("received " + (current.nextOffset >> 20) + " MiB of the state");
+            environment.warn("received " + (current.nextOffset >> 20) + " MiB of the state");
         }
         stored.accept(current.nextOffset);
     }

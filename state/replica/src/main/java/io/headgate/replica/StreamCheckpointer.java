@@ -169,7 +169,7 @@ final class StreamCheckpointer {
     void replaceUnreadable(long slot) {
         // After a full disk, maintain tries it again.
         if (writing == null && !isFinishing && !isReserveReleased) {
-            environment.log(unreadable(slot));
+            environment.warn(unreadable(slot));
             var _ = request();
         }
     }

@@ -1,0 +1,73 @@
+package io.headgate.replica;
+
+import io.headgate.store.Command;
+import io.headgate.store.CommandCodec;
+import io.headgate.store.Keyspace;
+import io.headgate.store.Refusal;
+import io.headgate.store.Unavailable;
+import java.util.Optional;
+
+/**
+ * Decides whether a client's command may go to the log, given the cluster's format, the quota and the members' disks. A
+ * rejected command has been sent to no other member, so it definitely has no effect. Confined to the replica's thread.
+ */
+final class CommandAdmission {
+    private final AppliedState state;
+    private final MemberStorage storage;
+    private final PeerTracker peers;
+    private final StoreMaintenance maintenance;
+    private final MemberEnvironment environment;
+
+    /** Until then a command waits for its format: a new cluster reaches that a few seconds after it has started. */
+    private final long formatDeadlineNanos;
+
+    CommandAdmission(
+            ReplicaSettings settings,
+            AppliedState state,
+            MemberStorage storage,
+            PeerTracker peers,
+            StoreMaintenance maintenance,
+            MemberEnvironment environment) {
+        this.state = state;
+        this.storage = storage;
+        this.peers = peers;
+        this.maintenance = maintenance;
+        this.environment = environment;
+        formatDeadlineNanos = environment.nanoTime() + settings.requestTimeout().toNanos();
+    }
+
+    /** Returns whether the cluster lacks a format, but may reach it soon. */
+    boolean awaits(int format) {
+        return format > state.format()
+                && format <= environment.usefulFormat()
+                && !state.keyspace().isFormatHeld()
+                && formatDeadlineNanos - environment.nanoTime() > 0;
+    }
+
+    /** Returns the error for a command that needs a format which the cluster does not have. */
+    Optional<Unavailable> checkFormat(int format) {
+        if (format <= state.format()) {
+            return Optional.empty();
+        }
+        return Optional.of(Unavailable.answer(
+                Unavailable.Reason.FORMAT,
+                /* definite= */ true,
+                "the cluster has format " + state.format() + ", but this request needs format " + format
+                        + ". Upgrade all members, and run headgate store format release if the format is held."));
+    }
+
+    /** Returns the reason why a command of this encoded size is too large, or has no room. */
+    Optional<Refusal> check(Command command, int bytes, boolean leads) {
+        return CommandCodec.check(command)
+                .or(() -> hasRoom(command, bytes, leads) ? Optional.empty() : Optional.of(new Refusal.NoSpace()));
+    }
+
+    /** A member that decides alone knows whether its log has room. In a cluster it goes by the others' reports. */
+    private boolean hasRoom(Command command, int bytes, boolean leads) {
+        boolean decidesAlone = leads && state.membership().voters().size() == 1;
+        return peers.isRoomThere()
+                && !(decidesAlone && storage.refuses(BatchCodec.BYTES_BESIDE_ONE + bytes))
+                && !maintenance.refuses(command, bytes)
+                && (peers.canStoreGrow() || !Keyspace.needsSpace(command));
+    }
+}
