@@ -3,12 +3,14 @@ package io.headgate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
 import io.headgate.balance.StickyCookieCodec;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.LeaseTimeToLiveRequest;
 import io.headgate.etcd.EtcdProto.LeaseTimeToLiveResponse;
+import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.RangeResponse;
 import io.headgate.etcd.KvProto.KeyValue;
@@ -16,9 +18,12 @@ import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.node.config.NodeFile;
 import io.headgate.node.config.SecretFile;
 import io.headgate.server.testing.LiveCommand;
+import io.headgate.server.testing.QuickJava;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
+import io.headgate.server.torture.StoreMemberProcess;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -33,8 +38,15 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -52,6 +64,11 @@ class ReleasedDataTest {
     private static final Path RELEASED = Path.of("src/test/resources/io/headgate/server/released");
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** Shorter than an fsync, which separates most steps of a migration. */
+    private static final long POLL_NANOS = 200_000;
+
+    private static final long RECONNECT_NANOS = 100_000_000;
 
     @TempDir
     private Path folder = Path.of("");
@@ -83,7 +100,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void aMemberOpensItsFolderAndGoesOn(String release) throws Exception {
+    void aMemberOpensAndMigratesItsDirectory(String release) throws Exception {
         unpack(release);
         assertThat(RunningStore.headgate(
                         "store", "verify", folder.resolve("member").toString()))
@@ -95,10 +112,101 @@ class ReleasedDataTest {
                             .bigIntegerValue()
                             .longValue());
             store.ok("put", "greeting", "from today");
+            Await.until("the directory is migrated", () -> isMigrated(folder.resolve("member")));
         }
         try (RunningStore again = RunningStore.in(folder.resolve("member"))) {
             hasWhatWasWritten(again);
             assertThat(again.ok("get", "greeting", "--value-only")).isEqualTo("from today\n");
+        }
+    }
+
+    private static boolean isMigrated(Path member) {
+        return Files.exists(member.resolve("pages")) && Files.notExists(member.resolve("checkpoint"));
+    }
+
+    /** Kills a member at the first visible step of its migration, then at the second, and so on, while it writes. */
+    @Test
+    @Tag("exhaustive")
+    void aMigrationSurvivesAKillAtEachStep() throws Exception {
+        boolean isComplete = false;
+        for (int steps = 1; !isComplete; steps++) {
+            Path member = folder.resolve("member");
+            unpack("ff8c6e3.tar.gz");
+            int acknowledged = killAfter(steps, member);
+            isComplete = isMigrated(member);
+            try (RunningStore store = RunningStore.in(member)) {
+                Await.until("the directory is migrated", () -> isMigrated(member));
+                hasWhatWasWritten(store);
+                assertThat(store.ok("get", "new/", "--prefix", "--keys-only").lines())
+                        .containsAll(IntStream.range(0, acknowledged)
+                                .mapToObj(key -> "new/" + key)
+                                .toList());
+                assertThat(store.member.problems()).isEmpty();
+            }
+            Files.move(member, folder.resolve("killed-" + steps));
+        }
+    }
+
+    /** Kills the member when its files have changed so often, and returns the number of acknowledged writes. */
+    private int killAfter(int steps, Path member) throws Exception {
+        int port = FreePorts.next();
+        List<String> command = QuickJava.headgate(
+                "store",
+                "serve",
+                "--data",
+                member.toString(),
+                "--listen-client",
+                "http://127.0.0.1:" + port,
+                "--listen-peer",
+                "http://127.0.0.1:" + FreePorts.next());
+        var isKilled = new AtomicBoolean();
+        try (var process = new StoreMemberProcess("member", command, folder.resolve("log"));
+                ExecutorService writer = Executors.newSingleThreadExecutor()) {
+            List<String> last = files(member);
+            process.start();
+            Future<Integer> written = writer.submit(() -> writeUntil(isKilled, port));
+            try {
+                long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+                for (int seen = 0; seen < steps && !isMigrated(member); ) {
+                    assertThat(deadlineNanos - System.nanoTime())
+                            .as("time left to migrate")
+                            .isPositive();
+                    LockSupport.parkNanos(POLL_NANOS);
+                    List<String> current = files(member);
+                    seen += current.equals(last) ? 0 : 1;
+                    last = current;
+                }
+                process.kill();
+            } finally {
+                isKilled.set(true);
+            }
+            return written.get();
+        }
+    }
+
+    private static int writeUntil(AtomicBoolean isKilled, int port) throws IOException {
+        int written = 0;
+        while (!isKilled.get()) {
+            try (EtcdConnection connection = EtcdConnection.to("127.0.0.1", port, /* tls= */ null)) {
+                while (!isKilled.get()) {
+                    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("new/" + written));
+                    connection.call(EtcdMethods.PUT, put.build(), PATIENCE);
+                    written++;
+                }
+            } catch (StatusRuntimeException _) {
+                LockSupport.parkNanos(RECONNECT_NANOS);
+            }
+        }
+        return written;
+    }
+
+    /** Returns the names of the files, and whether the page file has contents. */
+    private static List<String> files(Path member) throws IOException {
+        try (Stream<Path> files = Files.list(member)) {
+            boolean hasPages = member.resolve("pages").toFile().length() > 0;
+            return files.map(file -> file.getFileName() + " " + hasPages)
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -275,25 +383,25 @@ class ReleasedDataTest {
         listeners: { web: { bind: "10.0.1.5:80" } }
         dns: { bind: ["10.0.1.5:53"] }
         """, """
-                    node: { name: east-1 }
-                    member:
-                      client: "https://10.0.1.5:2379"
-                      peer: "https://10.0.1.5:2380"
-                      advertise-client: "https://192.0.2.5:2379"
-                      advertise-peer: "https://192.0.2.5:2380"
-                      cluster: { east-1: "https://192.0.2.5:2380", west-1: "https://192.0.2.6:2380" }
-                      ca: shop.pem
-                      cert: shop.pem
-                      key: shop.key
-                      data: store
-                      quota-backend-bytes: "1000000000"
-                      auto-compaction-mode: revision
-                      auto-compaction-retention: "1000"
-                    store: {}
-                    """, """
-                    node: { name: west-2 }
-                    member: { client: "http://127.0.0.1:2379", peer: "http://127.0.0.1:2380", join: "http://127.0.0.1:1" }
-                    """})
+            node: { name: east-1 }
+            member:
+              client: "https://10.0.1.5:2379"
+              peer: "https://10.0.1.5:2380"
+              advertise-client: "https://192.0.2.5:2379"
+              advertise-peer: "https://192.0.2.5:2380"
+              cluster: { east-1: "https://192.0.2.5:2380", west-1: "https://192.0.2.6:2380" }
+              ca: shop.pem
+              cert: shop.pem
+              key: shop.key
+              data: store
+              quota-backend-bytes: "1000000000"
+              auto-compaction-mode: revision
+              auto-compaction-retention: "1000"
+            store: {}
+            """, """
+                node: { name: west-2 }
+                member: { client: "http://127.0.0.1:2379", peer: "http://127.0.0.1:2380", join: "http://127.0.0.1:1" }
+                """})
     void aNodesOwnFileIsReadAsItWas(String text) throws IOException {
         for (String file : List.of("shop.pem", "shop.key")) {
             Path stored = Path.of("../operations/configuration/src/test/resources/io/headgate/configuration", file);

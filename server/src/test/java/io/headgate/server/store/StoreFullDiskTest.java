@@ -89,6 +89,36 @@ final class StoreFullDiskTest {
         }
     }
 
+    @Test
+    @Tag("exhaustive")
+    void deletingAndCompactingFreeADiskThatTheStoreHasFilled() throws Exception {
+        Path member = disk.resolve("member");
+        try (RunningStore store = RunningStore.in(member, SETTINGS)) {
+            Await.until("a put is taken", () -> store.run("put", "first", "1").exitCode() == 0);
+            // A checkpoint after each put keeps the log short, so that the page file takes the space.
+            int puts = 0;
+            while (store.run("put", "big/" + puts, VALUE).exitCode() == 0
+                    && store.run("defrag").exitCode() == 0) {
+                puts++;
+            }
+            fill();
+            putUntilRefused(store);
+            long fullBytes = Files.size(member.resolve("pages"));
+            assertThat(fullBytes).isGreaterThan(8 << 20);
+
+            store.ok("del", "big/", "--prefix");
+            store.ok("compact", String.valueOf(store.member.member().status().revision()));
+            Await.until(
+                    () -> "the file shrinks: " + store.run("status"),
+                    () -> Files.size(member.resolve("pages")) < fullBytes / 4);
+            Await.until(
+                    () -> "the member recovers: " + store.run("status"),
+                    () -> store.run("put", "last", VALUE).exitCode() == 0
+                            && store.run("status").exitCode() == 0);
+            assertThat(store.ok("get", "first")).isEqualTo("first\n1\n");
+        }
+    }
+
     /** Leaves no byte. */
     private void fill() throws IOException {
         byte[] page = new byte[4_096];

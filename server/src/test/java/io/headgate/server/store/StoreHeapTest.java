@@ -8,8 +8,6 @@ import io.headgate.server.testing.RunningStore;
 import io.headgate.server.torture.StoreLoopback;
 import io.headgate.server.torture.StoreMemberProcess;
 import io.headgate.store.Bytes;
-import io.headgate.store.KeyRange;
-import io.headgate.store.RefusedException;
 import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -26,15 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests members with a small heap, each in its own process. */
 @Tag("system-store")
 final class StoreHeapTest {
-    private static final int SMALL_MIB = 112;
-
-    /** More than fit into that heap. */
-    private static final int MOST_PUTS = 100;
-
-    private static final int TINY_MIB = 36;
-    private static final int PUTS_BEYOND_TINY_HEAP = 30;
-
-    private static final int CLIENTS = 16;
+    private static final int CLIENTS = 8;
 
     private static final Bytes LARGE = Bytes.wrap(new byte[1_400_000]);
 
@@ -45,9 +35,7 @@ final class StoreHeapTest {
     private final URI client =
             URI.create("http://127.0.0.1:" + network.client(0).getPort());
 
-    private long lastRevision;
-
-    private StoreMemberProcess member(int heapMebibytes) {
+    private StoreMemberProcess member(int heapMebibytes, long cacheBytes) {
         return new StoreMemberProcess(
                 "member",
                 QuickJava.headgate(
@@ -56,6 +44,8 @@ final class StoreHeapTest {
                         "serve",
                         "--data",
                         folder.resolve("data").toString(),
+                        "--cache-bytes",
+                        String.valueOf(cacheBytes),
                         "--listen-client",
                         client.toString(),
                         "--listen-peer",
@@ -64,46 +54,58 @@ final class StoreHeapTest {
     }
 
     @Test
-    void aStoreThatFillsTheHeapRefusesToGrowAndDoesEverythingElse() throws Exception {
-        try (StoreMemberProcess member = member(SMALL_MIB)) {
+    void aMemberHoldsMoreThanItsHeap() throws Exception {
+        holds(/* heapMebibytes= */ 96, /* values= */ 80);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aMemberHoldsThreeTimesItsHeap() throws Exception {
+        holds(/* heapMebibytes= */ 128, /* values= */ 300);
+    }
+
+    private void holds(int heapMebibytes, int values) throws Exception {
+        try (StoreMemberProcess member = member(heapMebibytes, /* cacheBytes= */ 1L << 30)) {
             member.start();
-            try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Await.LIMIT)) {
+            try (EtcdStore store = connect()) {
                 awaitPut(member);
-                fill(store);
-                assertThat(store.get(Bytes.of("a"))).as(said(member)).isPresent();
-                store.delete(KeyRange.prefix(Bytes.of("key")));
-                store.compact(lastRevision + 1);
-                awaitPut(member);
+                fill(store, values);
             }
-            member.terminate();
+            assertThat(said(member)).contains("the page cache is limited to a quarter of the heap");
+            member.kill();
+
+            member.start();
+            awaitPut(member);
+            assertThat(run("get", "key", "--prefix").err()).contains("the response is too large");
+            assertThat(run("get", "key", "--prefix", "--keys-only").out().lines())
+                    .hasSize(values);
+            try (EtcdStore store = connect()) {
+                for (int i = 0; i < values; i++) {
+                    assertThat(store.get(key(i)).filter(read -> read.value().equals(LARGE)))
+                            .as(said(member))
+                            .isPresent();
+                }
+            }
+            assertThat(run("del", "key", "--prefix").exitCode()).isZero();
+            assertThat(run("status").exitCode()).isZero();
         }
     }
 
-    /** Writes a fixed amount: how much a member accepts until it is full depends on when the collector runs. */
-    @Test
-    void aMemberWhoseDataDoNotFitTheHeapExitsWithTheReason() throws Exception {
-        try (StoreMemberProcess member = member(2 * SMALL_MIB)) {
-            member.start();
-            try (EtcdStore store = EtcdStore.connect(List.of(client), /* tls= */ null, Await.LIMIT)) {
-                awaitPut(member);
-                for (int i = 0; i < PUTS_BEYOND_TINY_HEAP; i++) {
-                    store.put(key(i), LARGE);
-                }
-            }
-            member.terminate();
-        }
-        try (StoreMemberProcess smaller = member(TINY_MIB)) {
-            smaller.start();
-            assertThat(smaller.awaitOwnEnd(Await.LIMIT)).contains("the data does not fit in the heap");
-        }
+    private EtcdStore connect() throws IOException {
+        return EtcdStore.connect(List.of(client), /* tls= */ null, Await.LIMIT);
+    }
+
+    private RunningStore.Run run(String... arguments) {
+        List<String> words = new ArrayList<>(List.of("store"));
+        words.addAll(List.of(arguments));
+        words.addAll(List.of("--endpoints", client.getAuthority()));
+        return RunningStore.headgate(words.toArray(String[]::new));
     }
 
     private void awaitPut(StoreMemberProcess member) throws Exception {
         Await.until(
                 () -> "it takes a put: " + said(member),
-                () -> RunningStore.headgate("store", "put", "a", "1", "--endpoints", client.getAuthority())
-                                .exitCode()
-                        == 0);
+                () -> run("put", "a", "1").exitCode() == 0);
     }
 
     private static String said(StoreMemberProcess member) {
@@ -114,31 +116,18 @@ final class StoreHeapTest {
         }
     }
 
-    /** Clients put large values, all at once, until each of them is refused. */
-    private void fill(EtcdStore store) throws Exception {
-        try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Long>> filling = new ArrayList<>();
-            for (int client = 0; client < CLIENTS; client++) {
-                int first = client;
-                filling.add(clients.submit(() -> fill(store, first)));
+    /** Puts large values from several clients at once. */
+    private static void fill(EtcdStore store, int values) throws Exception {
+        try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
+            List<Future<Long>> puts = new ArrayList<>();
+            for (int i = 0; i < values; i++) {
+                Bytes key = key(i);
+                puts.add(clients.submit(() -> store.put(key, LARGE)));
             }
-            for (Future<Long> last : filling) {
-                lastRevision = Math.max(lastRevision, last.get());
+            for (Future<Long> put : puts) {
+                put.get();
             }
         }
-    }
-
-    /** Returns the revision of the last put that was taken. */
-    private static long fill(EtcdStore store, int client) {
-        long revision = 0;
-        try {
-            for (int i = client; i < MOST_PUTS; i += CLIENTS) {
-                revision = store.put(key(i), LARGE);
-            }
-        } catch (RefusedException _) {
-            return revision;
-        }
-        throw new AssertionError(MOST_PUTS + " puts were taken by a heap of " + SMALL_MIB + " MiB");
     }
 
     private static Bytes key(int number) {

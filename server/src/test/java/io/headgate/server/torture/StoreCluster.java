@@ -60,8 +60,16 @@ public final class StoreCluster implements AutoCloseable {
     /** Of the members that begin the cluster; empty for this program's. */
     private final String classPath;
 
+    private final long cacheBytes;
+
     private StoreCluster(
-            Path folder, StoreNetwork network, @Nullable Tls tls, List<TortureClient> clients, String classPath) {
+            Path folder,
+            StoreNetwork network,
+            @Nullable Tls tls,
+            List<TortureClient> clients,
+            String classPath,
+            long cacheBytes) {
+        this.cacheBytes = cacheBytes;
         this.folder = folder;
         this.network = network;
         this.tls = tls;
@@ -74,8 +82,9 @@ public final class StoreCluster implements AutoCloseable {
      *
      * @param wantsLinks whether to try namespaces; otherwise, or if they cannot be had, members are on loopback
      * @param classPath of the program that members run in the beginning; empty for this one
+     * @param cacheBytes the page cache of members that run the current build
      */
-    static StoreCluster start(boolean wantsLinks, String classPath) throws IOException {
+    static StoreCluster start(boolean wantsLinks, String classPath, long cacheBytes) throws IOException {
         removeLeftovers();
         Path folder = Files.createTempDirectory(FOLDER + ProcessHandle.current().pid() + "-");
         @Nullable StoreCluster cluster = null;
@@ -86,7 +95,7 @@ public final class StoreCluster implements AutoCloseable {
             for (int place = 0; place < PLACES; place++) {
                 clients.add(TortureClient.to(network.client(place), tls == null ? null : tls.certificate()));
             }
-            cluster = new StoreCluster(folder, network, tls, clients, classPath);
+            cluster = new StoreCluster(folder, network, tls, clients, classPath, cacheBytes);
             cluster.found();
             return cluster;
         } catch (IOException | RuntimeException failed) {
@@ -156,7 +165,7 @@ public final class StoreCluster implements AutoCloseable {
         return command;
     }
 
-    private Path data(int place) {
+    Path data(int place) {
         return folder.resolve(name(place));
     }
 
@@ -180,8 +189,11 @@ public final class StoreCluster implements AutoCloseable {
     }
 
     private void begin(int place, String classPath, String... beginning) throws IOException {
-        var process =
-                new StoreMemberProcess(name(place), command(place, beginning), folder.resolve(name(place) + ".log"));
+        var process = new StoreMemberProcess(
+                name(place),
+                command(place, beginning),
+                List.of("--cache-bytes", String.valueOf(cacheBytes)),
+                folder.resolve(name(place) + ".log"));
         process.install(classPath);
         synchronized (this) {
             processes.put(place, process);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class StoreMemberProcess implements AutoCloseable {
 
     private final String name;
     private final List<String> command;
+    private final List<String> newOptions;
     private final Path log;
 
     /** This program's, unless {@link #install} has said otherwise. */
@@ -31,12 +33,18 @@ public final class StoreMemberProcess implements AutoCloseable {
 
     /** @param log where both of its outputs are added */
     public StoreMemberProcess(String name, List<String> command, Path log) {
+        this(name, command, List.of(), log);
+    }
+
+    /** @param newOptions are added to the command only for the current build: older releases would reject them */
+    StoreMemberProcess(String name, List<String> command, List<String> newOptions, Path log) {
         this.name = name;
+        this.newOptions = List.copyOf(newOptions);
         this.command = List.copyOf(command);
         this.log = log;
     }
 
-    /** From its next start on it is a program of that class path. */
+    /** Sets the class path for later starts; empty for the current build. */
     synchronized void install(String other) {
         classPath = other;
     }
@@ -45,7 +53,11 @@ public final class StoreMemberProcess implements AutoCloseable {
         if (isClosed) {
             throw new IllegalStateException(name + " has been closed");
         }
-        var builder = new ProcessBuilder(command)
+        List<String> words = new ArrayList<>(command);
+        if (classPath.isEmpty()) {
+            words.addAll(newOptions);
+        }
+        var builder = new ProcessBuilder(words)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         // Not in the command: the system tells of another process only commands of some length.

@@ -28,8 +28,10 @@ final class StoreRound {
     private final StoreTally tally;
     private final StoreRegisters registers;
     private final StoreLists lists;
+    private final StoreBallast ballast;
 
-    StoreRound(StoreCluster cluster, String prefix, StoreTally tally) {
+    StoreRound(StoreCluster cluster, String prefix, StoreBallast ballast, StoreTally tally) {
+        this.ballast = ballast;
         this.prefix = prefix;
         this.tally = tally;
         this.registers = new StoreRegisters(cluster, prefix + "r", tally);
@@ -51,6 +53,8 @@ final class StoreRound {
         for (int i = 0; i < LIST_CLIENTS; i++) {
             threads.add(start("lists-" + i, goesOn, lists.new Client(seeded(random))::step));
         }
+        RandomGenerator forBallast = seeded(random);
+        threads.add(start("ballast", goesOn, () -> ballast.step(forBallast)));
         for (Thread thread : threads) {
             thread.join();
         }

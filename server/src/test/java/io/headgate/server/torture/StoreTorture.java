@@ -12,6 +12,7 @@ import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.PutResponse;
 import io.headgate.etcd.EtcdProto.RangeRequest;
 import io.headgate.etcd.EtcdProto.RangeResponse;
+import io.headgate.member.MemberValues;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,6 +71,15 @@ final class StoreTorture implements Callable<Integer> {
                     + " back, and are upgraded again, before all else.")
     private @Nullable Path from;
 
+    @Option(names = "--cache-bytes", paramLabel = "BYTES", description = "The page cache of each member.")
+    private long cacheBytes = MemberValues.MIN_CACHE_BYTES;
+
+    @Option(
+            names = "--ballast-bytes",
+            paramLabel = "BYTES",
+            description = "Data that one more client reads and overwrites at random, so that members miss their cache.")
+    private long ballastBytes = 16 * MemberValues.MIN_CACHE_BYTES;
+
     StoreTorture() {}
 
     StoreTorture(Duration duration, long seed, boolean isLoopback) {
@@ -93,12 +103,13 @@ final class StoreTorture implements Callable<Integer> {
         RandomGenerator random = RandomGeneratorFactory.getDefault().create(seed);
         var tally = new StoreTally();
         String older = from == null ? "" : StoreUpgrade.classPath(from);
-        try (var cluster = StoreCluster.start(!isLoopback, older)) {
+        try (var cluster = StoreCluster.start(!isLoopback, older, cacheBytes)) {
             // For an interrupt from the keyboard, and for a test that is told to end.
             var atExit = new Thread(cluster::close, "torture-exit");
             Runtime.getRuntime().addShutdownHook(atExit);
             try {
-                new Running(cluster, random, tally, older).run(Duration.ofMillis((long) (minutes * 60_000)));
+                new Running(cluster, random, tally, older, ballastBytes)
+                        .run(Duration.ofMillis((long) (minutes * 60_000)));
                 report(cluster, tally);
             } finally {
                 Runtime.getRuntime().removeShutdownHook(atExit);
@@ -128,6 +139,7 @@ final class StoreTorture implements Callable<Integer> {
         private final StoreProbe probe;
         private final StoreWatcher watcher;
         private final StoreFaults faults;
+        private final StoreBallast ballast;
         private final CountDownLatch stop = new CountDownLatch(1);
 
         /** Null if members run this program from the beginning. */
@@ -136,11 +148,12 @@ final class StoreTorture implements Callable<Integer> {
         private final CountDownLatch upgraded;
 
         /** @param older class path of what members run in the beginning; empty for this program's */
-        Running(StoreCluster cluster, RandomGenerator random, StoreTally tally, String older) {
+        Running(StoreCluster cluster, RandomGenerator random, StoreTally tally, String older, long ballastBytes) {
             this.cluster = cluster;
             this.random = random;
             this.tally = tally;
             this.probe = new StoreProbe(cluster, tally);
+            this.ballast = new StoreBallast(cluster, probe, tally, ballastBytes);
             this.watcher = new StoreWatcher(cluster, StoreRange.startingWith(PREFIX), tally, split());
             this.faults = new StoreFaults(cluster, split(), tally, probe);
             this.upgrade = older.isEmpty() ? null : new StoreUpgrade(cluster, older, split(), tally, probe, faults);
@@ -154,6 +167,7 @@ final class StoreTorture implements Callable<Integer> {
 
         void run(Duration duration) throws IOException, InterruptedException {
             probe.demandProgress(PATIENCE);
+            ballast.load(PATIENCE);
             Thread watching = Thread.ofPlatform().name("watcher").daemon().start(watcher);
             try (ExecutorService checker = Executors.newSingleThreadExecutor();
                     ExecutorService nemesis = Executors.newSingleThreadExecutor()) {
@@ -195,7 +209,7 @@ final class StoreTorture implements Callable<Integer> {
             for (int number = 1;
                     (endNanos - System.nanoTime() > 0 || upgraded.getCount() > 0) && tally.isClean();
                     number++) {
-                var round = new StoreRound(cluster, PREFIX + number + "/", tally);
+                var round = new StoreRound(cluster, PREFIX + number + "/", ballast, tally);
                 Duration left = Duration.ofNanos(endNanos - System.nanoTime());
                 boolean isLast = upgraded.getCount() == 0 && left.compareTo(ROUND) < 0;
                 round.run(isLast ? left : ROUND, split(), stop);
@@ -262,6 +276,7 @@ final class StoreTorture implements Callable<Integer> {
         private void checkEnd() throws IOException, InterruptedException {
             cluster.ownEnds().forEach(tally::violation);
             probe.demandEqualHashes(PATIENCE);
+            ballast.checkAll(PATIENCE);
             // Written after all else: once its event has come, the watch has told everything.
             PutResponse put =
                     insist(EtcdMethods.PUT, PutRequest.newBuilder().setKey(END).build());

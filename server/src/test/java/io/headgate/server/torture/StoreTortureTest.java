@@ -26,6 +26,7 @@ class StoreTortureTest {
         assertThat(tally.checks("operations of registers")).isPositive();
         assertThat(tally.checks("transactions over lists")).isPositive();
         assertThat(tally.checks("events of the watch")).isPositive();
+        assertThat(tally.checks(StoreBallast.CHECKED)).isPositive();
         assertThat(tally.checks("hashes")).isEqualTo(StoreCluster.MEMBERS);
     }
 }

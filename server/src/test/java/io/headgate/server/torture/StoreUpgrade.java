@@ -7,7 +7,6 @@ import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.etcd.EtcdProto.StatusResponse;
 import io.headgate.replica.RunningMember;
-import io.headgate.server.testing.PackedClassPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,10 @@ import java.util.random.RandomGenerator;
  * to one thread.
  */
 final class StoreUpgrade {
-    private static final ByteString HOLD = ByteString.copyFrom(RunningMember.FORMAT_HOLD.toArray());
+    /** Stands for the class path of the current build. */
+    static final String CURRENT = "";
+
+    static final ByteString HOLD = ByteString.copyFrom(RunningMember.FORMAT_HOLD.toArray());
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final StoreCluster cluster;
@@ -65,16 +67,16 @@ final class StoreUpgrade {
     void run() throws IOException, InterruptedException {
         var hold = PutRequest.newBuilder().setKey(HOLD).setValue(ByteString.copyFromUtf8("state/torture"));
         demand(probe.insist(EtcdMethods.PUT, hold.build(), deadlineNanos()).isPresent(), "the format is held");
-        replaceAll("upgraded", PackedClassPath.get());
+        replaceAll("upgraded", CURRENT);
         replaceAll("gone back", older);
-        replaceAll("upgraded again", PackedClassPath.get());
+        replaceAll("upgraded again", CURRENT);
         demand(formats().stream().allMatch(format -> format == 0), "a format that is held stays");
         var release = DeleteRangeRequest.newBuilder().setKey(HOLD);
         demand(
                 probe.insist(EtcdMethods.DELETE_RANGE, release.build(), deadlineNanos())
                         .isPresent(),
                 "the format is released");
-        demand(isOneFormat(), "members agree on a format once it is released");
+        demand(awaitRise(), "the format rises on all members once it is released");
     }
 
     private static long deadlineNanos() {
@@ -122,9 +124,9 @@ final class StoreUpgrade {
                 .toList();
     }
 
-    private boolean isOneFormat() {
+    private boolean awaitRise() {
         long deadlineNanos = deadlineNanos();
-        while (formats().stream().distinct().count() > 1) {
+        while (formats().stream().anyMatch(format -> format <= 0)) {
             if (deadlineNanos - System.nanoTime() <= 0) {
                 return false;
             }

@@ -1,0 +1,51 @@
+package io.headgate.server.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.server.testing.RunningStore;
+import io.headgate.testkit.Await;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what clients and operators see of a damaged page file that no other member can repair. */
+@Tag("system-store")
+final class StoreDamageTest {
+    @TempDir
+    private Path directory = Path.of("");
+
+    @Test
+    void aDamagedValueIsReportedAndNotServed() throws Exception {
+        try (RunningStore store = RunningStore.in(directory)) {
+            store.ok("put", "key", "intact".repeat(5_000));
+            store.ok("defrag");
+            assertThat(metrics(store))
+                    .contains("headgate_store_file_damages_total 0\n", "headgate_store_cache_limit_bytes 67108864\n")
+                    .doesNotContain("headgate_store_checkpoint_seconds_count 0\n");
+        }
+        Path pages = directory.resolve("pages");
+        String contents = Files.readString(pages, StandardCharsets.ISO_8859_1);
+        Files.writeString(pages, contents.replace("intact", "broken"), StandardCharsets.ISO_8859_1);
+
+        try (RunningStore store = RunningStore.in(directory)) {
+            assertThat(store.run("get", "key").err()).contains("the member's disk failed");
+            Await.until(
+                    "the damage is counted", () -> metrics(store).contains("headgate_store_file_damages_total 1\n"));
+            Await.until(
+                    "status reports the damage", () -> store.run("status").out().contains("the file pages is damaged"));
+        }
+    }
+
+    private static String metrics(RunningStore store) throws IOException {
+        try (InputStream body =
+                URI.create("http://" + store.endpoint + "/metrics").toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}
