@@ -87,16 +87,17 @@ final class InstallationBuilder {
         PackageTree home = new PackageTree()
                 .file("bin/headgate", release.source("release/launcher"))
                 .file("lib/find-java", release.source("release/find-java"))
-                .file("lib/java-options", options);
+                .file("lib/java-options", options)
+                .file("lib/store-options", release.source("release/store-options"));
         Path jar = Files.createTempFile(release.scratch(), "headgate", ".jar");
         MergedJar.write(jar, classPath, release.version(), isWanted);
         content.update(Files.readAllBytes(jar));
         return home.file("lib/headgate.jar", jar)
                 .text("lib/contents", """
-                        # For the launcher, which has set home.
-                        # The jar and its options in one number: an AOT cache is found by it, never another version's.
-                        build=%s
-                        class_path="$home/lib/headgate.jar"
-                        """.formatted(HexFormat.of().formatHex(content.digest(), 0, 8)));
+                    # For the launcher, which has set home.
+                    # The jar and its options in one number: an AOT cache is found by it, never another version's.
+                    build=%s
+                    class_path="$home/lib/headgate.jar"
+                    """.formatted(HexFormat.of().formatHex(content.digest(), 0, 8)));
     }
 }

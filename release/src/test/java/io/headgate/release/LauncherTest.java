@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 final class LauncherTest {
     private static final String NULL_BUG = """
-            package io.headgate.disk;
+        package io.headgate.disk;
 
-            final class NullBug {
-                String name() {
-                    return null;
-                }
+        final class NullBug {
+            String name() {
+                return null;
             }
-            """;
+        }
+        """;
 
     @TempDir
     private Path clone = Path.of("");
@@ -44,6 +44,9 @@ final class LauncherTest {
                 .contains("creating the AOT cache", "built in");
         assertThat(output.resolve("headgate.aot"))
                 .as("the AOT cache; the training run printed:%n%s", Files.readString(output.resolve("train.log")))
+                .isNotEmptyFile();
+        assertThat(output.resolve("store.aot"))
+                .as("the store's AOT cache:%n%s", Files.readString(output.resolve("train-store.log")))
                 .isNotEmptyFile();
         try (Stream<Path> tested = Files.list(MadePackages.LIB)) {
             assertThat(tested)

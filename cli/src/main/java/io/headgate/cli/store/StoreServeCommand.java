@@ -16,6 +16,7 @@ import io.headgate.member.StoreMember;
 import io.headgate.member.StoreText;
 import io.headgate.process.HandoverCoordinator;
 import io.headgate.process.HandoverRequestListener;
+import io.headgate.process.HeapTrimmer;
 import io.headgate.process.Signals;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.store.MemberStatus;
@@ -153,6 +154,7 @@ final class StoreServeCommand {
             err.println("ready: " + ready);
             err.flush();
             ThreadPriorities.keep();
+            HeapTrimmer.start();
             var manager = SystemdNotifier.of(System.getenv());
             manager.ready(ready);
             Signals.on("TERM", stop::countDown);

@@ -1,0 +1,108 @@
+package io.headgate.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that both launchers give only the {@code store} commands the JVM options and AOT cache of the store. */
+final class StoreOptionsTest {
+    /** Prints its arguments, or writes them into the AOT cache that they ask for. */
+    private static final String JAVA = """
+        #!/bin/sh
+        for word; do
+          case $word in -XX:AOTCacheOutput=*) exec >"${word#*=}" ;; esac
+        done
+        printf '%s\\n' "$@"
+        """;
+
+    @TempDir
+    private Path directory = Path.of("");
+
+    private Path home = Path.of("");
+
+    @BeforeEach
+    void installJava() throws IOException {
+        home = directory.toRealPath().resolve("a home");
+        write("jdk/release", "JAVA_VERSION=\"25\"\n");
+        write("jdk/bin/java", JAVA);
+        write("jdk/bin/javac", "");
+    }
+
+    @Test
+    void theLauncherOfACheckoutSelectsByCommand() throws Exception {
+        copy("headgate", "headgate");
+        copy("release/find-java", "release/find-java");
+        write("server/target/headgate/lib/headgate.jar", "");
+        run("headgate", "version");
+        assertSelection(
+                "headgate",
+                "release/store-options",
+                "server/target/headgate/store.aot",
+                "server/target/headgate/headgate.aot");
+    }
+
+    @Test
+    void theLauncherOfAnInstallationSelectsByCommand() throws Exception {
+        copy("release/launcher", "bin/headgate");
+        copy("release/find-java", "lib/find-java");
+        write("lib/contents", "build=1\nclass_path=headgate.jar\n");
+        run("bin/headgate", "--make-cache");
+        assertSelection("bin/headgate", "lib/store-options", "lib/store-1.aot", "lib/headgate-1.aot");
+    }
+
+    @Test
+    void theOptionsSuitOtherCollectorsAndSmallHeaps() throws Exception {
+        for (String collector : List.of("-XX:+UseG1GC", "-XX:+UseSerialGC", "-XX:+UseZGC")) {
+            String output = Shell.run(
+                            Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                            "@" + MadePackages.ROOT.resolve("release/java-options"),
+                            "@" + MadePackages.ROOT.resolve("release/store-options"),
+                            collector,
+                            "-Xmx96m",
+                            "-version")
+                    .ok();
+            assertThat(output).as(collector).doesNotContainIgnoringCase("warning");
+        }
+    }
+
+    private void assertSelection(String launcher, String options, String storeCache, String mainCache)
+            throws Exception {
+        String storeOptions = "@" + home.resolve(options);
+        assertThat(run(launcher, "store", "serve"))
+                .containsSubsequence(storeOptions, "-Xmx1g", "store", "serve")
+                .contains("-XX:AOTCache=" + home.resolve(storeCache));
+        assertThat(Files.readAllLines(home.resolve(storeCache))).endsWith("train", "--store");
+        for (var other : List.of(run(launcher, "run", "store"), run(launcher))) {
+            assertThat(other).doesNotContain(storeOptions, "").contains("-XX:AOTCache=" + home.resolve(mainCache));
+        }
+        assertThat(Files.readAllLines(home.resolve(mainCache))).endsWith("train");
+    }
+
+    /** Returns the arguments that the launcher passes to Java. */
+    private List<String> run(String launcher, String... arguments) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of(home.resolve(launcher).toString()));
+        command.addAll(List.of(arguments));
+        var environment = Map.of("HEADGATE_JAVA_HOME", home.resolve("jdk").toString(), "HEADGATE_OPTS", "-Xmx1g");
+        return Shell.run(home, environment, command).ok().lines().toList();
+    }
+
+    private void copy(String source, String target) throws IOException {
+        write(target, Files.readString(MadePackages.ROOT.resolve(source)));
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = home.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+    }
+}

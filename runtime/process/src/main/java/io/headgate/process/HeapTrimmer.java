@@ -1,0 +1,72 @@
+package io.headgate.process;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Starts a concurrent G1 cycle when the heap has grown, so that the JVM shrinks it to fit the live data again. Confined
+ * to its own thread.
+ *
+ * <p>G1 grows the heap whenever young collections are frequent, but shrinks it only in a concurrent cycle. A load that
+ * promotes nothing, such as cached reads, never causes a cycle, and {@code G1PeriodicGCInterval} applies only to an
+ * idle process. See {@code release/store-options}.
+ */
+public final class HeapTrimmer {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final long MIN_GROWTH_BYTES = 32L << 20;
+    /** A cycle's cost grows with the heap, so a large heap may grow by this fraction of itself. */
+    private static final int GROWTH_DIVISOR = 8;
+
+    private final LongSupplier heapBytes;
+    private final Runnable cycle;
+    /** The smallest committed size since the last cycle that this class started. */
+    private long baseBytes;
+
+    HeapTrimmer(LongSupplier heapBytes, Runnable cycle) {
+        this.heapBytes = heapBytes;
+        this.cycle = cycle;
+        this.baseBytes = heapBytes.getAsLong();
+    }
+
+    /** Starts a daemon thread. It exits unless the JVM runs G1 with {@code -XX:+ExplicitGCInvokesConcurrent}. */
+    public static void start() {
+        var trimmer = new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
+        Thread.ofPlatform().name("heap-trimmer").daemon().start(trimmer::run);
+    }
+
+    private void run() {
+        try {
+            Thread.sleep(INTERVAL); // Keeps the management classes out of the start-up.
+            if (!isOn("UseG1GC") || !isOn("ExplicitGCInvokesConcurrent")) {
+                return; // System.gc() would stop all threads for a full collection.
+            }
+            while (true) {
+                check();
+                Thread.sleep(INTERVAL);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void check() {
+        long bytes = heapBytes.getAsLong();
+        baseBytes = Math.min(baseBytes, bytes);
+        if (bytes - baseBytes >= Math.max(MIN_GROWTH_BYTES, baseBytes / GROWTH_DIVISOR)) {
+            cycle.run();
+            baseBytes = heapBytes.getAsLong();
+        }
+    }
+
+    private static boolean isOn(String option) {
+        try {
+            var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            return options != null
+                    && Boolean.parseBoolean(options.getVMOption(option).getValue());
+        } catch (IllegalArgumentException _) {
+            return false; // Not HotSpot.
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.headgate.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class HeapTrimmerTest {
+    private final List<Long> cyclesAtMib = new ArrayList<>();
+    private long heapMib = 64;
+    private long neededMib = 64;
+    private final HeapTrimmer trimmer = new HeapTrimmer(() -> heapMib << 20, () -> {
+        cyclesAtMib.add(heapMib);
+        heapMib = neededMib;
+    });
+
+    @Test
+    void growthWithoutMoreLiveDataIsUndoneEachTime() {
+        resize(80, 95, 96, 80, 100);
+        assertThat(cyclesAtMib).containsExactly(96L, 100L);
+    }
+
+    @Test
+    void aHeapThatHasToBeLargeIsNotCollectedRepeatedly() {
+        neededMib = 800;
+        resize(800, 800, 899);
+        assertThat(cyclesAtMib).containsExactly(800L);
+        resize(100, 132);
+        assertThat(cyclesAtMib).containsExactly(800L, 132L);
+    }
+
+    private void resize(long... sizesMib) {
+        for (long size : sizesMib) {
+            heapMib = size;
+            trimmer.check();
+        }
+    }
+}
