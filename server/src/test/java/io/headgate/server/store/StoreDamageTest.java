@@ -26,8 +26,9 @@ final class StoreDamageTest {
             store.ok("put", "key", "intact".repeat(5_000));
             store.ok("defrag");
             assertThat(metrics(store))
-                    .contains("headgate_store_file_damages_total 0\n", "headgate_store_cache_limit_bytes 67108864\n")
-                    .doesNotContain("headgate_store_checkpoint_seconds_count 0\n");
+                    .contains(
+                            "headgate_store_file_damages_total 0.0\n", "headgate_store_cache_limit_bytes 6.7108864E7\n")
+                    .doesNotContain("headgate_store_checkpoint_seconds_count 0.0\n");
         }
         Path pages = directory.resolve("pages");
         String contents = Files.readString(pages, StandardCharsets.ISO_8859_1);
@@ -36,7 +37,7 @@ final class StoreDamageTest {
         try (RunningStore store = RunningStore.in(directory)) {
             assertThat(store.run("get", "key").err()).contains("the member's disk failed");
             Await.until(
-                    "the damage is counted", () -> metrics(store).contains("headgate_store_file_damages_total 1\n"));
+                    "the damage is counted", () -> metrics(store).contains("headgate_store_file_damages_total 1.0\n"));
             Await.until(
                     "status reports the damage", () -> store.run("status").out().contains("the file pages is damaged"));
         }

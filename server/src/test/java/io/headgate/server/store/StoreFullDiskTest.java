@@ -3,7 +3,12 @@ package io.headgate.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.google.protobuf.ByteString;
 import io.headgate.consensus.PaxosSettings;
+import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdMethods;
+import io.headgate.etcd.EtcdProto.DefragmentRequest;
+import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.log.LogSettings;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.server.testing.RunningStore;
@@ -95,16 +100,10 @@ final class StoreFullDiskTest {
         Path member = disk.resolve("member");
         try (RunningStore store = RunningStore.in(member, SETTINGS)) {
             Await.until("a put is taken", () -> store.run("put", "first", "1").exitCode() == 0);
-            // A checkpoint after each put keeps the log short, so that the page file takes the space.
-            int puts = 0;
-            while (store.run("put", "big/" + puts, VALUE).exitCode() == 0
-                    && store.run("defrag").exitCode() == 0) {
-                puts++;
-            }
+            growPageFile(store, member.resolve("pages"));
             fill();
             putUntilRefused(store);
             long fullBytes = Files.size(member.resolve("pages"));
-            assertThat(fullBytes).isGreaterThan(8 << 20);
 
             store.ok("del", "big/", "--prefix");
             store.ok("compact", String.valueOf(store.member.member().status().revision()));
@@ -116,6 +115,20 @@ final class StoreFullDiskTest {
                     () -> store.run("put", "last", VALUE).exitCode() == 0
                             && store.run("status").exitCode() == 0);
             assertThat(store.ok("get", "first")).isEqualTo("first\n1\n");
+        }
+    }
+
+    /** Takes most of the disk. A checkpoint after each put keeps the log short. */
+    private static void growPageFile(RunningStore store, Path pages) throws IOException {
+        try (var connection =
+                EtcdConnection.to("127.0.0.1", store.member.clientAddress().getPort(), /* tls= */ null)) {
+            for (int i = 0; Files.size(pages) < 10 << 20; i++) {
+                var put = PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("big/old/" + i))
+                        .setValue(ByteString.copyFromUtf8(VALUE));
+                connection.call(EtcdMethods.PUT, put.build(), Await.LIMIT);
+                connection.call(EtcdMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), Await.LIMIT);
+            }
         }
     }
 

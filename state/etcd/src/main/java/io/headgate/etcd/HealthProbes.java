@@ -92,7 +92,7 @@ final class HealthProbes implements HttpEndpoint {
         for (Check check : checks) {
             String failure = switch (check) {
                 case DATA_CORRUPTION -> isCorrupt(status) ? "alarm activated: CORRUPT" : null;
-                // The keys are in memory, so this read succeeds whenever the event loop runs.
+                // A local read needs only the event loop. The status reports a damaged page file.
                 case SERIALIZABLE_READ -> null;
                 case LINEARIZABLE_READ -> readFailure;
                 case NON_LEARNER -> status.learner() ? "not supported for learner" : null;
