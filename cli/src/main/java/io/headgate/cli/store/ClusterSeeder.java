@@ -62,6 +62,12 @@ final class ClusterSeeder {
                             + " revisions than FILE has rebuild their watches and caches (default: 0).")
     private long skipped;
 
+    @Option(
+            names = "--without-auth",
+            description = "Disable authentication in the new cluster, for example after the password of root was lost."
+                    + " Users and roles are kept.")
+    private boolean isAuthDisabled;
+
     /** The data with which a cluster starts. */
     interface Source {
         /**
@@ -161,6 +167,10 @@ final class ClusterSeeder {
             work.isAt(() -> "discarding the history in " + path);
             keyspace.skip(skipped);
             digest += " and " + skipped;
+        }
+        if (isAuthDisabled && keyspace.auth().isEnabled()) {
+            keyspace.disableAuth();
+            digest += " without auth";
         }
         work.isAt(() -> "writing " + path);
         ClusterBootstrap founding = folder().origin().founding(peer, digest);

@@ -3,6 +3,7 @@ package io.headgate.server.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.pki.PrivateFiles;
+import io.headgate.server.testing.Etcdctl;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
 import java.io.IOException;
@@ -98,6 +99,30 @@ class StoreExportTest {
         assertThat(directory.resolve("checkpoint")).doesNotExist();
         try (RunningStore store = RunningStore.in(directory)) {
             assertThat(store.ok("get", "a", "--rev", "5")).isEqualTo("a\n2\n");
+        }
+    }
+
+    @Test
+    void authenticationIsImportedUnlessItIsDisabled() throws Exception {
+        var etcdctl = new Etcdctl(directory);
+        Path backup = directory.resolve("backup");
+        Path snapshot = directory.resolve("snapshot");
+        try (RunningStore store = RunningStore.in(directory.resolve("original"))) {
+            String endpoints = "--endpoints=" + store.endpoint;
+            etcdctl.ok(endpoints, "user", "add", "root:secret");
+            etcdctl.ok(endpoints, "auth", "enable");
+            etcdctl.ok(endpoints, "--user=root:secret", "snapshot", "save", backup.toString());
+        }
+        store("export", snapshot, "--from", backup);
+        store("import", snapshot, "--data", directory.resolve("closed"));
+        store("restore", backup, "--data", directory.resolve("open"), "--without-auth");
+
+        try (RunningStore closed = RunningStore.in(directory.resolve("closed"));
+                RunningStore open = RunningStore.in(directory.resolve("open"))) {
+            assertThat(closed.run("put", "a", "1").exitCode()).isEqualTo(1);
+            etcdctl.ok("--endpoints=" + closed.endpoint, "--user=root:secret", "put", "a", "1");
+            assertThat(etcdctl.ok("--endpoints=" + open.endpoint, "user", "list"))
+                    .isEqualTo("root\n");
         }
     }
 

@@ -103,7 +103,7 @@ class EtcdExportTest {
             run("etcdctl", endpoint, "snapshot", "save", saved.toString());
             Keyspace store = imported(saved);
 
-            try (RealEtcd restored = RealEtcd.restore(directory, export(backup(store)));
+            try (RealEtcd restored = RealEtcd.restore(directory, export(store, directory));
                     var after = EtcdClient.to(restored.address())) {
                 assertSameResponses(after, before, Math.max(1, store.compactedRevision()), store.revision());
             }
@@ -113,12 +113,12 @@ class EtcdExportTest {
     private static void assertEtcdServes(Keyspace store) throws Exception {
         long oldest = Math.max(1, store.compactedRevision());
         long newest = store.revision();
-        Path snapshot = export(backup(store));
+        Path snapshot = export(store, directory);
         assertThat(run("etcdutl", "snapshot", "status", snapshot.toString(), "--write-out=json"))
                 .contains("\"revision\":" + (newest == 1 ? 0 : newest) + ",");
         Keyspace again = imported(snapshot);
         assertThat(again.revision()).isEqualTo(newest);
-        assertThat(export(backup(again))).hasSameBinaryContentAs(snapshot);
+        assertThat(export(again, directory)).hasSameBinaryContentAs(snapshot);
 
         try (RealEtcd etcd = RealEtcd.restore(directory, snapshot);
                 var theirs = EtcdClient.to(etcd.address());
@@ -209,9 +209,9 @@ class EtcdExportTest {
         }
     }
 
-    private static Path export(byte[] backup) throws IOException {
-        Path snapshot = Files.createTempFile(directory, "export", ".db");
-        EtcdExport.write(new ByteArrayInputStream(backup), snapshot, _ -> {});
+    static Path export(Keyspace store, Path parent) throws IOException {
+        Path snapshot = Files.createTempFile(parent, "export", ".db");
+        EtcdExport.write(new ByteArrayInputStream(backup(store)), snapshot, _ -> {});
         return snapshot;
     }
 

@@ -279,21 +279,29 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void usersAreRefusedWhileTheyAreInForceAndLeftOutAfterwards() throws Exception {
+    void usersAndRolesSurviveAnImportAndAnExport() throws Exception {
+        String[] anonymous = {};
+        Keyspace store;
         try (RealEtcd own = RealEtcd.start(folder)) {
-            String[] asRoot = {"--user=root:secret"};
-            etcdctl(own, new String[0], "user", "add", "root:secret");
-            etcdctl(own, new String[0], "user", "grant-role", "root", "root");
-            etcdctl(own, new String[0], "auth", "enable");
-            Path closed = saved(own, asRoot);
-            etcdctl(own, asRoot, "auth", "disable");
-            Path open = saved(own);
+            etcdctl(own, anonymous, "user", "add", "root:secret");
+            etcdctl(own, anonymous, "user", "grant-role", "root", "root");
+            etcdctl(own, anonymous, "user", "add", "app:other");
+            etcdctl(own, anonymous, "role", "add", "writer");
+            etcdctl(own, anonymous, "role", "grant-permission", "writer", "write", "app/", "--prefix");
+            etcdctl(own, anonymous, "user", "grant-role", "app", "writer");
+            etcdctl(own, anonymous, "auth", "enable");
+            store = imported(saved(own, "--user=root:secret"));
+        }
+        assertThat(store.auth().isEnabled()).isTrue();
+        assertThat(store.auth().users()).containsOnlyKeys("app", "root");
 
-            assertThatThrownBy(() -> read(closed))
-                    .isInstanceOf(EtcdSnapshotException.class)
-                    .hasMessageContaining("authentication is enabled");
-            assertThat(read(open).warnings())
-                    .containsExactly("users and roles are not imported; authentication was disabled");
+        Path exported = EtcdExportTest.export(store, folder);
+        assertThat(imported(exported).auth()).isEqualTo(store.auth());
+        try (RealEtcd restored = RealEtcd.restore(folder, exported)) {
+            String[] asApp = {"--user=app:other"};
+            etcdctl(restored, asApp, "put", "app/1", "allowed");
+            assertThatThrownBy(() -> etcdctl(restored, asApp, "get", "app/1"))
+                    .hasMessageContaining("permission denied");
         }
     }
 

@@ -17,6 +17,7 @@ import io.headgate.pages.PageSettings;
 import io.headgate.pages.PageSnapshot;
 import io.headgate.store.Keyspace;
 import io.headgate.store.KeyspaceView;
+import io.headgate.store.auth.AuthState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -120,9 +121,13 @@ public final class BackupRestore implements AutoCloseable {
 
     /**
      * Chooses the cluster's first format from facts that are the same for all founders. Format 0 lets older releases be
-     * among the founders, and rises once all members allow it, but limits the store to the heap until then.
+     * among the founders, and rises once all members allow it, but limits the store to the heap until then. It
+     * has no users or roles.
      */
     private int format(MemberIdentity identity) {
+        if (!keyspace.auth().equals(AuthState.INITIAL)) {
+            return ClusterFormats.PAGED;
+        }
         boolean mayHaveOlderFounders = !identity.others().isEmpty() && keyspace.storeBytes() <= SMALL_STORE_BYTES;
         return keyspace.isFormatHeld() || mayHaveOlderFounders ? 0 : ClusterFormats.PAGED;
     }

@@ -18,9 +18,6 @@ public interface BackupVisitor {
      */
     default void begin(long revision, long compactedRevision) throws IOException {}
 
-    /** Receives the users and roles, unless the store never had any. */
-    default void auth(AuthState state) throws IOException {}
-
     /** Receives a lease and the TTL with which it was granted. */
     default void lease(long id, long ttlSeconds) throws IOException {}
 
@@ -36,4 +33,7 @@ public interface BackupVisitor {
 
     /** Receives a revision without changes: the compacted one or a later one, and never revision 1. */
     default void emptyRevision(long revision) throws IOException {}
+
+    /** Receives the users and roles, and whether authentication is enabled. */
+    default void auth(AuthState state) throws IOException {}
 }

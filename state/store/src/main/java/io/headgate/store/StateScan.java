@@ -1,13 +1,16 @@
 package io.headgate.store;
 
+import io.headgate.store.auth.AuthRecords;
+import io.headgate.store.auth.AuthState;
 import java.io.IOException;
 
 /**
- * Checks the order of state records in constant memory, and passes them to a {@link BackupVisitor}. Confined to one
+ * Checks the order of state records in bounded memory, and passes them to a {@link BackupVisitor}. Confined to one
  * thread. Unlike {@link StateReader} it has no index, so it does not compare the versions of one key with each other.
  */
 final class StateScan {
     private final BackupVisitor visitor;
+    private final AuthRecords auth = new AuthRecords();
 
     /** From the header, which {@link StateDecoder} guarantees to be the first record. */
     private long newest;
@@ -46,17 +49,18 @@ final class StateScan {
                 advance(revision);
                 visitor.emptyRevision(revision);
             }
-            case StateRecord.Auth _ -> {}
+            case StateRecord.Auth(var key, var value) -> {
+                try {
+                    auth.add(key.array(), value.array());
+                } catch (IllegalArgumentException malformed) {
+                    throw new CodecException(String.valueOf(malformed.getMessage()));
+                }
+            }
             case StateRecord.Granted(var terms) -> visitor.lease(terms.id(), terms.ttlSeconds());
             case StateRecord.Raised _, StateRecord.Remembered _ -> {
                 // These concern only the cluster that wrote them.
             }
-            case StateRecord.End _ -> {
-                endCompacted();
-                if (visited != newest) {
-                    throw new CodecException("the last revision is " + visited + " (expected: " + newest + ")");
-                }
-            }
+            case StateRecord.End _ -> end();
             case StateRecord.Header header -> begin(header);
         }
     }
@@ -68,6 +72,20 @@ final class StateScan {
             throw new CodecException(header + " (expected: revision 1 or more, compacted up to it)");
         }
         visitor.begin(newest, compacted);
+    }
+
+    private void end() throws IOException {
+        endCompacted();
+        if (visited != newest) {
+            throw new CodecException("the last revision is " + visited + " (expected: " + newest + ")");
+        }
+        AuthState state;
+        try {
+            state = auth.build();
+        } catch (IllegalArgumentException malformed) {
+            throw new CodecException(String.valueOf(malformed.getMessage()));
+        }
+        visitor.auth(state);
     }
 
     private void base(KeyValue version) throws IOException {

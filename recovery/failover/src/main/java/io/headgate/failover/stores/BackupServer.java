@@ -37,6 +37,8 @@ final class BackupServer {
             Keyspace keyspace = scratch.keyspace();
             read(backup, keyspace);
             Files.delete(backup);
+            // The clients of a rehearsal get only an endpoint, and no login.
+            keyspace.disableAuth();
             try (var member = new EphemeralMember(keyspace);
                     EtcdServer server = EtcdServer.start(member, EtcdServerSettings.at(listen))) {
                 String host = arguments[1].contains(":") ? "[" + arguments[1] + "]" : arguments[1];

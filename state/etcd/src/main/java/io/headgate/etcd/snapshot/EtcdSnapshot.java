@@ -95,13 +95,13 @@ public final class EtcdSnapshot {
     }
 
     private Contents read(Keyspace target, boolean hasHash) {
-        requireNoUsers();
         long compacted =
                 Math.max(compaction(EtcdBuckets.SCHEDULED_COMPACTION), compaction(EtcdBuckets.FINISHED_COMPACTION));
         BoltBucket keys = bucket(EtcdBuckets.KEY);
         long newest = keys.last().map(last -> revision(last, last.key())).orElse(1L);
         long oldest = Math.max(compacted, 1);
         var builder = new KeyspaceBuilder(target, Math.max(newest, oldest), compacted, leases());
+        builder.auth(EtcdAuthBuckets.read(file.root()));
         keys.forEach(entry -> {
             add(entry, builder, oldest);
             if (builder.hasRunOutOfSpace()) {
@@ -120,20 +120,6 @@ public final class EtcdSnapshot {
         return file.root()
                 .bucket(ascii(name))
                 .orElseThrow(() -> new EtcdSnapshotException("not an etcd database: it has no bucket " + name));
-    }
-
-    private void requireNoUsers() {
-        file.root()
-                .bucket(ascii("auth"))
-                .flatMap(auth -> auth.entry(ascii("authEnabled")))
-                .filter(entry -> entry.valueBytes() == 1 && entry.value()[0] == 1)
-                .ifPresent(entry -> {
-                    throw new EtcdSnapshotException(
-                            entry.offset(),
-                            "authentication is enabled, but Headgate's store has no users or roles, so every client"
-                                    + " would get full access. Take the snapshot after etcdctl auth disable, and"
-                                    + " restrict access with headgate store serve --client-ca");
-                });
     }
 
     private long compaction(String name) {
@@ -256,9 +242,6 @@ public final class EtcdSnapshot {
 
     private List<String> warnings() {
         var warnings = new ArrayList<String>();
-        if (file.root().bucket(ascii("authUsers")).flatMap(BoltBucket::last).isPresent()) {
-            warnings.add("users and roles are not imported; authentication was disabled");
-        }
         file.root()
                 .bucket(ascii(EtcdBuckets.ALARM))
                 .ifPresent(alarms -> alarms.forEach(entry -> {
