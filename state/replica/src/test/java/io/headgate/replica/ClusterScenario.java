@@ -37,9 +37,12 @@ abstract class ClusterScenario<O, R> implements Scenario<ClusterMessage, O, R> {
             /* checkpointBytes= */ 4 << 10,
             /* quotaBytes= */ 1 << 30);
 
+    private static final int HELD_FORMAT_ODDS = 4;
+
     private final int mostFounders;
     private final EventLedger ledger = new EventLedger();
     private @Nullable Machines machines;
+    private boolean hasStarted;
 
     /** The hash that each slot left behind, by whoever applied it first: all others must leave the same. */
     private final Map<Long, Long> hashes = new HashMap<>();
@@ -67,7 +70,21 @@ abstract class ClusterScenario<O, R> implements Scenario<ClusterMessage, O, R> {
 
     @Override
     public Node<ClusterMessage> node(NodeEnvironment<ClusterMessage> environment) {
-        return new SimulatedMember(environment, machines(environment.nodes()), SETTINGS, ledger);
+        Machines known = machines(environment.nodes());
+        if (!hasStarted && mayHoldFormat() && environment.random().nextInt(HELD_FORMAT_ODDS) == 0) {
+            known.holdFormat();
+        }
+        hasStarted = true;
+        return new SimulatedMember(environment, known, settings(), ledger);
+    }
+
+    ReplicaSettings settings() {
+        return SETTINGS;
+    }
+
+    /** Returns whether some runs stay at format 0, and so keep their checkpoints in the checkpoint file. */
+    boolean mayHoldFormat() {
+        return true;
     }
 
     /** Which node runs which member, in a cluster of that many nodes. */
@@ -115,19 +132,23 @@ abstract class ClusterScenario<O, R> implements Scenario<ClusterMessage, O, R> {
             if (cluster.node(node) instanceof SimulatedMember member && member.hasTurned()) {
                 Replica.View view = member.seenView();
                 if (view != null) {
-                    turned(node, view, member.hash(), probes);
+                    member.newHash().ifPresent(hash -> compare(view, hash, probes));
+                    turned(node, view, probes);
                 }
             }
         }
     }
 
-    /** A member's turn has ended. */
-    void turned(int node, Replica.View view, long hash, Probes probes) {
+    private void compare(Replica.View view, long hash, Probes probes) {
         Long first = hashes.putIfAbsent(view.appliedSlot(), hash);
         probes.always(
                 first == null || first == hash,
                 "members are in the same state after the same slot",
-                () -> "node " + node + " at slot " + view.appliedSlot());
+                () -> "slot " + view.appliedSlot());
+    }
+
+    /** A member's turn has ended. */
+    void turned(int node, Replica.View view, Probes probes) {
         probes.sometimes(view.consensus().isForgetful(), "a forgetful member follows");
         probes.sometimes(view.isDiskFull(), "a full disk refuses entries");
     }
@@ -135,7 +156,12 @@ abstract class ClusterScenario<O, R> implements Scenario<ClusterMessage, O, R> {
     @Override
     public List<String> situations() {
         return List.of(
-                "a checkpoint is installed from another member",
+                SimulatedMember.INSTALLS_CHECKPOINT,
+                SimulatedMember.INSTALLS_PAGES,
+                SimulatedMember.COMMITS,
+                SimulatedDiskThreads.APPLY_MISSES,
+                SimulatedDiskThreads.READ_MISSES,
+                SimulatedDiskThreads.SPILLS,
                 "a batch is sent again after a change of leaders",
                 "a batch is overtaken",
                 "a detour is used",

@@ -25,6 +25,11 @@ final class ClusterSimulationTest {
     }
 
     @HegelTest(testCases = CASES, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void readsAgreeWhilePageFilesGrowShrinkAndAreRepaired(TestCase tc) {
+        Simulation.run(tc, BulkScenario::new);
+    }
+
+    @HegelTest(testCases = CASES, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void aCounterLosesNoAcknowledgedAdditionAndCountsNoneTwice(TestCase tc) {
         Simulation.run(tc, CounterScenario::new);
     }

@@ -3,6 +3,7 @@ package io.headgate.replica;
 import io.headgate.store.Event;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
+import io.headgate.store.Unavailable;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
 import java.util.ArrayList;
@@ -17,6 +18,10 @@ final class Follower {
     private final Keyspaces keyspaces;
     private final Scheduler scheduler;
     private final Sink sink;
+
+    /** The fragments of a revision whose last one has not been polled yet. */
+    private final List<Event> events = new ArrayList<>();
+
     private Watch watch;
     private long next;
     private boolean isAsked;
@@ -69,21 +74,27 @@ final class Follower {
         if (isOver) {
             return;
         }
-        List<Event> events = new ArrayList<>();
-        Watch.Polled polled = watch.poll(MOST_EVENTS, Long.MAX_VALUE);
-        while (polled instanceof Watch.Polled.Events(var more, var _, var isFragment, var _) && isFragment) {
-            events.addAll(more);
-            polled = watch.poll(MOST_EVENTS, Long.MAX_VALUE);
+        Watch.Polled polled;
+        try {
+            polled = watch.pollCached(MOST_EVENTS, Long.MAX_VALUE, Long.MAX_VALUE);
+        } catch (Unavailable _) {
+            // A page is damaged. The watch is signalled when the state has been replaced.
+            return;
         }
         switch (polled) {
-            case Watch.Polled.Events(var last, var through, var _, var hasMore) -> {
-                events.addAll(last);
-                give(events, through);
-                if (hasMore) {
+            case null -> {}
+            case Watch.Polled.Events(var more, var through, var isFragment, var hasMore) -> {
+                events.addAll(more);
+                if (!isFragment) {
+                    give(through);
+                    events.clear();
+                }
+                if (isFragment || hasMore) {
                     ask();
                 }
             }
             case Watch.Polled.Compacted(var compacted) -> {
+                events.clear();
                 watch.close();
                 next = compacted + 1;
                 watch = watch();
@@ -94,7 +105,7 @@ final class Follower {
     }
 
     /** Of the compacted revision itself only a part can be told. */
-    private void give(List<Event> events, long through) {
+    private void give(long through) {
         long from = Math.max(next, keyspaces.now().compactedRevision() + 1);
         next = Math.max(next, through + 1);
         if (through >= from) {

@@ -199,8 +199,8 @@ public final class LeaseScenario extends ClusterScenario<LeaseScenario.Hold, Lon
     }
 
     @Override
-    void turned(int node, Replica.View view, long hash, Probes probes) {
-        super.turned(node, view, hash, probes);
+    void turned(int node, Replica.View view, Probes probes) {
+        super.turned(node, view, probes);
         long leader = view.consensus().leader();
         List<Long> ids = view.keyspace().leaseIds();
         if (view.consensus().serving()) {

@@ -25,6 +25,7 @@ public final class Machines {
     private final Map<Integer, Integer> running = new TreeMap<>();
 
     private long lastRequest;
+    private boolean isFormatHeld;
 
     private record Route(int client, int node) {}
 
@@ -82,6 +83,15 @@ public final class Machines {
     /** From its next start on a node runs a release that knows formats up to this one. */
     void install(int node, int newestFormat) {
         installed.put(node, newestFormat);
+    }
+
+    /** Keeps the cluster at format 0, as {@code store format hold} does, but without a key that workloads would see. */
+    void holdFormat() {
+        isFormatHeld = true;
+    }
+
+    boolean isFormatHeld() {
+        return isFormatHeld;
     }
 
     int installed(int node) {

@@ -422,8 +422,8 @@ public class MembershipScenario extends ClusterScenario<MembershipScenario.Step,
     }
 
     @Override
-    void turned(int node, Replica.View view, long hash, Probes probes) {
-        super.turned(node, view, hash, probes);
+    void turned(int node, Replica.View view, Probes probes) {
+        super.turned(node, view, probes);
         electorate.applied(view);
         PaxosStatus status = view.consensus();
         if (status.isForgetful()) {

@@ -8,10 +8,12 @@ import io.headgate.replica.ClusterMessage.Result;
 import io.headgate.replica.PeerMessage.Question;
 import io.headgate.simulation.Node;
 import io.headgate.simulation.NodeEnvironment;
+import io.headgate.simulation.Probes;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.Event;
 import io.headgate.store.KeyRange;
 import io.headgate.store.MemberInfo;
+import io.headgate.store.Operation;
 import io.headgate.store.Refusal;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
@@ -21,6 +23,7 @@ import io.netty.buffer.Unpooled;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -33,11 +36,17 @@ import org.jspecify.annotations.Nullable;
 /** A member as a node of the simulator. Every message is encoded to bytes and decoded again. */
 public final class SimulatedMember implements Node<ClusterMessage> {
     static final String REFUSED_FOR_ROOM = "a write is refused because nobody has room";
+    static final String INSTALLS_CHECKPOINT = "a checkpoint file is installed from another member";
+    static final String INSTALLS_PAGES = "a page file is installed from another member";
+    static final String COMMITS = "the page file is committed";
+    static final String SHRINKS = "the page file shrinks";
+    static final String REPAIRS = "a damaged page file is repaired";
 
     private final NodeEnvironment<ClusterMessage> environment;
     private final Machines machines;
     private final ReplicaSettings settings;
     private final EventLedger ledger;
+    private final SimulatedDiskThreads diskThreads;
 
     /** Of its release. */
     private final int newestFormat;
@@ -49,6 +58,12 @@ public final class SimulatedMember implements Node<ClusterMessage> {
     private @Nullable Replica replica;
     private @Nullable Follower follower;
     private Replica.@Nullable View seenView;
+
+    // The counters at the end of the turn that hasTurned saw.
+    private long seenInstalls;
+    private long seenFileBytes;
+
+    private long hashedSlot = -1;
 
     /**
      * A member that does not run yet.
@@ -62,7 +77,8 @@ public final class SimulatedMember implements Node<ClusterMessage> {
             EventLedger ledger) {
         this.environment = environment;
         this.machines = machines;
-        this.settings = settings;
+        this.settings = SimulatedDiskThreads.cramped(settings, environment.random());
+        this.diskThreads = new SimulatedDiskThreads(environment, () -> replica == null ? null : replica.keyspace());
         this.ledger = ledger;
         this.newestFormat = machines.start(environment.self());
     }
@@ -80,18 +96,24 @@ public final class SimulatedMember implements Node<ClusterMessage> {
 
     /** Whether a turn has ended since this was asked last. */
     boolean hasTurned() {
-        Replica.View view = replica == null ? null : replica.view();
-        if (view == null || view.equals(seenView)) {
+        if (replica == null || replica.view().equals(seenView)) {
             return false;
         }
-        environment
-                .probes()
-                .sometimes(
-                        // Its own checkpoints are of what it has applied before.
-                        seenView != null && view.consensus().compactedThrough() > seenView.appliedSlot(),
-                        "a checkpoint is installed from another member");
-        seenView = view;
+        seenView = replica.view();
+        probeEngine(replica.counters(), seenView.format() >= ClusterFormats.PAGED);
         return true;
+    }
+
+    private void probeEngine(MemberCounters counters, boolean isPaged) {
+        Probes probes = environment.probes();
+        boolean hasInstalled = counters.installedStates() > seenInstalls;
+        probes.sometimes(hasInstalled && !isPaged, INSTALLS_CHECKPOINT);
+        probes.sometimes(hasInstalled && isPaged, INSTALLS_PAGES);
+        probes.sometimes(hasInstalled && counters.damages() > 0, REPAIRS);
+        probes.sometimes(counters.checkpointTimes().sumSeconds() > 0, COMMITS);
+        probes.sometimes(counters.installedStates() == 0 && counters.pages().fileBytes() < seenFileBytes / 2, SHRINKS);
+        seenInstalls = counters.installedStates();
+        seenFileBytes = counters.pages().fileBytes();
     }
 
     /** It at the end of the turn that {@link #hasTurned} saw. */
@@ -114,9 +136,23 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         return adapter != null && adapter.nodes.keySet().stream().anyMatch(members::contains);
     }
 
-    /** Over all it has applied by then. */
-    long hash() {
-        return replica == null ? 0 : replica.hash();
+    /**
+     * Returns the hash of the state at the slot of {@link #seenView}, once for each slot. It is empty while a worker is
+     * applying the next slot, and if the state is damaged.
+     */
+    OptionalLong newHash() {
+        if (replica == null
+                || seenView == null
+                || seenView.appliedSlot() == hashedSlot
+                || replica.keyspace().slot() > seenView.appliedSlot()) {
+            return OptionalLong.empty();
+        }
+        hashedSlot = seenView.appliedSlot();
+        try {
+            return OptionalLong.of(replica.hash());
+        } catch (Unavailable _) {
+            return OptionalLong.empty();
+        }
     }
 
     /** Whether whoever watches all of its keys has been told all that anyone was. */
@@ -281,13 +317,8 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                         ? replica.readIndex().thenApply(Result.Revision::new)
                         : CompletableFuture.completedFuture(
                                 new Result.Revision(replica.keyspace().revision()));
-            case Ask.Read(var range) ->
-                CompletableFuture.completedFuture(new Result.Got(
-                        replica.keyspace().revision(), replica.keyspace().range(range)));
-            case Ask.ReadLatest(var range) ->
-                replica.readIndex()
-                        .thenApply(revision ->
-                                new Result.Got(revision, replica.keyspace().range(range)));
+            case Ask.Read(var range) -> read(replica, range);
+            case Ask.ReadLatest(var range) -> replica.readIndex().thenCompose(_ -> read(replica, range));
             case Ask.Submit(var command) -> replica.submit(command).thenApply(this::submitted);
             case Ask.KeepAlive(var lease) ->
                 replica.ask(new Question.KeepAlive(lease)).thenApply(Result.TimeToLive::new);
@@ -308,6 +339,10 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                 replica.ask(new Question.Change(change)).thenApply(done -> new Result.Changed());
             case Ask.Transfer(var to) -> replica.ask(new Question.Transfer(to)).thenApply(done -> new Result.Changed());
         };
+    }
+
+    private static CompletableFuture<Result> read(Replica replica, Operation.Range range) {
+        return replica.keyspace().query(view -> new Result.Got(view.revision(), view.range(range)));
     }
 
     /** What is refused for want of room is refused before it is proposed: a quota is never reached here. */
@@ -406,19 +441,12 @@ public final class SimulatedMember implements Node<ClusterMessage> {
 
         @Override
         public <T> void offload(Supplier<T> task, Consumer<T> completion) {
-            after(diskDelayNanos(), "disk work", () -> {
-                T result = task.get();
-                after(diskDelayNanos(), "disk work done", () -> completion.accept(result));
-            });
+            diskThreads.offload(task, completion);
         }
 
         @Override
         public Executor readers() {
-            return task -> after(diskDelayNanos(), "disk read", task);
-        }
-
-        private long diskDelayNanos() {
-            return random().nextLong(1_000_000);
+            return diskThreads;
         }
 
         @Override
@@ -493,7 +521,7 @@ public final class SimulatedMember implements Node<ClusterMessage> {
 
         @Override
         public int usefulFormat() {
-            return newestFormat;
+            return machines.isFormatHeld() ? 0 : newestFormat;
         }
 
         @Override

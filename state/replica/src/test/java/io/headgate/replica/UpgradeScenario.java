@@ -93,6 +93,11 @@ public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step,
     }
 
     @Override
+    boolean mayHoldFormat() {
+        return false;
+    }
+
+    @Override
     public Generator<Step> operations() {
         Generator<Step> add = integers(1, 9).map(Step.Add::new);
         Generator<Step> read = just(new Step.Read());
@@ -202,8 +207,8 @@ public final class UpgradeScenario extends ClusterScenario<UpgradeScenario.Step,
     }
 
     @Override
-    void turned(int node, Replica.View view, long hash, Probes probes) {
-        super.turned(node, view, hash, probes);
+    void turned(int node, Replica.View view, Probes probes) {
+        super.turned(node, view, probes);
         Machines machines = machines(0);
         probes.sometimes(view.appliedSlot() > 1 && machines.runsTwoReleases(), MIXED);
     }

@@ -1,0 +1,153 @@
+package io.headgate.replica;
+
+import static io.headgate.property.Generators.integers;
+import static io.headgate.property.Generators.just;
+import static io.headgate.property.Generators.oneOf;
+
+import io.headgate.log.LogSettings;
+import io.headgate.property.Generator;
+import io.headgate.replica.ClusterMessage.Ask;
+import io.headgate.replica.ClusterMessage.Result;
+import io.headgate.simulation.Client;
+import io.headgate.simulation.ClientEnvironment;
+import io.headgate.simulation.Terms;
+import io.headgate.store.Bytes;
+import io.headgate.store.Command;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Operation;
+import io.headgate.store.Response;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Loads and purges hundreds of KiB, so that trees have branches and overflow pages, page files grow and shrink, and
+ * corruption is likely to hit a page in use. A read must be current, and equal on all members at the same revision.
+ */
+public final class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
+    private static final int GROUPS = 3;
+    private static final int KEYS_PER_LOAD = 16;
+    private static final int MAX_VALUE_BYTES = 12_000;
+
+    /** An operation on one group of keys. */
+    sealed interface Step {
+        record Load(int group) implements Step {}
+
+        record Scan(int group) implements Step {}
+
+        /** Deletes all keys, and compacts the history. */
+        record Purge() implements Step {}
+    }
+
+    private record ScanAt(int group, long revision) {}
+
+    private final Map<ScanAt, Response> scans = new HashMap<>();
+    private long acknowledgedRevision;
+
+    /** For campaigns. */
+    public BulkScenario() {}
+
+    @Override
+    ReplicaSettings settings() {
+        return new ReplicaSettings(
+                SETTINGS.consensus(),
+                new LogSettings(256 << 10),
+                SETTINGS.requestTimeout(),
+                SETTINGS.repeatAfter(),
+                /* checkpointBytes= */ 32 << 10,
+                SETTINGS.quotaBytes());
+    }
+
+    @Override
+    public Terms terms() {
+        return super.terms().operations(40);
+    }
+
+    @Override
+    public Generator<Step> operations() {
+        Generator<Step> load = integers(0, GROUPS - 1).map(Step.Load::new);
+        Generator<Step> scan = integers(0, GROUPS - 1).map(Step.Scan::new);
+        return oneOf(load, load, load, load, scan, scan, just(new Step.Purge()));
+    }
+
+    @Override
+    public List<Step> demandedOperations() {
+        return List.of(new Step.Scan(0), new Step.Purge());
+    }
+
+    @Override
+    public Client<ClusterMessage, Step> client(ClientEnvironment<ClusterMessage, Long> environment) {
+        return new BulkClient(environment);
+    }
+
+    @Override
+    public List<String> situations() {
+        List<String> situations = new ArrayList<>(super.situations());
+        situations.addAll(List.of(SimulatedMember.SHRINKS, SimulatedMember.REPAIRS));
+        return situations;
+    }
+
+    private final class BulkClient extends ClusterClient<Step, Long> {
+        BulkClient(ClientEnvironment<ClusterMessage, Long> environment) {
+            super(environment);
+        }
+
+        @Override
+        public void invoke(Step step) {
+            switch (step) {
+                case Step.Load(var group) -> load(group, KEYS_PER_LOAD);
+                case Step.Scan(var group) -> scan(group);
+                case Step.Purge() ->
+                    submit(
+                            new Command.Execute(new Operation.DeleteRange(KeyRange.ALL, /* previous= */ false)),
+                            deleted -> submit(
+                                    new Command.Compact(deleted.revision()),
+                                    compacted -> environment.returned(compacted.revision())));
+            }
+        }
+
+        private void load(int group, int left) {
+            Bytes key = Bytes.of(group + "/" + environment.random().nextInt(4 * KEYS_PER_LOAD));
+            byte[] value = new byte[environment.random().nextInt(MAX_VALUE_BYTES)];
+            environment.random().nextBytes(value);
+            submit(new Command.Execute(Operation.Put.of(key, Bytes.wrap(value))), written -> {
+                if (left == 1) {
+                    environment.returned(written.revision());
+                } else {
+                    load(group, left - 1);
+                }
+            });
+        }
+
+        private void scan(int group) {
+            long oldest = acknowledgedRevision;
+            request(new Ask.ReadLatest(Operation.Range.of(KeyRange.prefix(Bytes.of(group + "/")))), read -> {
+                Response first = scans.putIfAbsent(new ScanAt(group, read.revision()), read.response());
+                environment.probes().always(read.revision() >= oldest, "a read includes all acknowledged writes");
+                environment
+                        .probes()
+                        .always(first == null || first.equals(read.response()), "reads at one revision are equal");
+                environment.returned(read.revision());
+            });
+        }
+
+        private void submit(Command command, Consumer<Result.Got> next) {
+            request(new Ask.Submit(command), next);
+        }
+
+        private void request(Ask ask, Consumer<Result.Got> next) {
+            askAny(ask, result -> {
+                switch (result) {
+                    case Result.Got got -> {
+                        acknowledgedRevision = Math.max(acknowledgedRevision, got.revision());
+                        next.accept(got);
+                    }
+                    case Result.Failed failed -> fail(failed);
+                    default -> throw new IllegalStateException(result.toString());
+                }
+            });
+        }
+    }
+}
