@@ -41,6 +41,7 @@ public final class FragileDisk implements Disk {
 
     private int operations;
     private boolean isFull;
+    private long capacityBytes = Long.MAX_VALUE;
     private boolean syncsFail;
     private boolean isStalled;
 
@@ -158,6 +159,16 @@ public final class FragileDisk implements Disk {
     /** Whether there is no room for more from now on. */
     public void setFull(boolean full) {
         isFull = full;
+    }
+
+    /** Limits the total size of the files. Unlike with {@link #setFull}, deleting or truncating one makes room. */
+    public void limitTo(long bytes) {
+        capacityBytes = bytes;
+    }
+
+    private boolean hasNoRoomFor(long growthBytes) {
+        long usedBytes = seen.values().stream().mapToLong(file -> file.seen.length).sum();
+        return growthBytes > 0 && (isFull || growthBytes > capacityBytes - usedBytes);
     }
 
     /** Lets syncs fail: what they tried is seen, is never tried again, and is gone when the power fails. */
@@ -336,7 +347,7 @@ public final class FragileDisk implements Disk {
         @Override
         public void write(long position, ByteBuffer from) {
             operate();
-            if (isFull && position + from.remaining() > size()) {
+            if (hasNoRoomFor(position + from.remaining() - size())) {
                 throw new DiskException(Reason.FULL, "write: no room");
             }
             byte[] bytes = new byte[from.remaining()];
@@ -347,7 +358,7 @@ public final class FragileDisk implements Disk {
         @Override
         public void truncate(long size) {
             operate();
-            if (isFull && size > size()) {
+            if (hasNoRoomFor(size - size())) {
                 throw new DiskException(Reason.FULL, "truncate: no room");
             }
             content.apply(new Change((int) size, new byte[0], true));

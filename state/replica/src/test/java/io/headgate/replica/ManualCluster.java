@@ -149,6 +149,7 @@ final class ManualCluster {
     final class Member implements MemberEnvironment {
         final long id;
         final FragileDisk disk = new FragileDisk();
+        final List<String> logged = new ArrayList<>();
 
         /** As of the next start. */
         ReplicaSettings settings = SETTINGS;
@@ -166,6 +167,7 @@ final class ManualCluster {
 
         private final Map<Long, Long> disks = new HashMap<>();
         private @Nullable Replica replica;
+        private @Nullable List<Runnable> heldDiskWork;
         private long ownDisk;
         private long draws;
 
@@ -271,12 +273,29 @@ final class ManualCluster {
 
         @Override
         public <T> void offload(Supplier<T> task, Consumer<T> completion) {
-            after(0, "disk work", () -> completion.accept(task.get()));
+            readers().execute(() -> completion.accept(task.get()));
         }
 
         @Override
         public Executor readers() {
-            return task -> after(0, "disk read", task);
+            return task -> {
+                if (heldDiskWork == null) {
+                    after(0, "disk work", task);
+                } else {
+                    heldDiskWork.add(task);
+                }
+            };
+        }
+
+        /** Keeps all new work on the page file from running, until {@link #releaseDiskWork}. The log is unaffected. */
+        void holdDiskWork() {
+            heldDiskWork = new ArrayList<>();
+        }
+
+        void releaseDiskWork() {
+            List<Runnable> held = heldDiskWork == null ? List.of() : heldDiskWork;
+            heldDiskWork = null;
+            held.forEach(readers()::execute);
         }
 
         @Override
@@ -330,7 +349,9 @@ final class ManualCluster {
         }
 
         @Override
-        public void log(String line) {}
+        public void log(String line) {
+            logged.add(line);
+        }
 
         @Override
         public void fatal(String reason) {

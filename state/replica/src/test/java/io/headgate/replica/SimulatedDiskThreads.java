@@ -43,6 +43,12 @@ final class SimulatedDiskThreads implements DiskWorker, Executor {
 
     /** Returns settings under which even a small workload misses, merges, spills and is transferred in many parts. */
     static ReplicaSettings cramped(ReplicaSettings settings, RandomGenerator random) {
+        return withPartBytes(settings, PART_BYTES << random.nextInt(8))
+                .withPages(PAGES.get(random.nextInt(PAGES.size())));
+    }
+
+    /** Returns the same settings with another size for the parts of a state transfer. */
+    static ReplicaSettings withPartBytes(ReplicaSettings settings, int partBytes) {
         PaxosSettings paxos = settings.consensus();
         PaxosSettings.Limits limits = paxos.limits();
         var smallParts = new PaxosSettings.Limits(
@@ -51,7 +57,7 @@ final class SimulatedDiskThreads implements DiskWorker, Executor {
                 limits.logBytes(),
                 limits.messageBytes(),
                 limits.flights(),
-                PART_BYTES << random.nextInt(8),
+                partBytes,
                 limits.waitingReads(),
                 limits.chosenPerStep());
         return new ReplicaSettings(
@@ -69,7 +75,7 @@ final class SimulatedDiskThreads implements DiskWorker, Executor {
                 settings.checkpointBytes(),
                 settings.quotaBytes(),
                 settings.retention(),
-                PAGES.get(random.nextInt(PAGES.size())));
+                settings.pages());
     }
 
     @Override

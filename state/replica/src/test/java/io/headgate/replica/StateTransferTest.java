@@ -1,0 +1,146 @@
+package io.headgate.replica;
+
+import static io.headgate.replica.PagedCluster.agree;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.replica.ManualCluster.Member;
+import io.headgate.simulation.FragileDisk;
+import io.headgate.store.Bytes;
+import io.headgate.store.Command;
+import io.headgate.store.Operation;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the transfer of the page file's contents, in about 15 parts, to a member that is behind the leader's log. */
+final class StateTransferTest {
+    private final PagedCluster cluster = PagedCluster.started(3);
+    private final Member one = cluster.member(1);
+    private final Member two = cluster.member(2);
+    private final Member three = cluster.member(3);
+
+    @BeforeEach
+    void memberThreeFallsBehind() {
+        cluster.running = new Member[] {one, two};
+        cluster.load();
+        cluster.manual.drop();
+        cluster.running = new Member[] {one, two, three};
+    }
+
+    private void passParts(int parts) {
+        long target = cluster.manual.checkpointParts() + parts;
+        cluster.passUntil(() -> cluster.manual.checkpointParts() >= target);
+    }
+
+    private long startedTransfers() {
+        return three.logged.stream()
+                .filter(line -> line.startsWith("receiving the state"))
+                .count();
+    }
+
+    private boolean hasInstalled() {
+        return three.replica().counters().installedStates() > 0;
+    }
+
+    @Test
+    void transferResumesAfterLostPartsAndAcknowledgements() {
+        passParts(3);
+        cluster.manual.drop();
+        passParts(3);
+        cluster.manual.step(three, one);
+        cluster.manual.run(three);
+        cluster.manual.drop();
+        assertThat(hasInstalled()).isFalse();
+
+        cluster.passUntil(() -> agree(three, one));
+
+        assertThat(startedTransfers()).isEqualTo(1);
+        assertThat(three.disk.list()).doesNotContain(PageFiles.INCOMING);
+    }
+
+    @Test
+    void transferToleratesDuplicatedMessages() {
+        cluster.manual.repeatAll();
+
+        cluster.passUntil(() -> agree(three, one));
+    }
+
+    @Test
+    void newLeaderCompletesTheTransfer() {
+        passParts(6);
+        assertThat(hasInstalled()).isFalse();
+
+        cluster.running = new Member[] {two, three};
+        cluster.passUntil(two::leads);
+        cluster.await(PagedCluster.put(two, 1));
+
+        cluster.passUntil(() -> agree(three, two));
+    }
+
+    @Test
+    void oneTransferSufficesUnderWriteLoad() {
+        passParts(1);
+        long checkpoints = one.consensus().compactedThrough();
+        var put = new Command.Execute(Operation.Put.of(Bytes.of("load"), Bytes.of("v".repeat(300))));
+
+        cluster.passUntil(() -> {
+            var _ = one.replica().submit(put);
+            return hasInstalled()
+                    && one.replica().view().appliedSlot() - three.replica().view().appliedSlot() < 10;
+        });
+
+        assertThat(one.replica().view().appliedSlot()).isGreaterThan(checkpoints + 20);
+        assertThat(startedTransfers()).isEqualTo(1);
+        cluster.passUntil(() -> agree(three, one));
+    }
+
+    @Test
+    void receiverSurvivesAPowerCutAtEveryStep() {
+        interruptEveryStep(/* seed= */ 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2, 3})
+    @Tag("exhaustive")
+    void receiverSurvivesOtherLossesAtEveryStep(int seed) {
+        interruptEveryStep(seed);
+    }
+
+    /** Each round starts from the same directory of member 3, which therefore forgets only what it has accepted. */
+    private void interruptEveryStep(int seed) {
+        FragileDisk behind = three.disk.copy();
+        int step = 0;
+        for (boolean isCut = true; isCut; step++) {
+            three.disk.failPower(/* seed= */ 0);
+            three.disk.lose(_ -> true);
+            behind.list().forEach(name -> three.disk.put(name, behind.bytes(name)));
+            isCut = isInterrupted(step);
+            three.disk.failPower(seed * (step + 1L));
+            three.start();
+
+            cluster.passUntil(() -> agree(three, one));
+
+            assertThat(three.consensus().isForgetful()).as("after step %d", step).isFalse();
+            assertThat(three.disk.list()).doesNotContain(PageFiles.INCOMING, PageFiles.DAMAGED);
+        }
+        assertThat(step).isGreaterThan(20);
+    }
+
+    private boolean isInterrupted(int step) {
+        three.start();
+        cluster.manual.run(three);
+        // A new term makes the leader forget how far member 3 was.
+        one.failPower();
+        cluster.manual.drop();
+        three.disk.cutAfter(step);
+        try {
+            cluster.passUntil(() -> one.isRunning() && agree(three, one) && hasInstalled());
+            cluster.pass(50);
+            return false;
+        } catch (FragileDisk.Cut _) {
+            return true;
+        }
+    }
+}
