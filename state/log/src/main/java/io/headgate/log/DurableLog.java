@@ -548,6 +548,11 @@ public final class DurableLog {
         spare.release();
     }
 
+    /** Returns whether the disk has no room for the next segment, so that the log is full after the current one. */
+    public boolean lacksReserve() {
+        return spare.isMissing();
+    }
+
     /**
      * Has somebody told when the log dies, before all completions: its own syncs, of {@link #maintain} and {@link
      * #truncateThrough}, may fail as well.

@@ -47,6 +47,9 @@ final class SpareSegment {
     /** Counts the files that were begun: the sync of one that was given up says nothing. */
     private int attempt;
 
+    /** Whether it was refused or released, and has not been ready since. */
+    private boolean isMissing;
+
     /**
      * None yet.
      *
@@ -65,6 +68,10 @@ final class SpareSegment {
     /** Whether there is no room for it. */
     boolean isRefused() {
         return state == State.REFUSED || state == State.RELEASED;
+    }
+
+    boolean isMissing() {
+        return isMissing;
     }
 
     /** Begins one if there is none, and it was not released. */
@@ -123,12 +130,14 @@ final class SpareSegment {
             }
         } else {
             state = State.READY;
+            isMissing = false;
         }
         changed.run();
     }
 
     private void refuse() {
         state = State.REFUSED;
+        isMissing = true;
         deleteFile();
     }
 
@@ -156,6 +165,7 @@ final class SpareSegment {
         attempt++;
         deleteFile();
         state = State.RELEASED;
+        isMissing = true;
     }
 
     /** Takes the room again that was released, if it was and there is any. */

@@ -236,6 +236,11 @@ final class MemberStorage {
         log.releaseReserve();
     }
 
+    /** Returns whether the log will be full at the end of its current segment. */
+    boolean lacksReserve() {
+        return log.lacksReserve();
+    }
+
     /** Takes back the room that {@link #releaseReserve} gave. */
     void reclaimReserve() {
         truncate(log.truncatedThrough());

@@ -41,6 +41,7 @@ final class PageCheckpointer {
         final PageFile file;
         final KeyspaceView view;
         final long slot;
+        final long storeBytes;
 
         /** Null if the format allows no commit. */
         final byte @Nullable [] metadata;
@@ -56,6 +57,7 @@ final class PageCheckpointer {
             this.file = file;
             view = state.keyspace().view();
             slot = state.slot();
+            storeBytes = state.keyspace().storeBytes();
             metadata = state.isPaged() ? AppliedStateCodec.encodeMetadata(cluster, state, view) : null;
         }
     }
@@ -72,6 +74,9 @@ final class PageCheckpointer {
 
     /** The requests for the next checkpoint. */
     private final List<CompletableFuture<Void>> requests = new ArrayList<>();
+
+    /** The size of the store at the last checkpoint that succeeded. */
+    private long mergedStoreBytes;
 
     private long uncommittedBytes;
     private long lastStartNanos;
@@ -98,6 +103,7 @@ final class PageCheckpointer {
         long logBytes = settings.consensus().limits().logBytes();
         maxReplayBytes = Math.min(MAX_REPLAY_BYTES, Math.min(settings.checkpointBytes(), logBytes / 4));
         bufferBytes = settings.pages().bufferBytes();
+        mergedStoreBytes = state.keyspace().storeBytes();
         lastStartNanos = environment.nanoTime();
     }
 
@@ -135,8 +141,11 @@ final class PageCheckpointer {
                 state.slot() > files.committedSlot() || state.keyspace().bufferedBytes() > 0;
         boolean isDue = uncommittedBytes >= maxReplayBytes / PERIODIC_DIVISOR
                 || state.keyspace().bufferedBytes() >= bufferBytes / PERIODIC_DIVISOR
-                || (isDirty && idleNanos >= IDLE_NANOS)
+                || (isDirty && (idleNanos >= IDLE_NANOS || storage.lacksReserve()))
                 || files.committedSlot() == 0;
+        if (storage.lacksReserve()) {
+            retention.dropCommitted();
+        }
         if (hasFailed
                 ? idleNanos >= RETRY_NANOS
                 : (state.isPaged() && isDue) || files.current().canShrink()) {
@@ -256,6 +265,7 @@ final class PageCheckpointer {
                     if (isDiskFull) {
                         storage.reclaimReserve();
                     }
+                    mergedStoreBytes = round.storeBytes;
                     hasFailed = false;
                     isDiskFull = false;
                     round.requests.forEach(request -> request.complete(null));
@@ -269,7 +279,10 @@ final class PageCheckpointer {
         isDiskFull = damage.isEmpty();
         if (isDiskFull) {
             retention.dropCommitted();
-            storage.releaseReserve();
+            // A store that grows would keep the space, and the log could not take the deletes that free it.
+            if (round.storeBytes < mergedStoreBytes) {
+                storage.releaseReserve();
+            }
         }
         fail(round.requests, Unavailable.Reason.DISK, damage.orElse("no space left for the page file"));
         end();

@@ -105,8 +105,9 @@ final class StatePersistence {
         return repair.isInProgress();
     }
 
+    /** Returns whether the store must not grow. What is left of the log is then kept for deletes and compactions. */
     boolean isDiskFull() {
-        return pages.isDiskFull();
+        return pages.isDiskFull() || (state.isPaged() && storage.lacksReserve());
     }
 
     /** Returns the status error about a damaged page, if there is one. */

@@ -10,23 +10,28 @@ import io.headgate.replica.ClusterMessage.Ask;
 import io.headgate.replica.ClusterMessage.Result;
 import io.headgate.simulation.Client;
 import io.headgate.simulation.ClientEnvironment;
+import io.headgate.simulation.FaultKind;
 import io.headgate.simulation.Terms;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Operation;
 import io.headgate.store.Response;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
  * Loads and purges hundreds of KiB, so that trees have branches and overflow pages, page files grow and shrink, and
  * corruption is likely to hit a page in use. A read must be current, and equal on all members at the same revision.
  */
-public final class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
+public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
     private static final int GROUPS = 3;
     private static final int KEYS_PER_LOAD = 16;
     private static final int MAX_VALUE_BYTES = 12_000;
@@ -39,6 +44,34 @@ public final class BulkScenario extends ClusterScenario<BulkScenario.Step, Long>
 
         /** Deletes all keys, and compacts the history. */
         record Purge() implements Step {}
+
+        /** Corrupts values in the page file of node 0. */
+        record Damage() implements Step {}
+    }
+
+    /** One member's pages are damaged again and again. All machines are healed, and that member has to catch up. */
+    public static final class WithDamage extends BulkScenario {
+        /** For campaigns. */
+        public WithDamage() {}
+
+        @Override
+        public Terms terms() {
+            Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
+            faults.removeIf(FaultKind::corrupts);
+            return super.terms().faults(faults).core(nodes -> nodes).liveness(Duration.ofSeconds(40));
+        }
+
+        @Override
+        public Generator<Step> operations() {
+            return oneOf(super.operations(), super.operations(), just(new Step.Damage()));
+        }
+
+        @Override
+        public List<String> situations() {
+            List<String> situations = new ArrayList<>(super.situations());
+            situations.add(SimulatedMember.REPAIRS);
+            return situations;
+        }
     }
 
     private record ScanAt(int group, long revision) {}
@@ -48,6 +81,13 @@ public final class BulkScenario extends ClusterScenario<BulkScenario.Step, Long>
 
     /** For campaigns. */
     public BulkScenario() {}
+
+    /** Returns a value. Values differ only in their length. */
+    static byte[] filler(int length) {
+        byte[] value = new byte[length];
+        Arrays.fill(value, (byte) 'v');
+        return value;
+    }
 
     @Override
     ReplicaSettings settings() {
@@ -85,7 +125,7 @@ public final class BulkScenario extends ClusterScenario<BulkScenario.Step, Long>
     @Override
     public List<String> situations() {
         List<String> situations = new ArrayList<>(super.situations());
-        situations.addAll(List.of(SimulatedMember.SHRINKS, SimulatedMember.REPAIRS));
+        situations.add(SimulatedMember.SHRINKS);
         return situations;
     }
 
@@ -99,6 +139,10 @@ public final class BulkScenario extends ClusterScenario<BulkScenario.Step, Long>
             switch (step) {
                 case Step.Load(var group) -> load(group, KEYS_PER_LOAD);
                 case Step.Scan(var group) -> scan(group);
+                case Step.Damage() -> {
+                    environment.send(0, new ClusterMessage.PagesDamaged());
+                    environment.returned(0L);
+                }
                 case Step.Purge() ->
                     submit(
                             new Command.Execute(new Operation.DeleteRange(KeyRange.ALL, /* previous= */ false)),
@@ -110,8 +154,7 @@ public final class BulkScenario extends ClusterScenario<BulkScenario.Step, Long>
 
         private void load(int group, int left) {
             Bytes key = Bytes.of(group + "/" + environment.random().nextInt(4 * KEYS_PER_LOAD));
-            byte[] value = new byte[environment.random().nextInt(MAX_VALUE_BYTES)];
-            environment.random().nextBytes(value);
+            byte[] value = filler(environment.random().nextInt(MAX_VALUE_BYTES));
             submit(new Command.Execute(Operation.Put.of(key, Bytes.wrap(value))), written -> {
                 if (left == 1) {
                     environment.returned(written.revision());

@@ -32,6 +32,9 @@ public sealed interface ClusterMessage {
     /** Of a disk: the files of the member's log are gone. */
     record LogLost() implements ClusterMessage {}
 
+    /** Of a disk: some values in the member's page file are corrupted. */
+    record PagesDamaged() implements ClusterMessage {}
+
     /** What a client asks of a member. */
     sealed interface Ask {
         /** The member's revision: a recent one, or one that contains all that was done before. */

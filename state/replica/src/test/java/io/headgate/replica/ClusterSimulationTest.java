@@ -24,9 +24,14 @@ final class ClusterSimulationTest {
         Simulation.run(tc, KvScenario::new);
     }
 
-    @HegelTest(testCases = CASES, suppressHealthCheck = HealthCheck.TOO_SLOW)
-    void readsAgreeWhilePageFilesGrowShrinkAndAreRepaired(TestCase tc) {
+    @HegelTest(testCases = CASES / 2, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void readsAgreeWhilePageFilesGrowAndShrink(TestCase tc) {
         Simulation.run(tc, BulkScenario::new);
+    }
+
+    @HegelTest(testCases = CASES / 2, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void damagedPagesAreNeverServed(TestCase tc) {
+        Simulation.run(tc, BulkScenario.WithDamage::new);
     }
 
     @HegelTest(testCases = CASES, suppressHealthCheck = HealthCheck.TOO_SLOW)

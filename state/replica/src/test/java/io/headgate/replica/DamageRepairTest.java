@@ -14,7 +14,13 @@ import io.headgate.pages.PageSettings;
 import io.headgate.pages.PageVerifier;
 import io.headgate.replica.ManualCluster.Member;
 import io.headgate.store.Command;
+import io.headgate.store.Compare;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Operation;
+import io.headgate.store.Reply;
 import io.headgate.store.Unavailable;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +35,15 @@ final class DamageRepairTest {
         cluster.await(cluster.member(1).replica().submit(new Command.GrantLease(/* id= */ 9, 3_600)));
         cluster.load();
         return cluster;
+    }
+
+    /** Submits a write that has to read the damaged value, which a plain put does not. */
+    private static CompletableFuture<Reply> rewriteDamaged(Member member) {
+        var isUnchanged = new Compare(
+                KeyRange.of(PagedCluster.key(DAMAGED)), Compare.Relation.EQUAL, new Compare.Subject.Value(value(DAMAGED)));
+        Operation put = Operation.Put.of(PagedCluster.key(DAMAGED), value(DAMAGED));
+        return member.replica()
+                .submit(new Command.Execute(new Operation.Txn(List.of(isUnchanged), List.of(put), List.of())));
     }
 
     private static void assertUnreadable(PagedCluster cluster, Member member) {
@@ -74,7 +89,7 @@ final class DamageRepairTest {
         damageValue(member, DAMAGED);
 
         var _ = put(three, INTACT);
-        cluster.await(put(three, DAMAGED));
+        cluster.await(rewriteDamaged(three));
 
         assertRepaired(cluster, member, three);
         member.failPower();
@@ -171,7 +186,7 @@ final class DamageRepairTest {
         long revision = member.replica().keyspace().revision();
         damageValue(member, DAMAGED);
         var _ = put(member, INTACT);
-        var _ = put(member, DAMAGED);
+        var _ = rewriteDamaged(member);
         cluster.manual.run(member);
         assertThat(member.replica().keyspace().revision()).isEqualTo(revision + 1);
 

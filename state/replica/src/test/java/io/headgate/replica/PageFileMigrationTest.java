@@ -62,7 +62,9 @@ final class PageFileMigrationTest {
         boolean isCut = false;
         try {
             migrate(cluster);
-        } catch (FragileDisk.Cut _) {
+        } catch (FragileDisk.Cut | IllegalStateException end) {
+            // The log turns the cut into a fatal error.
+            assertThat(member.disk.operations()).as("%s", end).isEqualTo(step);
             isCut = true;
         }
         if (seed == KILL) {

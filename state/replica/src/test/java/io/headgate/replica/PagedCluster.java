@@ -11,6 +11,7 @@ import io.headgate.store.KeyRange;
 import io.headgate.store.Operation;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
@@ -64,7 +65,10 @@ final class PagedCluster {
     /** Runs until a condition holds. Each message and each sync takes a millisecond. */
     void passUntil(BooleanSupplier condition) {
         for (int millis = 0; !condition.getAsBoolean(); millis++) {
-            assertThat(millis).as("simulated milliseconds").isLessThan(MAX_WAIT_MILLIS);
+            if (millis == MAX_WAIT_MILLIS) {
+                throw new AssertionError("the condition did not come true; the members logged: "
+                        + Arrays.stream(running).map(member -> "\n" + member.logged).toList());
+            }
             manual.pass(1);
             manual.step(running);
         }

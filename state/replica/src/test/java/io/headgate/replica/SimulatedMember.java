@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import io.headgate.consensus.Membership;
 import io.headgate.disk.Disk;
+import io.headgate.disk.DiskFile;
 import io.headgate.disk.SyncOutcome;
 import io.headgate.replica.ClusterMessage.Ask;
 import io.headgate.replica.ClusterMessage.Result;
@@ -20,6 +21,7 @@ import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,9 @@ public final class SimulatedMember implements Node<ClusterMessage> {
     static final String COMMITS = "the page file is committed";
     static final String SHRINKS = "the page file shrinks";
     static final String REPAIRS = "a damaged page file is repaired";
+
+    private static final long MAX_CHECKPOINT_GAP_NANOS = 200_000_000;
+    private static final int DAMAGE_GAP_BYTES = 50_000;
 
     private final NodeEnvironment<ClusterMessage> environment;
     private final Machines machines;
@@ -215,8 +220,40 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         });
     }
 
+    /** Drops the log now and then, so that a member which lags only briefly needs a state transfer. */
+    private void checkpointLater(Replica running, long lastSlot) {
+        var _ = environment.after(environment.random().nextLong(MAX_CHECKPOINT_GAP_NANOS), "checkpoint", () -> {
+            if (running.equals(replica)) {
+                long slot = running.view().appliedSlot();
+                if (slot > lastSlot) {
+                    var _ = running.checkpoint();
+                }
+                checkpointLater(running, slot);
+            }
+        });
+    }
+
+    /** Changes one byte in each of some values that {@link BulkScenario} has stored in the page file. */
+    private void damageValues() {
+        if (adapter == null || !adapter.disk.exists(PageFiles.CURRENT)) {
+            return;
+        }
+        DiskFile file = adapter.disk.open(PageFiles.CURRENT);
+        ByteBuffer filler = ByteBuffer.wrap(BulkScenario.filler(16));
+        for (long at = environment.random().nextInt(DAMAGE_GAP_BYTES); at < file.size(); at += DAMAGE_GAP_BYTES) {
+            ByteBuffer found = ByteBuffer.allocate(filler.capacity());
+            file.read(at, found);
+            if (found.flip().equals(filler)) {
+                file.write(at + filler.capacity() / 2, ByteBuffer.allocate(1));
+            }
+        }
+    }
+
     private void run(Replica ready) {
         replica = ready;
+        if (environment.random().nextInt(3) > 0) {
+            checkpointLater(ready, 0);
+        }
         seenView = null;
         follower = new Follower(
                 KeyRange.ALL,
@@ -242,6 +279,7 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         switch (message) {
             case ClusterMessage.Provision() -> provision();
             case ClusterMessage.LogLost() -> loseLog();
+            case ClusterMessage.PagesDamaged() -> damageValues();
             case ClusterMessage.Restart() -> {
                 if (machines.installed(environment.self()) != newestFormat) {
                     environment.halt("another release is installed");

@@ -139,7 +139,9 @@ final class StateTransferTest {
             cluster.passUntil(() -> one.isRunning() && agree(three, one) && hasInstalled());
             cluster.pass(50);
             return false;
-        } catch (FragileDisk.Cut _) {
+        } catch (FragileDisk.Cut | IllegalStateException end) {
+            // The log turns the cut into a fatal error.
+            assertThat(three.disk.operations()).as("%s", end).isEqualTo(step);
             return true;
         }
     }
