@@ -25,6 +25,7 @@ final class StateSender {
         final long id;
         final KeyspaceView view;
         final EntryStream entries;
+        final SnapshotPart first;
 
         /** The part that was read last, which is sent again on request. */
         SnapshotPart part;
@@ -33,10 +34,14 @@ final class StateSender {
         boolean isClosed;
         long requestNanos;
 
+        /** When the last new part was read. */
+        long progressNanos;
+
         Transfer(long id, KeyspaceView view, SnapshotPart first) {
             this.id = id;
             this.view = view;
             entries = new EntryStream(view.pages());
+            this.first = first;
             part = first;
         }
 
@@ -54,6 +59,7 @@ final class StateSender {
 
     private final long clusterId;
     private final int partBytes;
+    private final long activeNanos;
     private final AppliedState state;
     private final ApplyQueue queue;
     private final PageFiles files;
@@ -78,6 +84,7 @@ final class StateSender {
         this.files = files;
         this.environment = environment;
         partBytes = settings.consensus().limits().snapshotBytes();
+        activeNanos = 2 * settings.consensus().electionNanos();
     }
 
     /** Returns the oldest slot of a current or recent transfer; {@link Long#MAX_VALUE} for none. */
@@ -95,6 +102,12 @@ final class StateSender {
      */
     void read(long to, long slot, long offset, Consumer<SnapshotPart> reply) {
         Transfer transfer = transfers.get(to);
+        if (transfer != null && slot == 0 && isActive(transfer)) {
+            // A leader asks for the newest state after each heartbeat if the receiver has lost entries that it had
+            // acknowledged. The receiver answers the first part with its position, so the transfer continues.
+            reply.accept(transfer.first);
+            return;
+        }
         if (transfer != null && transfer.isReading) {
             return;
         }
@@ -107,9 +120,13 @@ final class StateSender {
             reply.accept(transfer.part);
         } else if (offset == transfer.nextOffset() && !transfer.isClosed) {
             readNext(to, transfer, reply);
-        } else if (offset > transfer.part.offset()) {
+        } else {
             reply.accept(restart(transfer.part, offset));
         }
+    }
+
+    private boolean isActive(Transfer transfer) {
+        return transfer.isReading || environment.nanoTime() - transfer.progressNanos < activeNanos;
     }
 
     private void start(long to, long slot, long offset, Consumer<SnapshotPart> reply) {
@@ -128,6 +145,7 @@ final class StateSender {
             var first = new SnapshotPart(state.slot(), state.membership(), 0, metadata, /* isLast= */ false);
             var transfer = new Transfer(id, view, first);
             transfer.requestNanos = environment.nanoTime();
+            transfer.progressNanos = transfer.requestNanos;
             Transfer previous = transfers.put(to, transfer);
             if (previous != null) {
                 previous.close();
@@ -137,7 +155,7 @@ final class StateSender {
         });
     }
 
-    /** Returns a part that makes a receiver at this offset start again. */
+    /** Returns a part that makes a receiver at this offset start again. Any other receiver reports its offset. */
     private SnapshotPart restart(SnapshotPart of, long offset) {
         Payload nothing = StatePart.encode(clusterId, StatePart.NO_TRANSFER, new byte[0]);
         return new SnapshotPart(of.slot(), of.membership(), offset, nothing, /* isLast= */ false);
@@ -153,6 +171,7 @@ final class StateSender {
                 return;
             }
             transfer.part = next.get();
+            transfer.progressNanos = environment.nanoTime();
             if (transfer.part.isLast()) {
                 transfer.close();
             }
