@@ -167,7 +167,8 @@ public final class FragileDisk implements Disk {
     }
 
     private boolean hasNoRoomFor(long growthBytes) {
-        long usedBytes = seen.values().stream().mapToLong(file -> file.seen.length).sum();
+        long usedBytes =
+                seen.values().stream().mapToLong(file -> file.seen.length).sum();
         return growthBytes > 0 && (isFull || growthBytes > capacityBytes - usedBytes);
     }
 

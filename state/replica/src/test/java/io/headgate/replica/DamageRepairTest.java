@@ -40,7 +40,9 @@ final class DamageRepairTest {
     /** Submits a write that has to read the damaged value, which a plain put does not. */
     private static CompletableFuture<Reply> rewriteDamaged(Member member) {
         var isUnchanged = new Compare(
-                KeyRange.of(PagedCluster.key(DAMAGED)), Compare.Relation.EQUAL, new Compare.Subject.Value(value(DAMAGED)));
+                KeyRange.of(PagedCluster.key(DAMAGED)),
+                Compare.Relation.EQUAL,
+                new Compare.Subject.Value(value(DAMAGED)));
         Operation put = Operation.Put.of(PagedCluster.key(DAMAGED), value(DAMAGED));
         return member.replica()
                 .submit(new Command.Execute(new Operation.Txn(List.of(isUnchanged), List.of(put), List.of())));

@@ -67,7 +67,9 @@ final class PagedCluster {
         for (int millis = 0; !condition.getAsBoolean(); millis++) {
             if (millis == MAX_WAIT_MILLIS) {
                 throw new AssertionError("the condition did not come true; the members logged: "
-                        + Arrays.stream(running).map(member -> "\n" + member.logged).toList());
+                        + Arrays.stream(running)
+                                .map(member -> "\n" + member.logged)
+                                .toList());
             }
             manual.pass(1);
             manual.step(running);

@@ -88,7 +88,9 @@ final class StateTransferTest {
         cluster.passUntil(() -> {
             var _ = one.replica().submit(put);
             return hasInstalled()
-                    && one.replica().view().appliedSlot() - three.replica().view().appliedSlot() < 10;
+                    && one.replica().view().appliedSlot()
+                                    - three.replica().view().appliedSlot()
+                            < 10;
         });
 
         assertThat(one.replica().view().appliedSlot()).isGreaterThan(checkpoints + 20);
@@ -122,7 +124,9 @@ final class StateTransferTest {
 
             cluster.passUntil(() -> agree(three, one));
 
-            assertThat(three.consensus().isForgetful()).as("after step %d", step).isFalse();
+            assertThat(three.consensus().isForgetful())
+                    .as("after step %d", step)
+                    .isFalse();
             assertThat(three.disk.list()).doesNotContain(PageFiles.INCOMING, PageFiles.DAMAGED);
         }
         assertThat(step).isGreaterThan(20);
