@@ -27,7 +27,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +142,46 @@ class StoreLoginTest {
         assertThat(anonymous.ended()).isOne();
         assertThat(anonymous.said()).contains("the store requires a login");
         keep(ServedStore.start(added, (join + login("read-only")).split(" "))).ready();
+    }
+
+    @Test
+    void sqlOnAMemberHasThePermissionsOfTheNodesUser() throws Exception {
+        Place place = Place.free(1, "http").getFirst();
+        endpoints = place.endpoint();
+        String sql = "127.0.0.1:" + FreePorts.next();
+        Files.writeString(passwordFile("node"), "node");
+        Path file = Files.writeString(directory.resolve("node.yaml"), """
+            node: { name: east, site: east }
+            member: { client: "%s", peer: "%s" }
+            store: { user: node, password-file: node.password }
+            sql: { bind: "%s" }
+            listeners: { web: { bind: "127.0.0.1:%d" } }
+            """.formatted(
+                        place.clientUrl(), place.peerUrl(), sql, FreePorts.next()));
+        LiveCommand node = keep(LiveCommand.start(
+                "run",
+                file.toString(),
+                "--workers",
+                "1",
+                "--data",
+                directory.resolve("east").toString()));
+        node.await("no configuration yet");
+        createUsers("node");
+        ok("node", "apply " + configuration("first"));
+        node.await("ready:");
+        etcdctl("auth", "enable");
+        Function<String, Run> query = statement -> RunningStore.headgate("sql", "--endpoints", sql, "-c", statement);
+
+        assertThat(query.apply("create table t (id int primary key)").err()).isEmpty();
+        // More writes than fit into a transaction over the network.
+        String rows = IntStream.range(0, 200).mapToObj(id -> "(" + id + ")").collect(Collectors.joining(","));
+        assertThat(query.apply("insert into t values " + rows).err()).isEmpty();
+        assertThat(query.apply("select name from keys").err()).contains("user node needs read access to ");
+
+        asRoot("role", "grant-permission", "node", "read", "", "--from-key");
+        assertThat(query.apply("select name from keys").out()).contains("/headgate/config/head");
+        asRoot("role", "revoke-permission", "node", "/headgate/", "--prefix");
+        assertThat(query.apply("insert into t values (200)").err()).contains("user node needs write access to ");
     }
 
     private interface Step {

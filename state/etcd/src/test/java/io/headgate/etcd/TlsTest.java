@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
+import io.headgate.etcd.EtcdAuthProto.AuthEnableRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthUserAddRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthUserGrantRoleRequest;
 import io.headgate.etcd.EtcdProto.StatusRequest;
 import io.headgate.pki.TrustedCas;
 import io.headgate.store.Bytes;
 import io.headgate.store.Unavailable;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
@@ -114,6 +118,49 @@ class TlsTest {
         curl.addAll(List.of("--cacert", certificate.toString(), "-H", "Authorization: " + token));
         curl.addAll(List.of("--cert", certificate.toString(), "--key", key.toString()));
         return Programs.run(folder, Map.of(), curl, "").output();
+    }
+
+    @Test
+    void aClientIsTheUserOfItsCertificateUnlessItHasALogin() throws Exception {
+        var tls = new EtcdClientTls(certificate, certificate, key);
+        var login = new EtcdLogin("root", Files.writeString(folder.resolve("root.password"), "secret"));
+        Bytes secret = Bytes.of("secret");
+        try (EphemeralServer server = serve(new EtcdServerTls(certificate, key, certificate))) {
+            int port = server.address().getPort();
+            List<URI> members = List.of(URI.create("https://127.0.0.1:" + port));
+            try (var admin = EtcdConnection.to("127.0.0.1", port, tls);
+                    var byCertificate = EtcdStore.connect(members, tls, Await.LIMIT);
+                    var byPassword = EtcdStore.connect(members, tls, login, Await.LIMIT)) {
+                for (String user : List.of("root", "localhost")) {
+                    admin.call(
+                            EtcdAuthMethods.USER_ADD,
+                            AuthUserAddRequest.newBuilder()
+                                    .setName(user)
+                                    .setPassword("secret")
+                                    .build(),
+                            Await.LIMIT);
+                }
+                var rootRole = AuthUserGrantRoleRequest.newBuilder().setRole("root");
+                admin.call(
+                        EtcdAuthMethods.USER_GRANT_ROLE,
+                        rootRole.setUser("root").build(),
+                        Await.LIMIT);
+                admin.call(EtcdAuthMethods.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance(), Await.LIMIT);
+
+                byPassword.put(secret, secret);
+                assertThatThrownBy(() -> byCertificate.get(secret))
+                        .hasMessage("permission denied: user CN=localhost of certificate " + certificate
+                                + " needs read access to \"secret\"");
+
+                try (var root = EtcdConnection.to("127.0.0.1", port, tls, login)) {
+                    root.call(
+                            EtcdAuthMethods.USER_GRANT_ROLE,
+                            rootRole.setUser("localhost").build(),
+                            Await.LIMIT);
+                }
+                assertThat(byCertificate.get(secret)).isPresent();
+            }
+        }
     }
 
     @Test

@@ -2,6 +2,12 @@ package io.headgate.failover.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.etcd.EtcdAuthMethods;
+import io.headgate.etcd.EtcdAuthProto.AuthEnableRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthUserAddRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthUserGrantRoleRequest;
+import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdStore;
@@ -22,6 +28,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -90,6 +97,44 @@ class QuorumDataStoreTest {
             cluster.elect(0);
             assertThat(transfer.attempt()).isFalse();
             assertThat(transfer.obstacle()).contains("no leader", "majority");
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aStoreWithAuthenticationIsCopiedWithThePlansLogin(@TempDir Path directory) throws IOException {
+        var anywhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (var member = new EphemeralMember();
+                var own = new MemberStore(member, PATIENCE);
+                EtcdServer server = EtcdServer.start(member, EtcdServerSettings.at(anywhere));
+                var admin = EtcdConnection.to("127.0.0.1", server.address().getPort(), null)) {
+            admin.call(
+                    EtcdAuthMethods.USER_ADD,
+                    AuthUserAddRequest.newBuilder()
+                            .setName("root")
+                            .setPassword("secret")
+                            .build(),
+                    PATIENCE);
+            admin.call(
+                    EtcdAuthMethods.USER_GRANT_ROLE,
+                    AuthUserGrantRoleRequest.newBuilder()
+                            .setUser("root")
+                            .setRole("root")
+                            .build(),
+                    PATIENCE);
+            admin.call(EtcdAuthMethods.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance(), PATIENCE);
+            var login = new EtcdLogin("root", Files.writeString(directory.resolve("password"), "secret"));
+            var endpoints = new LinkedHashMap<String, List<URI>>();
+            endpoints.put(
+                    "east",
+                    List.of(URI.create("http://127.0.0.1:" + server.address().getPort())));
+            DataStore store = DataStores.open("state", new DataStoreSpec.Headgate(endpoints, null, login), own);
+
+            try (DataStoreCopy fork = store.fork("east", CopyPlacement.onLoopback(directory), _ -> {});
+                    EtcdStore copy =
+                            EtcdStore.connect(List.of(URI.create("http://" + fork.address())), null, login, PATIENCE)) {
+                assertThat(copy.get(Bytes.of("order"))).isEmpty();
+            }
         }
     }
 

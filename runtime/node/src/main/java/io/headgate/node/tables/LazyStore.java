@@ -1,8 +1,12 @@
 package io.headgate.node.tables;
 
+import io.headgate.etcd.EtcdClientTls;
+import io.headgate.etcd.EtcdLogin;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreMember;
 import io.headgate.node.config.EmbeddedMember;
+import io.headgate.pki.CertificateText;
+import io.headgate.pki.CertifiedKey;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -14,6 +18,9 @@ import io.headgate.store.Subscription;
 import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
 import io.headgate.store.WatchRequest;
+import io.headgate.store.auth.AccessRights;
+import io.headgate.store.auth.AuthPrincipal;
+import io.headgate.store.auth.PermittedKeys;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,15 +31,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's store client, which connects on first use so that the node can serve while the store is unavailable.
  *
- * <p>A node that is a member itself asks by a call, since what the member has is in this very heap. A query over many
- * rows would otherwise have each of them written down as a message and read again. While the member is not here,
- * because it has ended or another process of this node has it, it is asked over the network, too. A transaction stays
- * where it was begun. Any thread.
+ * <p>A node that is a member calls that member in process, which saves encoding every row of a query. It uses the
+ * network while the member has stopped or runs in another process of this node. It also does so for requests that its
+ * user's permissions do not cover, because calls in process are not checked. A transaction stays where it began.
+ * Thread-safe.
  */
 final class LazyStore implements Store {
+    /** Contains all keys that SQL writes, or reads in a transaction. */
+    private static final KeyRange HEADGATE_KEYS = KeyRange.prefix(Bytes.of("/headgate/"));
+
     private final @Nullable EmbeddedMember member;
     private final StoreConnectionSettings access;
     private final Duration patience;
+
+    /** The node as its member would identify it over the network. */
+    private final AuthPrincipal principal;
 
     // Guarded by this.
     /** Null before the member was asked. */
@@ -52,11 +65,43 @@ final class LazyStore implements Store {
         this.member = member;
         this.access = access;
         this.patience = patience;
+        this.principal = member == null ? AuthPrincipal.ANONYMOUS : principal(access);
     }
 
-    private synchronized Store now() {
+    /** The password needs no check here: this process has the member's data anyway. */
+    private static AuthPrincipal principal(StoreConnectionSettings access) {
+        EtcdLogin login = access.login();
+        if (login != null) {
+            return new AuthPrincipal.CertificateHolder(login.user());
+        }
+        EtcdClientTls tls = access.tls();
+        if (tls == null || tls.certificate() == null) {
+            return AuthPrincipal.ANONYMOUS;
+        }
+        try {
+            return new AuthPrincipal.CertificateHolder(new CertificateText(
+                            CertifiedKey.read(tls.certificate(), tls.key()).leaf())
+                    .commonName());
+        } catch (IOException _) {
+            // With authentication enabled, requests then use the network, which reports the file.
+            return AuthPrincipal.ANONYMOUS;
+        }
+    }
+
+    private boolean isPermitted(StoreMember running, KeyRange read) {
+        AccessRights rights = running.member().keyspace().auth().rightsOf(principal);
+        return rights.isRoot() || (covers(rights.writable(), HEADGATE_KEYS) && covers(rights.readable(), read));
+    }
+
+    private static boolean covers(PermittedKeys keys, KeyRange range) {
+        Bytes to = range.to();
+        return keys.covers(range.from().toArray(), to == null ? null : to.toArray());
+    }
+
+    /** Returns the store for a request that reads {@code read}, and may write {@link #HEADGATE_KEYS}. */
+    private synchronized Store store(KeyRange read) {
         StoreMember running = member == null ? null : member.running();
-        if (running == null) {
+        if (running == null || !isPermitted(running, read)) {
             return connected();
         }
         Near last = near;
@@ -83,57 +128,57 @@ final class LazyStore implements Store {
 
     @Override
     public Transaction begin(IsolationLevel level) {
-        return now().begin(level);
+        return store(HEADGATE_KEYS).begin(level);
     }
 
     @Override
     public <T> T run(IsolationLevel level, Function<Transaction, T> body) {
-        return now().run(level, body);
+        return store(HEADGATE_KEYS).run(level, body);
     }
 
     @Override
     public Optional<KeyValue> get(Bytes key) {
-        return now().get(key);
+        return store(KeyRange.of(key)).get(key);
     }
 
     @Override
     public List<KeyValue> range(KeyRange range, int limit) {
-        return now().range(range, limit);
+        return store(range).range(range, limit);
     }
 
     @Override
     public List<KeyValue> rangeAt(long revision, KeyRange range, int limit) {
-        return now().rangeAt(revision, range, limit);
+        return store(range).rangeAt(revision, range, limit);
     }
 
     @Override
     public List<KeyValue> lastAt(long revision, KeyRange range, int limit) {
-        return now().lastAt(revision, range, limit);
+        return store(range).lastAt(revision, range, limit);
     }
 
     @Override
     public long put(Bytes key, Bytes value, long lease) {
-        return now().put(key, value, lease);
+        return store(HEADGATE_KEYS).put(key, value, lease);
     }
 
     @Override
     public long delete(KeyRange range) {
-        return now().delete(range);
+        return store(HEADGATE_KEYS).delete(range);
     }
 
     @Override
     public Subscription watch(WatchRequest request) {
-        return now().watch(request);
+        return store(request.range()).watch(request);
     }
 
     @Override
     public LeaseHold lease(Duration ttl) {
-        return now().lease(ttl);
+        return store(HEADGATE_KEYS).lease(ttl);
     }
 
     @Override
     public void compact(long revision) {
-        now().compact(revision);
+        store(HEADGATE_KEYS).compact(revision);
     }
 
     @Override

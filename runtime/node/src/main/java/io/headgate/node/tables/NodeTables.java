@@ -190,7 +190,8 @@ public final class NodeTables implements NodeComponent {
 
     private static Store store(NodeFile its, @Nullable EmbeddedMember member) {
         MemberConfig own = its.member();
-        boolean isOwn = own != null && own.access().equals(its.store());
+        boolean isOwn =
+                own != null && own.access().withLogin(its.store().login()).equals(its.store());
         return new LazyStore(isOwn ? member : null, its.store(), PATIENCE);
     }
 
