@@ -93,6 +93,7 @@ class NodeFileTest {
                 "store: {}, member: { cache-bytes: 64 } | cache-bytes: 64 (expected: a number of bytes, at least"
                         + " 1048576",
                 "store: {}, member: { max-txn-ops: 0 } | max-txn-ops: 0 (expected: 1..16384",
+                "store: {}, member: { auth-token-ttl: 1ms } | auth-token-ttl: 1ms (expected: 1s",
                 "node: { name: a }, store: { endpoints: ['a:1'], user: a } | store.user: requires password-file. Set"
                         + " both",
                 "node: { name: a }, store: { endpoints: ['a:1'], user: a, password-file: none } | none. Check that the"

@@ -97,6 +97,7 @@ final class StoreUsageTest {
         serve --max-request-bytes 10485761                   | --max-request-bytes: 10485761 (expected: 1..10485760)
         serve --cache-bytes 64                               | --cache-bytes: 64 (expected: a number of bytes, at least
         serve --max-txn-ops 0                                | --max-txn-ops: 0 (expected: 1..16384)
+        serve --auth-token-ttl 0                             | --auth-token-ttl: 0 (expected: seconds or a duration
         serve --auto-compaction-retention soon               | soon (expected: a duration such as 30m
         serve --auto-compaction-mode revision --auto-compaction-retention 1h | 1h (expected: a number of revisions
         serve --auto-compaction-mode daily --auto-compaction-retention 1 | daily (expected: periodic or revision)

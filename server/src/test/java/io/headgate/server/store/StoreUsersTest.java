@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows users through the life of a durable store. */
 @Tag("system-store")
+@Tag("exhaustive")
 class StoreUsersTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -243,7 +243,7 @@ public final class EtcdServer implements AutoCloseable {
         return isOpenToAnybody(member, settings);
     }
 
-    private static boolean isOpenToAnybody(Member member, EtcdServerSettings settings) {
+    static boolean isOpenToAnybody(Member member, EtcdServerSettings settings) {
         return settings.isOpenToAnybody() && !member.keyspace().auth().isEnabled();
     }
 

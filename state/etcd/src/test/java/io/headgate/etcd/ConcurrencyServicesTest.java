@@ -12,6 +12,7 @@ import io.headgate.store.Member;
 import io.headgate.store.Operation;
 import io.headgate.store.Unavailable;
 import io.headgate.testkit.Await;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,7 +39,10 @@ class ConcurrencyServicesTest {
     @BeforeEach
     void start() throws Exception {
         var faulty = (Member) Proxy.newProxyInstance(
-                Member.class.getClassLoader(), new Class<?>[] {Member.class}, (_, method, arguments) -> {
+                Member.class.getClassLoader(), new Class<?>[] {Member.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("submitAs")) {
+                        return InvocationHandler.invokeDefault(proxy, method, arguments);
+                    }
                     Object result = method.invoke(member, arguments);
                     var fault = faults.remove(method.getName());
                     return fault == null ? result : fault.apply((CompletableFuture<?>) result);

@@ -40,9 +40,12 @@ import io.headgate.etcd.TransactionsProto.CommitRequest;
 import io.headgate.etcd.TransactionsProto.Level;
 import io.headgate.etcd.auth.MethodRule;
 import io.headgate.store.Bytes;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.Member;
 import io.headgate.store.MemberStore;
 import io.headgate.testkit.Await;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -56,6 +59,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -428,6 +432,33 @@ class StoreAuthTest {
         var status = login("app").call(EtcdClient.STATUS, StatusRequest.getDefaultInstance());
         assertThat(status.getHeadgateAuthEnabled()).isTrue();
         assertThat(status.getHeadgateFailedLogins()).isOne();
+    }
+
+    @Test
+    void aReachableStoreIsOpenToAnybodyOnlyWhileAuthenticationIsDisabled() {
+        var reachable = EtcdServerSettings.at(new InetSocketAddress(/* port= */ 0));
+        assertThat(EtcdServer.isOpenToAnybody(server.member(), reachable)).isFalse();
+        call(root, EtcdAuthMethods.AUTH_DISABLE, AuthDisableRequest.getDefaultInstance());
+        assertThat(EtcdServer.isOpenToAnybody(server.member(), reachable)).isTrue();
+    }
+
+    @Test
+    void aMemberThatLagsCatchesUpBeforeItRejectsAToken() throws Exception {
+        String token = AuthRequests.login(anonymous, "root", PASSWORD);
+        try (var behind = new EphemeralMember()) {
+            var current = new AtomicReference<Member>(behind);
+            var lagging = (Member) Proxy.newProxyInstance(
+                    Member.class.getClassLoader(), new Class<?>[] {Member.class}, (_, method, arguments) -> {
+                        if (method.getName().equals("readIndex")) {
+                            current.set(server.member());
+                        }
+                        return method.invoke(current.get(), arguments);
+                    });
+            try (var other = EtcdServer.start(lagging, SETTINGS)) {
+                assertThat(readOutcome(withToken(other.address(), token), "secret"))
+                        .isEqualTo("OK");
+            }
+        }
     }
 
     @Test

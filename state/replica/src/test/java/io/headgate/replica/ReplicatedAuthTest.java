@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.replica.ManualCluster.Member;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
+import io.headgate.store.Keyspace;
 import io.headgate.store.Operation;
 import io.headgate.store.Refusal;
 import io.headgate.store.Reply;
@@ -12,6 +13,7 @@ import io.headgate.store.Response;
 import io.headgate.store.auth.AuthChange;
 import io.headgate.store.auth.AuthFailure;
 import io.headgate.store.auth.AuthSecret;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,24 @@ class ReplicatedAuthTest {
         cluster.pass(4_000, one, two, three);
 
         assertThat(three.replica().keyspace().leaseIds()).isEmpty();
+    }
+
+    @Test
+    void usersAreRejectedWhileTheFormatIsHeld() {
+        var held = new ManualCluster(3);
+        Member[] all = {held.member(1), held.member(2), held.member(3)};
+        all[0].start();
+        all[1].start();
+        held.pass(3_000, all[0], all[1]);
+        var _ = all[0].replica().submit(new Command.Execute(Operation.Put.of(Keyspace.FORMAT_HOLD, Bytes.EMPTY)));
+        held.pass(200, all[0], all[1]);
+        all[2].start();
+        held.pass(3_000, all);
+
+        assertThat(all[0].replica().submit(new Command.ChangeAuth(new AuthChange.AddRole("app"))))
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("this request needs format 2");
     }
 
     @Test
