@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the differences that docs/reference/store-auth.md lists, which {@link StoreAuthTest} covers.
  */
 @Tag("system-store")
+@Tag("exhaustive")
 class AuthDifferentialTest {
     /** Each line has a client, a method and a request. A login gives the client its token. */
     private static final String SCRIPT = """

@@ -109,6 +109,7 @@ class EtcdctlTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void usersAndRolesRestrictClientsOnceAuthenticationIsEnabled() throws Exception {
         assertThat(etcdctl("--user=root:secret", "put", "a", "1")).contains("OK");
         etcdctl("user", "add", "root:secret");
