@@ -62,17 +62,20 @@ final class Acceptor {
         promised = state.promised();
         logBallot = state.logBallot();
         opening = state.opening();
-        log = new VoteLog(recovered.compactedThrough());
+        log = new VoteLog(recovered.logStart());
+        log.retain(recovered.retained());
         memberships = new MembershipHistory(recovered.membership());
         if (!isForgetful) {
-            recovered.votes().forEach(this::recover);
+            recovered.votes().stream()
+                    .filter(vote -> vote.slot() > recovered.compactedThrough())
+                    .forEach(this::recover);
         }
-        chosenThrough = Math.max(log.compactedThrough(), Math.min(state.chosenThrough(), log.intactThrough()));
+        chosenThrough = Math.max(recovered.compactedThrough(), Math.min(state.chosenThrough(), log.intactThrough()));
     }
 
     private void recover(Vote vote) {
         boolean isDead = vote.slot() >= opening && logBallot.isAbove(vote.ballot());
-        if (vote.slot() <= log.compactedThrough() || isDead) {
+        if (isDead) {
             return;
         }
         log.set(vote);

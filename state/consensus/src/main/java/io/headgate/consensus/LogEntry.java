@@ -14,6 +14,11 @@ public record LogEntry(long slot, Ballot ballot, EntryKind kind, Payload payload
         Vote.checkSlot(slot);
     }
 
+    /** Returns a stand-in for a chosen entry that is only on disk. The shell reads its kind and payload to send it. */
+    public static LogEntry shelved(long slot, Ballot ballot, int payloadBytes) {
+        return new LogEntry(slot, ballot, EntryKind.COMMANDS, Payload.shelved(payloadBytes));
+    }
+
     static LogEntry noop(long slot, Ballot ballot) {
         return new LogEntry(slot, ballot, EntryKind.NOOP, Payload.EMPTY);
     }

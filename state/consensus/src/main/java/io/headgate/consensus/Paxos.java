@@ -134,7 +134,7 @@ public final class Paxos {
         this.random = random;
         acceptor = new Acceptor(recovered, settings.limits(), outbox);
         catchUp = new LogCatchUp(self, settings, acceptor, outbox);
-        handedOut = acceptor.log.compactedThrough();
+        handedOut = recovered.compactedThrough();
         lastNanos = nowNanos;
         // Before it stopped it may have become loyal to a leader just now, and that one may count on it.
         loyalTo = acceptor.promised();

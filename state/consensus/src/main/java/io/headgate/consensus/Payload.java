@@ -34,6 +34,10 @@ public final class Payload {
         return new Payload(null, size);
     }
 
+    static Payload shelved(int size) {
+        return new Payload(null, size);
+    }
+
     /** Whether only its size is known here; see {@link PaxosInput.Shelved}. */
     public boolean isShelved() {
         return bytes == null;

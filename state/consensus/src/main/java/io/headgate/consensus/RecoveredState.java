@@ -13,9 +13,24 @@ import java.util.List;
  * @param compactedThrough the last slot that the checkpoint covers, 0 without one
  * @param membership as of that slot; {@link Membership#NONE} for a member that is to join and knows nobody
  * @param votes in the order of their slots, each slot once; those the checkpoint covers may be left out
+ * @param retained the chosen entries that end at {@code compactedThrough}, without gaps, which the member can still
+ *     send to lagging members. They are {@linkplain LogEntry#shelved shelved}
  */
-public record RecoveredState(HardState hardState, long compactedThrough, Membership membership, List<Vote> votes) {
+public record RecoveredState(
+        HardState hardState, long compactedThrough, Membership membership, List<Vote> votes, List<LogEntry> retained) {
+    /** Creates a state that retains no entries behind its checkpoint. */
+    public RecoveredState(HardState hardState, long compactedThrough, Membership membership, List<Vote> votes) {
+        this(hardState, compactedThrough, membership, votes, List.of());
+    }
+
     public RecoveredState {
+        retained = List.copyOf(retained);
+        for (int i = 0; i < retained.size(); i++) {
+            if (retained.get(i).slot() != compactedThrough - retained.size() + 1 + i) {
+                throw new IllegalArgumentException("retained: " + retained.get(i)
+                        + " (expected: consecutive slots up to " + compactedThrough + ")");
+            }
+        }
         if (compactedThrough < 0) {
             throw new IllegalArgumentException("compactedThrough: " + compactedThrough + " (expected: 0 or more)");
         }
@@ -26,6 +41,11 @@ public record RecoveredState(HardState hardState, long compactedThrough, Members
                         + " (expected: in the order of their slots, each once)");
             }
         }
+    }
+
+    /** Returns the slot after which the member has entries. */
+    public long logStart() {
+        return compactedThrough - retained.size();
     }
 
     /** A founding member that starts for the first time. All founding members are given the same membership. */

@@ -1,5 +1,6 @@
 package io.headgate.consensus;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,6 +128,13 @@ final class VoteLog {
             }
         }
         shelvedThrough = Math.max(shelvedThrough, through);
+    }
+
+    /** Fills an empty log with shelved entries that a checkpoint covers. */
+    void retain(List<LogEntry> entries) {
+        shelvedThrough = compactedThrough + entries.size();
+        checkpointedThrough = shelvedThrough;
+        entries.forEach(this::set);
     }
 
     /** Stops counting the shelved entries up to a slot. */

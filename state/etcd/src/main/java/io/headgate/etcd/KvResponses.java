@@ -11,6 +11,7 @@ import io.headgate.etcd.EtcdProto.ResponseOp;
 import io.headgate.etcd.EtcdProto.TxnResponse;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyValue;
+import io.headgate.store.Refusal;
 import io.headgate.store.Response;
 
 /** Converts the store's responses to those of etcd's KV service. Rejections become exceptions. */
@@ -41,7 +42,10 @@ final class KvResponses {
     /** @throws StatusRuntimeException if it was refused */
     static Response orThrow(Response response) {
         if (response instanceof Response.Refused(var refusal)) {
-            throw EtcdError.of(refusal).exception();
+            EtcdError error = EtcdError.of(refusal);
+            throw error == EtcdError.RESPONSE_TOO_LARGE && refusal instanceof Refusal.TooLarge tooLarge
+                    ? error.exception("this member returns at most " + tooLarge.limit() + " bytes at once")
+                    : error.exception();
         }
         return response;
     }

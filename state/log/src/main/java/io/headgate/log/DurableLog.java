@@ -426,6 +426,11 @@ public final class DurableLog {
         return current.version < version && spare.isReady();
     }
 
+    /** Returns the payload size of an intact entry without reading it; -1 if the slot has none. */
+    public int payloadBytes(long slot) {
+        return contents.index.state(slot) == SlotIndex.State.INTACT ? contents.index.payloadBytes(slot) : -1;
+    }
+
     /** What is in a slot, appended but not yet durable entries included. Reads the disk if need be. */
     public SlotContent read(long slot) {
         if (contents.index.state(slot) != SlotIndex.State.INTACT) {

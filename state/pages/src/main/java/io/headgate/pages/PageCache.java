@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * reference bit. A new node enters a probation queue, which gives way as soon as it exceeds a tenth of the cache. Only
  * a node that is used again moves to the main queue, so a scan does not evict the working set. The pages of recently
  * evicted nodes are remembered, and such a node skips probation when it returns.
+ *
+ * <p>Unlike in S3-FIFO, a full cache does not take a leaf on its first read. The nodes of a scan would otherwise live
+ * just long enough to reach the heap's old generation, and the heap would grow.
  */
 final class PageCache {
     private static final int PROBATION_DIVISOR = 10;
@@ -83,6 +86,22 @@ final class PageCache {
         return frame != null && frame.isReferenced;
     }
 
+    /** Adds a node that was read. A full cache only remembers a leaf's page at first, and takes it the second time. */
+    synchronized void offer(int page, PageNode node) {
+        if (node.isLeaf() && bytes + node.bytes().length + OVERHEAD_BYTES > capacityBytes && !evicted.contains(page)) {
+            remember(page);
+        } else {
+            add(page, node);
+        }
+    }
+
+    private void remember(int page) {
+        evicted.add(page);
+        while (evicted.size() > frames.size()) {
+            evicted.removeFirst();
+        }
+    }
+
     synchronized void add(int page, PageNode node) {
         var frame = new Frame(page, node);
         if (frame.bytes() > capacityBytes / MAX_NODE_DIVISOR || frames.putIfAbsent(page, frame) != null) {
@@ -113,10 +132,7 @@ final class PageCache {
         }
         frames.remove(frame.page);
         if (isOnProbation) {
-            evicted.add(frame.page);
-            while (evicted.size() > frames.size()) {
-                evicted.removeFirst();
-            }
+            remember(frame.page);
         }
         return frame.bytes();
     }

@@ -56,8 +56,7 @@ public final class PageEditor extends PageReader implements AutoCloseable {
         try {
             TreeGeneration merged = generation.storage().merge(generation, buffer);
             generation.release();
-            generation = merged;
-            buffer = WriteBuffer.EMPTY;
+            moveTo(merged);
             return true;
         } catch (DiskException _) {
             return false;

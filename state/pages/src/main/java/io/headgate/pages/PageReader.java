@@ -5,11 +5,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the trees of a snapshot or an editor. Trees are numbered from 0 to {@link PageFile#TREES} - 1, and keys are
  * ordered by unsigned bytes. Every read may throw {@link DamagedPageException}, and {@link PageMiss} if its access is
- * {@link PageAccess#CACHED}.
+ * {@link PageAccess#CACHED}. Used by one thread at a time.
  */
 public sealed class PageReader permits PageEditor {
     final PageAccess access;
-    private final TreeNode.Loader loader;
+    private final TreeNode.Loader source;
+    private final TreeNode.Loader loader = this::load;
+
+    /** The leaf that was loaded last. Lookups of adjacent keys share it, and so count as one use for the cache. */
+    private @Nullable PageNode lastLeaf;
+
+    private int lastLeafPage;
 
     TreeGeneration generation;
     WriteBuffer buffer;
@@ -18,7 +24,26 @@ public sealed class PageReader permits PageEditor {
         this.generation = generation;
         this.buffer = buffer;
         this.access = access;
-        loader = generation.storage().loader(access);
+        source = generation.storage().loader(access);
+    }
+
+    private PageNode load(PageExtent extent) {
+        if (lastLeaf != null && extent.firstPage() == lastLeafPage) {
+            return lastLeaf;
+        }
+        PageNode node = source.load(extent);
+        if (node.isLeaf()) {
+            lastLeaf = node;
+            lastLeafPage = extent.firstPage();
+        }
+        return node;
+    }
+
+    /** Continues on another generation, in which a page may hold another node. */
+    final void moveTo(TreeGeneration merged) {
+        generation = merged;
+        buffer = WriteBuffer.EMPTY;
+        lastLeaf = null;
     }
 
     public final PageAccess access() {

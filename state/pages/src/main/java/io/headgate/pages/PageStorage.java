@@ -89,7 +89,7 @@ final class PageStorage {
         PageNode node = cache.get(extent.firstPage());
         if (node == null) {
             node = new PageNode(read(extent));
-            cache.add(extent.firstPage(), node);
+            cache.offer(extent.firstPage(), node);
         }
         return node;
     }

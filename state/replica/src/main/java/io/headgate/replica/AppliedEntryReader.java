@@ -3,7 +3,6 @@ package io.headgate.replica;
 import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.PaxosInput;
 import io.headgate.consensus.PaxosMessage;
-import io.headgate.consensus.Payload;
 import io.headgate.consensus.Vote;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * uses, and few are needed again. Confined to the replica's thread.
  */
 final class AppliedEntryReader {
-    private final Function<LogEntry, @Nullable Payload> disk;
+    private final Function<LogEntry, @Nullable LogEntry> disk;
 
-    /** @param disk gives the payload of an entry; null if it cannot be read */
-    AppliedEntryReader(Function<LogEntry, @Nullable Payload> disk) {
+    /** @param disk returns an entry with its kind and payload; null if it cannot be read */
+    AppliedEntryReader(Function<LogEntry, @Nullable LogEntry> disk) {
         this.disk = disk;
     }
 
@@ -67,11 +66,11 @@ final class AppliedEntryReader {
         List<V> filled = new ArrayList<>(votes.size());
         for (V vote : votes) {
             if (vote instanceof LogEntry entry && entry.payload().isShelved()) {
-                Payload payload = disk.apply(entry);
-                if (payload == null) {
+                LogEntry read = disk.apply(entry);
+                if (read == null) {
                     return null;
                 }
-                filled.add(type.cast(new LogEntry(entry.slot(), entry.ballot(), entry.kind(), payload)));
+                filled.add(type.cast(read));
             } else {
                 filled.add(vote);
             }

@@ -30,13 +30,14 @@ import org.jspecify.annotations.Nullable;
  * others. An instance produces these chunks, on one thread at a time. The metadata of a commit of the page file is:
  *
  * <pre>
- * cluster 8 · slot 8 · length 4 · membership · length 4 · cluster part · the store's summary
+ * cluster 8 · slot 8 · log start 8 · length 4 · membership · length 4 · cluster part · the store's summary
  * </pre>
  */
 final class AppliedStateCodec implements AutoCloseable {
     /** The replica's thread writes a chunk of this size in less than a millisecond. */
     static final int CHUNK_BYTES = 128 << 10;
 
+    private static final int LOG_START_OFFSET = 2 * Long.BYTES;
     private static final int NAME_BYTES = 3 * Long.BYTES;
 
     private final StateWriter store;
@@ -58,10 +59,11 @@ final class AppliedStateCodec implements AutoCloseable {
         ByteBuffer membership = state.membership().toPayload().buffer();
         ByteBuffer cluster = encodeClusterPart(state);
         byte[] summary = view.encodeSummary();
-        int size = 2 * Long.BYTES + 2 * Integer.BYTES + membership.remaining() + cluster.remaining() + summary.length;
+        int size = 3 * Long.BYTES + 2 * Integer.BYTES + membership.remaining() + cluster.remaining() + summary.length;
         return ByteBuffer.allocate(size)
                 .putLong(clusterId)
                 .putLong(state.slot())
+                .putLong(/* log start */ state.slot())
                 .putInt(membership.remaining())
                 .put(membership)
                 .putInt(cluster.remaining())
@@ -84,6 +86,7 @@ final class AppliedStateCodec implements AutoCloseable {
                         + " (expected: " + Long.toHexString(clusterId) + ")");
             }
             long slot = metadata.getLong();
+            metadata.position(metadata.position() + Long.BYTES);
             Membership membership = Membership.of(Payload.of(field(metadata)));
             ByteBuffer clusterPart = ByteBuffer.wrap(field(metadata));
             checkFormat(clusterPart.get(0));
@@ -91,6 +94,18 @@ final class AppliedStateCodec implements AutoCloseable {
         } catch (BufferUnderflowException | CodecException e) {
             throw new MalformedDataException("malformed metadata in the page file: " + e);
         }
+    }
+
+    /**
+     * Returns the slot after which the member's durable log is known to hold the chosen entries, up to the commit's
+     * slot. Elsewhere behind the commit it may hold votes that lost. It is the commit's own slot unless it was set.
+     */
+    static long logStart(ByteBuffer metadata) {
+        return metadata.getLong(LOG_START_OFFSET);
+    }
+
+    static void setLogStart(byte[] metadata, long slot) {
+        ByteBuffer.wrap(metadata).putLong(LOG_START_OFFSET, slot);
     }
 
     private static byte[] field(ByteBuffer from) {

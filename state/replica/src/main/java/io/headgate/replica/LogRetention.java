@@ -5,6 +5,7 @@ import io.headgate.store.Keyspace;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -46,6 +47,9 @@ final class LogRetention {
 
     private long droppedSlot;
 
+    /** The log holds the chosen entries after this slot, as far as consensus has handed them out. */
+    private long logStart;
+
     /**
      * @param chosenSlot the last slot that consensus has handed out
      * @param transferSlot the oldest slot of a state that is being sent; {@link Long#MAX_VALUE} for none
@@ -70,6 +74,19 @@ final class LogRetention {
 
     void applied(int bytes) {
         appliedBytes += bytes;
+    }
+
+    /** Records that the member has no chosen entries up to a slot: at its start, or behind a snapshot. */
+    void startAfter(long slot) {
+        logStart = slot;
+        dueSlot = Math.max(dueSlot, Math.min(slot, committedSlot));
+        maintain();
+    }
+
+    /** Provides the {@link AppliedStateCodec#logStart} for a commit of a slot, once the log is durable up to it. */
+    void awaitLogStart(long slot, LongConsumer completion) {
+        long start = slot <= chosenSlot.getAsLong() ? Math.min(logStart, slot) : slot;
+        storage.awaitDurable(isDurable -> completion.accept(isDurable ? start : slot));
     }
 
     /** Records a durable commit. */

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,11 @@ final class MemberStorage {
     /** More faulty slots than this are not named one by one: the member counts as forgetful. */
     private static final long MOST_FAULTY_SLOTS = 1_000_000;
 
+    /** The most entries behind its checkpoint that a start retains: each costs a little time and memory. */
+    private static final int MAX_RETAINED_ENTRIES = 65_536;
+
+    private record Waiter(long sequence, long lastMaintenance, Consumer<Boolean> completion) {}
+
     private final long clusterId;
     private final DurableLog log;
     private final LongConsumer persisted;
@@ -48,6 +54,8 @@ final class MemberStorage {
 
     private long writtenSequence;
     private long persistedSequence;
+    private long maintenances;
+    private @Nullable Waiter waiter;
 
     /** Whether the log has taken anything that no sync was asked for. */
     private boolean isUnsynced;
@@ -105,6 +113,7 @@ final class MemberStorage {
             if (sequence > persistedSequence) {
                 persistedSequence = sequence;
                 persisted.accept(sequence);
+                wakeWaiter();
             }
             write();
             sync();
@@ -118,6 +127,8 @@ final class MemberStorage {
             write();
             sync();
             refusedBytes = hasNoRoomFor(refusedBytes) ? refusedBytes : 0;
+            maintenances++;
+            wakeWaiter();
         }
     }
 
@@ -202,16 +213,42 @@ final class MemberStorage {
         return slot <= log.truncatedThrough();
     }
 
-    /** The payload of an entry that is chosen and that the log has taken; null if it cannot be read. */
+    /** Returns a chosen entry with its kind and payload, from the log; null if it cannot be read. */
     @Nullable
-    Payload read(LogEntry entry) {
+    LogEntry read(LogEntry entry) {
         if (isDead() || isTruncated(entry.slot())) {
             return null;
         }
         try {
-            return log.read(entry.slot()) instanceof SlotContent.Intact found ? copy(found.payload()) : null;
+            return log.read(entry.slot()) instanceof SlotContent.Intact found
+                    ? new LogEntry(
+                            entry.slot(), entry.ballot(), EntryKindCodec.decode(found.kind()), copy(found.payload()))
+                    : null;
         } catch (UncheckedIOException _) {
             return null;
+        }
+    }
+
+    /**
+     * Waits until everything that consensus has asked to persist so far is durable. One caller waits at a time.
+     *
+     * @param completion receives false if that has not happened after two calls of {@link #maintain}, as on a full disk
+     */
+    void awaitDurable(Consumer<Boolean> completion) {
+        long sequence =
+                unwritten.isEmpty() ? writtenSequence : unwritten.getLast().sequence();
+        if (sequence <= persistedSequence) {
+            completion.accept(true);
+        } else {
+            waiter = new Waiter(sequence, maintenances + 2, completion);
+        }
+    }
+
+    private void wakeWaiter() {
+        Waiter waiting = waiter;
+        if (waiting != null && (waiting.sequence() <= persistedSequence || waiting.lastMaintenance() <= maintenances)) {
+            waiter = null;
+            waiting.completion().accept(waiting.sequence() <= persistedSequence);
         }
     }
 
@@ -268,8 +305,10 @@ final class MemberStorage {
      *
      * @param checkpointSlot what the state goes up to that the log goes on from
      * @param membership as of that slot
+     * @param retained as {@link #retained} returns them
      */
-    static RecoveredState recovered(DurableLog log, LogRecovery recovery, long checkpointSlot, Membership membership) {
+    static RecoveredState recovered(
+            DurableLog log, LogRecovery recovery, long checkpointSlot, Membership membership, List<LogEntry> retained) {
         if (!(recovery.hardStates().get(CONSENSUS) instanceof HardStateValue.Intact(var value))
                 || recovery.truncatedThrough() > checkpointSlot) {
             return RecoveredState.forgetful(checkpointSlot, membership);
@@ -296,7 +335,24 @@ final class MemberStorage {
                 case SlotContent.Absent absent -> votes.remove(absent.slot());
             }
         }
-        return new RecoveredState(state, checkpointSlot, membership, new ArrayList<>(votes.values()));
+        return new RecoveredState(state, checkpointSlot, membership, new ArrayList<>(votes.values()), retained);
+    }
+
+    /**
+     * Returns the last intact entries up to a checkpoint, without reading them. Members take their checkpoints at
+     * different slots, so after a restart of all of them the others need these entries, or else the whole state.
+     *
+     * @param logStart the checkpoint's {@link AppliedStateCodec#logStart}
+     */
+    static List<LogEntry> retained(DurableLog log, long logStart, long checkpointSlot, long maxBytes) {
+        List<LogEntry> entries = new ArrayList<>();
+        long bytes = 0;
+        long end = Math.max(Math.max(logStart, log.truncatedThrough()), checkpointSlot - MAX_RETAINED_ENTRIES);
+        for (long slot = checkpointSlot; slot > end && bytes < maxBytes && log.payloadBytes(slot) >= 0; slot--) {
+            entries.add(LogEntry.shelved(slot, VoteCodec.decodeBallot(log.ballot(slot)), log.payloadBytes(slot)));
+            bytes += entries.getLast().weightBytes();
+        }
+        return entries.reversed();
     }
 
     private static Ballot faultyBallot(long highest, Ballot promised) {

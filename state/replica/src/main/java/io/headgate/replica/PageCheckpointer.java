@@ -207,13 +207,23 @@ final class PageCheckpointer {
     private void merged(Round round, PageSnapshot merged) {
         state.keyspace().rebase(round.view, merged);
         round.view.close();
-        if (round.metadata == null || !round.file.equals(files.current())) {
+        byte[] metadata = round.metadata;
+        if (metadata == null) {
+            trim(round, merged);
+        } else {
+            retention.awaitLogStart(round.slot, logStart -> {
+                AppliedStateCodec.setLogStart(metadata, logStart);
+                commit(round, merged, metadata);
+            });
+        }
+    }
+
+    private void commit(Round round, PageSnapshot merged, byte[] metadata) {
+        if (!round.file.equals(files.current())) {
             trim(round, merged);
             return;
         }
-        long commitStartNanos = environment.nanoTime();
-        round.file.commit(merged, round.metadata, environment, result -> {
-            counters.committed(environment.nanoTime() - commitStartNanos);
+        round.file.commit(merged, metadata, environment, result -> {
             switch (result) {
                 case DURABLE -> keepName(round, merged);
                 case DISK_FULL -> {

@@ -208,7 +208,7 @@ final class Replica {
         state.directory().values().forEach(peers::reach);
         environment.after(settings.repeatAfter().toNanos(), "repeat", this::repeat);
         environment.after(MAINTENANCE_NANOS, "maintain", this::maintain);
-        persistence.start();
+        persistence.start(opened.recovered().logStart());
         view = look();
         leaveIfRemoved();
         turn();
@@ -597,12 +597,12 @@ final class Replica {
     }
 
     /** What cannot be read is made needless by a checkpoint, which whoever is behind gets then. */
-    private @Nullable Payload readShelved(LogEntry entry) {
-        Payload payload = storage.read(entry);
-        if (payload == null && !storage.isTruncated(entry.slot())) {
+    private @Nullable LogEntry readShelved(LogEntry entry) {
+        LogEntry read = storage.read(entry);
+        if (read == null && !storage.isTruncated(entry.slot())) {
             persistence.replaceUnreadable(entry.slot());
         }
-        return payload;
+        return read;
     }
 
     private void refused(long tag, PaxosRejection reason) {

@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import io.headgate.consensus.Ballot;
 import io.headgate.consensus.HardState;
+import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.QuorumSystem;
 import io.headgate.consensus.RecoveredState;
@@ -80,6 +81,9 @@ final class ReplicaLoader {
 
     private @Nullable AppliedState committed;
 
+    /** As {@link AppliedStateCodec#logStart}. A checkpoint file retains no entries. */
+    private long logStart = Long.MAX_VALUE;
+
     /** Without a commit: the checkpoint file's contents, as they are read into the page file. */
     private AppliedStateCodec.@Nullable Reading reading;
 
@@ -138,6 +142,7 @@ final class ReplicaLoader {
             AppliedState state = AppliedStateCodec.open(
                     identity.clusterId(), commit.snapshot(), commit.metadata(), environment.readers());
             committed = state;
+            logStart = AppliedStateCodec.logStart(commit.metadata());
             files = new PageFiles(directory, commit.file(), state.slot());
             // Opening the checkpoints syncs the directory, and with it this name.
             DirectoryEntryRenewal.renew(directory, PageFiles.CURRENT);
@@ -251,7 +256,8 @@ final class ReplicaLoader {
     }
 
     private void startFrom(AppliedState state, DurableLog log, LogRecovery recovery, CheckpointStore checkpoints) {
-        RecoveredState recovered = MemberStorage.recovered(log, recovery, state.slot(), state.membership());
+        List<LogEntry> retained = MemberStorage.retained(log, logStart, state.slot(), settings.checkpointBytes());
+        RecoveredState recovered = MemberStorage.recovered(log, recovery, state.slot(), state.membership(), retained);
         start(log, recovery, checkpoints, recovered, state);
     }
 

@@ -88,12 +88,16 @@ final class StatePersistence {
         counters.pages(files.current().statistics());
     }
 
-    /** To be called once, when the replica can take inputs. */
-    void start() {
+    /**
+     * To be called once, when the replica can take inputs.
+     *
+     * @param logStart the slot after which consensus has entries
+     */
+    void start(long logStart) {
         if (files.committedSlot() > 0) {
             retention.committed(files.committedSlot());
-            retention.dropCommitted();
         }
+        retention.startAfter(logStart);
     }
 
     /** Returns whether applying has to wait for a checkpoint or a repair. */
@@ -236,9 +240,9 @@ final class StatePersistence {
 
     /** Continues behind a snapshot that has been stored durably. */
     void install(long slot) {
+        retention.startAfter(slot);
         if (files.committedSlot() >= slot) {
             storage.truncate(slot);
-            retention.dropCommitted();
         } else {
             Checkpoint received = streams.adoptReceived();
             pendingLoads++;

@@ -12,6 +12,7 @@ import io.headgate.store.Operation;
 import io.headgate.store.Refusal;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,11 @@ final class ClusterStorageTest {
             cluster.pass(50, one, two, three);
         }
         cluster.pass(3_000, one, two, three);
+    }
+
+    private static long checkpoints(Member member) {
+        return Arrays.stream(member.replica().counters().checkpointTimes().counts())
+                .sum();
     }
 
     private static boolean isRefusedForRoom(CompletableFuture<Reply> answer) {
@@ -187,6 +193,31 @@ final class ClusterStorageTest {
     }
 
     // Checkpoints.
+
+    @Test
+    void membersWithDifferentCheckpointsRestartTogetherWithoutAStateTransfer() {
+        ReplicaSettings usual = ManualCluster.SETTINGS;
+        for (Member member : List.of(one, two, three)) {
+            // Only member 1 finds a checkpoint due.
+            long checkpointBytes = member == one ? 1 << 16 : 1 << 30;
+            member.settings = new ReplicaSettings(
+                    usual.consensus(), usual.log(), usual.requestTimeout(), usual.repeatAfter(), checkpointBytes, 0);
+        }
+        start(ClusterFormats.PAGED);
+        for (int i = 0; i < 5; i++) {
+            put(one, i + "x".repeat(1_000));
+            cluster.run(one, two);
+        }
+        cluster.drop();
+        cluster.pass(1_000, one, two);
+        assertThat(checkpoints(one)).isGreaterThan(checkpoints(three));
+
+        List.of(one, two, three).forEach(Member::failPower);
+        cluster.pass(1_000, one, three);
+
+        assertThat(value(three)).startsWith("4x");
+        assertThat(cluster.checkpointParts()).isZero();
+    }
 
     /** A log that has given its reserve back for a checkpoint gets it back, and goes on, when there is room. */
     @ParameterizedTest
