@@ -237,8 +237,8 @@ final class MemberStorage {
     void awaitDurable(Consumer<Boolean> completion) {
         long sequence =
                 unwritten.isEmpty() ? writtenSequence : unwritten.getLast().sequence();
-        if (sequence <= persistedSequence) {
-            completion.accept(true);
+        if (sequence <= persistedSequence || isFull()) {
+            completion.accept(sequence <= persistedSequence);
         } else {
             waiter = new Waiter(sequence, maintenances + 2, completion);
         }

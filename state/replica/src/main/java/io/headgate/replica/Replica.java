@@ -225,6 +225,10 @@ final class Replica {
         if (!over.isEmpty()) {
             return CompletableFuture.failedFuture(refusal());
         }
+        if (applier.isStalled()) {
+            return CompletableFuture.failedFuture(Unavailable.answer(
+                    Unavailable.Reason.DISK, /* definite= */ true, persistence.damage().orElse("a page is damaged")));
+        }
         if (admission.awaits(since)) {
             var risen = new CompletableFuture<Void>();
             environment.after(settings.repeatAfter().toNanos(), "await format", () -> risen.complete(null));
@@ -342,6 +346,7 @@ final class Replica {
             long appliedSlot,
             List<MemberInfo> members,
             boolean isDiskFull,
+            boolean isDamaged,
             long quotaBytes,
             int format,
             List<Long> withoutFormat,
@@ -365,13 +370,15 @@ final class Replica {
             wrong.add(environment.shortage().complaint);
         }
         maintenance.complaint().ifPresent(wrong::add);
-        persistence.damage().ifPresent(wrong::add);
+        Optional<String> damage = persistence.damage();
+        damage.ifPresent(wrong::add);
         return new View(
                 consensus,
                 state.keyspace(),
                 state.slot(),
                 members,
                 isDiskFull,
+                damage.isPresent(),
                 maintenance.quotaBytes(),
                 state.format(),
                 formats.without(),

@@ -20,6 +20,7 @@ import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -213,14 +214,16 @@ public final class RunningMember implements Member, AutoCloseable {
         return replica.view().consensus().ballot().round();
     }
 
-    /** Those that the cluster has agreed on; and that of a full disk, which no log can be asked to tell. */
+    /** Returns the replicated alarms, and this member's own about its disk, which do not go through the log. */
     private static List<Alarm> alarms(Replica.View view) {
-        List<Alarm> alarms = new ArrayList<>(view.keyspace().alarms());
-        Alarm full = new Alarm(view.consensus().self(), Alarm.Kind.NO_SPACE);
-        if (view.isDiskFull() && !alarms.contains(full)) {
-            alarms.add(full);
+        Set<Alarm> alarms = new LinkedHashSet<>(view.keyspace().alarms());
+        if (view.isDiskFull()) {
+            alarms.add(new Alarm(view.consensus().self(), Alarm.Kind.NO_SPACE));
         }
-        return alarms;
+        if (view.isDamaged()) {
+            alarms.add(new Alarm(view.consensus().self(), Alarm.Kind.CORRUPT));
+        }
+        return List.copyOf(alarms);
     }
 
     @Override
@@ -324,7 +327,7 @@ public final class RunningMember implements Member, AutoCloseable {
         private final RandomGenerator random = new Random();
         private @Nullable PeerNetwork network;
         private @Nullable Replica replica;
-        private final DiskThreads threads = new DiskThreads();
+        private final PageThreads threads = new PageThreads();
         private boolean isDead;
 
         /** Given back when there is no memory, so that there is some to say so. */

@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The threads on which a running member waits for its page file. They start on demand and end when idle. */
-final class DiskThreads {
+final class PageThreads {
     /** Concurrent reads that miss the cache: enough to keep an SSD busy, and a bound on their responses' memory. */
     private static final int READERS = 6;
 
