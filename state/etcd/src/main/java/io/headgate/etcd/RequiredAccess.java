@@ -43,10 +43,14 @@ final class RequiredAccess {
         if (!parts.isEmpty()) {
             return String.join(" and ", parts);
         }
-        return (method.getFullMethodName().startsWith("etcdserverpb.Lease/")
-                        ? "access to all keys attached to the lease for "
-                        : "the root role for ")
-                + method.getBareMethodName();
+        String name = method.getBareMethodName();
+        if (method.getFullMethodName().startsWith("etcdserverpb.Lease/")) {
+            return "access to all keys attached to the lease for " + name;
+        }
+        // Any user may call these, so the caller is a certificate whose name is not a user.
+        return "MemberList".equals(name) || "Status".equals(name)
+                ? "to exist as a user for " + name
+                : "the root role for " + name;
     }
 
     private void add(Object request) {

@@ -227,7 +227,9 @@ final class Replica {
         }
         if (applier.isStalled()) {
             return CompletableFuture.failedFuture(Unavailable.answer(
-                    Unavailable.Reason.DISK, /* definite= */ true, persistence.damage().orElse("a page is damaged")));
+                    Unavailable.Reason.DISK,
+                    /* definite= */ true,
+                    persistence.damage().orElse("a page is damaged")));
         }
         if (admission.awaits(since)) {
             var risen = new CompletableFuture<Void>();

@@ -115,7 +115,7 @@ final class FormatSamples {
     /** What kind of a message or content this is, down to the last choice: {@code Ask.Change.Add}. */
     static String kind(Object sample) {
         for (RecordComponent component : sample.getClass().getRecordComponents()) {
-            if (FAMILIES.contains(component.getType())) {
+            if (FAMILIES.contains(component.getType()) && !component.getType().isInstance(sample)) {
                 try {
                     return sample.getClass().getSimpleName() + "."
                             + kind(component.getAccessor().invoke(sample));
@@ -132,7 +132,7 @@ final class FormatSamples {
         return Arrays.stream(family.getPermittedSubclasses())
                 .flatMap(kind -> Arrays.stream(kind.getRecordComponents())
                         .map(RecordComponent::getType)
-                        .filter(FAMILIES::contains)
+                        .filter(type -> FAMILIES.contains(type) && !type.equals(family))
                         .findFirst()
                         .map(inner -> kinds(inner).stream().map(each -> kind.getSimpleName() + "." + each))
                         .orElseGet(() -> Stream.of(kind.getSimpleName())))

@@ -6,6 +6,9 @@ import io.headgate.consensus.Membership;
 import io.headgate.consensus.Payload;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.replica.CommandBatch.Content;
+import io.headgate.store.Command;
+import io.headgate.store.auth.AuthChange;
+import io.headgate.store.auth.AuthPrincipal;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -29,7 +32,11 @@ import org.junit.jupiter.api.Test;
  */
 final class FormatSamplesTest {
     /** Contents that came after format 0: one of each. */
-    private static final List<Content> LATER_CONTENTS = List.of(new Content.ForFormat(1));
+    private static final List<Content> LATER_CONTENTS = List.of(
+            new Content.ForFormat(1),
+            new Content.ForStore(new Command.ChangeAuth(new AuthChange.AddRole("role"))),
+            new Content.ForStore(
+                    new Command.OnBehalfOf(new AuthPrincipal.CertificateHolder("user"), new Command.Compact(1))));
 
     /** Likewise of messages. */
     private static final List<PeerMessage> LATER_MESSAGES = List.of(
