@@ -12,6 +12,7 @@ import io.headgate.store.Limits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EtcdRequestLimitsTest {
@@ -37,7 +38,8 @@ class EtcdRequestLimitsTest {
     }
 
     @Test
-    void theLargestTransactionArrivesAsJsonAndReachesAWatchInOneResponse() throws Exception {
+    @Tag("exhaustive")
+    void theLargestRequestsArriveAsJsonAndReachAWatchInOneResponse() throws Exception {
         try (var server = start(new EtcdRequestLimits(Limits.REQUEST_BYTES_CEILING, 200));
                 var client = EtcdClient.to(server.address());
                 var json = new JsonClient(server.address());
@@ -53,6 +55,9 @@ class EtcdRequestLimitsTest {
                     .build());
             watch.await(responses -> responses.size() > 1);
             assertThat(watch.answers().get(1).getEventsCount()).isEqualTo(200);
+
+            PutRequest largest = put("k", Limits.REQUEST_BYTES_CEILING - 8);
+            assertThat(json.ask("/v3/kv/put", JsonClient.text(largest)).status()).isEqualTo(200);
         }
     }
 
