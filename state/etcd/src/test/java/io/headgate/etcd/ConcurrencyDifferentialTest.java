@@ -30,6 +30,41 @@ class ConcurrencyDifferentialTest {
         }
     }
 
+    @Test
+    @Tag("exhaustive")
+    void callsHaveTheRightsOfTheirUserAsInEtcd(@TempDir Path directory) throws Exception {
+        try (var etcd = RealEtcd.start(directory);
+                var server = EphemeralServer.start()) {
+            assertThat(asUsers(server.address())).containsExactlyElementsOf(asUsers(etcd.address()));
+        }
+    }
+
+    private static List<Object> asUsers(InetSocketAddress address) throws Exception {
+        List<Object> transcript = new ArrayList<>();
+        try (var anonymous = new QueueClient(address);
+                var app = new QueueClient(address)) {
+            anonymous.grant(0xa, 0xb, 0xc);
+            LeaderKey foreign = anonymous.campaign("other", 0xc, "").response().getLeader();
+            anonymous.enableAuth("app", "app/");
+            app.logIn("app");
+
+            transcript.add(app.lock("app", 0xa).next());
+            var candidate = app.campaign("app", 0xb, "value");
+            app.awaitKeys("app", 2);
+            transcript.add(app.unlock("app/a").next());
+            transcript.add(candidate.next());
+            transcript.add(app.leader("app").next());
+
+            transcript.add(app.lock("other", 0xa).next());
+            transcript.add(app.unlock("other/c").next());
+            transcript.add(app.campaign("other", 0xa, "").next());
+            transcript.add(app.leader("other").next());
+            transcript.add(app.proclaim(foreign, "").next());
+            transcript.add(app.resign(foreign).next());
+        }
+        return transcript;
+    }
+
     private static List<Object> transcript(InetSocketAddress address) throws Exception {
         List<Object> transcript = new ArrayList<>();
         try (var client = new QueueClient(address);

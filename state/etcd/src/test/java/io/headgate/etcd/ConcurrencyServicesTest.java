@@ -3,6 +3,7 @@ package io.headgate.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.etcd.ElectionProto.LeaderKey;
+import io.headgate.etcd.EtcdAuthProto.AuthRoleDeleteRequest;
 import io.headgate.etcd.LockProto.LockResponse;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
@@ -125,7 +126,7 @@ class ConcurrencyServicesTest {
     @Test
     void aWaiterSurvivesLeaderChangesDuringItsWriteAndItsRead() throws Exception {
         client.lock("lock", 1).response();
-        faults.put("submit", _ -> unavailable(Unavailable.Reason.LEADER_CHANGED, /* definite= */ false));
+        faults.put("submitAs", _ -> unavailable(Unavailable.Reason.LEADER_CHANGED, /* definite= */ false));
         var waiter = client.lock("lock", 2);
         client.awaitKeys("lock", 2);
         Await.until("the write's failure", faults::isEmpty);
@@ -144,7 +145,7 @@ class ConcurrencyServicesTest {
 
     @Test
     void aCallThatCannotEnqueueIsRejectedWithACodeThatClientsRetry() throws Exception {
-        faults.put("submit", _ -> unavailable(Unavailable.Reason.NO_LEADER, /* definite= */ true));
+        faults.put("submitAs", _ -> unavailable(Unavailable.Reason.NO_LEADER, /* definite= */ true));
 
         assertThat(client.lock("lock", 1).next()).isEqualTo("UNAVAILABLE: etcdserver: no leader");
     }
@@ -158,7 +159,7 @@ class ConcurrencyServicesTest {
         client.lock("held", 1).response();
         for (String name : List.of("held", "free")) {
             var written = new CompletableFuture<Void>();
-            faults.put("submit", reply -> written.thenCompose(_ -> reply));
+            faults.put("submitAs", reply -> written.thenCompose(_ -> reply));
             var call = client.lock(name, 1);
             Await.until("the write", faults::isEmpty);
             call.cancel();
@@ -198,6 +199,34 @@ class ConcurrencyServicesTest {
         observers.getFirst().cancel();
         Await.until("the cancellation", () -> server.waitingCalls() == 24);
         client.lock("lock", 1).response();
+    }
+
+    @Test
+    void aWaiterAndAnObserverUseTheCurrentPermissionsOfTheirUser() throws Exception {
+        client.enableAuth("app", "app/");
+        client.logIn("root");
+        try (var app = new QueueClient(server.address())) {
+            app.logIn("app");
+            LeaderKey leader = client.campaign("app", 1, "public").response().getLeader();
+            var observer = app.observe("app");
+            observer.response();
+            var cancelled = app.lock("app", 3);
+            client.awaitKeys("app", 2);
+            cancelled.cancel();
+            client.awaitKeys("app", 1);
+            var waiter = app.lock("app", 2);
+            client.awaitKeys("app", 2);
+
+            client.call(
+                    EtcdAuthMethods.ROLE_DELETE,
+                    AuthRoleDeleteRequest.newBuilder().setRole("app").build());
+            client.proclaim(leader, "secret").response();
+            client.resign(leader).response();
+
+            assertThat(List.of(
+                            observer.next(), waiter.next(), app.observe("app").next()))
+                    .containsOnly("UNKNOWN: etcdserver: permission denied");
+        }
     }
 
     @Test

@@ -57,7 +57,8 @@ class EtcdRequestLimitsTest {
             assertThat(watch.answers().get(1).getEventsCount()).isEqualTo(200);
 
             PutRequest largest = put("k", Limits.REQUEST_BYTES_CEILING - 8);
-            assertThat(json.ask("/v3/kv/put", JsonClient.text(largest)).status()).isEqualTo(200);
+            assertThat(json.ask("/v3/kv/put", JsonClient.text(largest)).status())
+                    .isEqualTo(200);
         }
     }
 

@@ -4,9 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.headgate.etcd.ElectionProto.CampaignRequest;
 import io.headgate.etcd.ElectionProto.CampaignResponse;
 import io.headgate.etcd.ElectionProto.LeaderKey;
@@ -16,6 +21,12 @@ import io.headgate.etcd.ElectionProto.ProclaimRequest;
 import io.headgate.etcd.ElectionProto.ProclaimResponse;
 import io.headgate.etcd.ElectionProto.ResignRequest;
 import io.headgate.etcd.ElectionProto.ResignResponse;
+import io.headgate.etcd.EtcdAuthProto.AuthEnableRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthRoleAddRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthRoleGrantPermissionRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthUserAddRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthUserGrantRoleRequest;
+import io.headgate.etcd.EtcdAuthProto.AuthenticateRequest;
 import io.headgate.etcd.EtcdProto.LeaseGrantRequest;
 import io.headgate.etcd.EtcdProto.LeaseRevokeRequest;
 import io.headgate.etcd.EtcdProto.RangeRequest;
@@ -26,6 +37,7 @@ import io.headgate.etcd.LockProto.UnlockRequest;
 import io.headgate.etcd.LockProto.UnlockResponse;
 import io.headgate.testkit.Await;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -35,9 +47,11 @@ import java.util.concurrent.TimeUnit;
 final class QueueClient implements AutoCloseable {
     private final EtcdClient client;
     private final Metadata headers = new Metadata();
+    private final Channel channel;
 
     QueueClient(InetSocketAddress address) {
         client = EtcdClient.to(address);
+        channel = ClientInterceptors.intercept(client.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** A call in flight. */
@@ -86,9 +100,52 @@ final class QueueClient implements AutoCloseable {
         return client;
     }
 
-    /** The metadata of the Lock and Election calls. */
-    Metadata headers() {
-        return headers;
+    /** Enables authentication with root and a user that may read and write one prefix. Passwords equal the names. */
+    void enableAuth(String user, String prefix) {
+        for (String name : List.of("root", user)) {
+            call(
+                    EtcdAuthMethods.USER_ADD,
+                    AuthUserAddRequest.newBuilder()
+                            .setName(name)
+                            .setPassword(name)
+                            .build());
+            call(
+                    EtcdAuthMethods.ROLE_ADD,
+                    AuthRoleAddRequest.newBuilder().setName(name).build());
+            call(
+                    EtcdAuthMethods.USER_GRANT_ROLE,
+                    AuthUserGrantRoleRequest.newBuilder()
+                            .setUser(name)
+                            .setRole(name)
+                            .build());
+        }
+        var permission = AuthProto.Permission.newBuilder()
+                .setPermType(AuthProto.Permission.Type.READWRITE)
+                .setKey(bytes(prefix))
+                .setRangeEnd(bytes(prefix.replace('/', '0')));
+        call(
+                EtcdAuthMethods.ROLE_GRANT_PERMISSION,
+                AuthRoleGrantPermissionRequest.newBuilder()
+                        .setName(user)
+                        .setPerm(permission)
+                        .build());
+        call(EtcdAuthMethods.AUTH_ENABLE, AuthEnableRequest.getDefaultInstance());
+    }
+
+    /** Makes all further calls as this user. */
+    void logIn(String user) {
+        var request = AuthenticateRequest.newBuilder().setName(user).setPassword(user);
+        headers.put(
+                EtcdAuthMethods.TOKEN,
+                call(EtcdAuthMethods.AUTHENTICATE, request.build()).getToken());
+    }
+
+    <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+        return ClientCalls.blockingUnaryCall(
+                channel,
+                method,
+                CallOptions.DEFAULT.withDeadlineAfter(Await.LIMIT.toSeconds(), TimeUnit.SECONDS),
+                request);
     }
 
     Call<LockResponse> lock(String name, long lease) {
@@ -136,11 +193,9 @@ final class QueueClient implements AutoCloseable {
     private <Q extends Message, R extends Message> Call<R> start(
             FileDescriptor file, String method, Q request, R response) {
         var descriptor = GrpcServiceBuilder.describe(file.getServices().getFirst(), method, request, response);
-        ClientCall<Q, R> call = client.channel().newCall(descriptor, CallOptions.DEFAULT);
+        ClientCall<Q, R> call = channel.newCall(descriptor, CallOptions.DEFAULT);
         var started = new Call<>(call);
-        var copy = new Metadata();
-        copy.merge(headers);
-        call.start(started, copy);
+        call.start(started, new Metadata());
         call.request(Integer.MAX_VALUE);
         call.sendMessage(request);
         call.halfClose();
@@ -162,7 +217,7 @@ final class QueueClient implements AutoCloseable {
 
     RangeResponse keys(String name) {
         var request = RangeRequest.newBuilder().setKey(bytes(name + "/")).setRangeEnd(bytes(name + "0"));
-        return (RangeResponse) NormalizedResponses.of(client.call(EtcdClient.RANGE, request.build()));
+        return (RangeResponse) NormalizedResponses.of(call(EtcdMethods.RANGE, request.build()));
     }
 
     /** Waits until the queue has this many keys, and returns them. */
