@@ -8,7 +8,7 @@ import io.headgate.log.LogProblem;
 import io.headgate.member.MemberFile;
 import io.headgate.member.StoreText;
 import io.headgate.replica.DirectoryVerifier;
-import io.headgate.replica.FileDisk;
+import io.headgate.replica.disk.FileDisk;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupScanner;
 import io.headgate.telemetry.DisplayText;

@@ -9,8 +9,8 @@ import static io.headgate.telemetry.StatusColumn.distribution;
 import static io.headgate.telemetry.StatusColumn.flag;
 
 import io.headgate.etcd.EtcdServer;
-import io.headgate.replica.DurationHistogram;
 import io.headgate.replica.MemberCounters;
+import io.headgate.replica.disk.DurationHistogram;
 import io.headgate.store.Keyspace;
 import io.headgate.store.MemberStatus;
 import io.headgate.telemetry.Histogram;

@@ -1,7 +1,11 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.Membership;
-import io.headgate.replica.CommandBatch.Content;
+import io.headgate.replica.protocol.BatchId;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.CommandBatch;
+import io.headgate.replica.protocol.CommandBatch.Content;
+import io.headgate.replica.protocol.MemberDirectoryEntry;
 import io.headgate.store.Keyspace;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.Response;

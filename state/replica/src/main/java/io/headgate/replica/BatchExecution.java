@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.PageAccess;
+import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;

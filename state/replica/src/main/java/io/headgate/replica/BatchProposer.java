@@ -2,6 +2,9 @@ package io.headgate.replica;
 
 import io.headgate.consensus.PaxosInput;
 import io.headgate.consensus.Payload;
+import io.headgate.replica.protocol.BatchCodec;
+import io.headgate.replica.protocol.BatchId;
+import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.LogClock;
 import java.util.HashMap;
 import java.util.Map;

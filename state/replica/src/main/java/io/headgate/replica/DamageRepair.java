@@ -1,6 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.SnapshotPart;
+import io.headgate.replica.protocol.PeerMessage;
 import java.util.List;
 import java.util.function.BiConsumer;
 

@@ -1,7 +1,9 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.Membership;
-import io.headgate.replica.CommandBatch.Content;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.CommandBatch.Content;
+import io.headgate.replica.protocol.ReleaseTooOldException;
 import java.util.List;
 
 /**

@@ -1,6 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.PaxosInput;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.store.Keyspace;
 import java.util.ArrayDeque;
 import java.util.Deque;

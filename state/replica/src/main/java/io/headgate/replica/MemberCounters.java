@@ -1,6 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.pages.PageStatistics;
+import io.headgate.replica.disk.DurationHistogram;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 

@@ -2,6 +2,9 @@ package io.headgate.replica;
 
 import io.headgate.disk.Disk;
 import io.headgate.pages.DiskWorker;
+import io.headgate.replica.disk.ResourceShortage;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.MemberInfo;
 import java.util.Set;
 import java.util.concurrent.Executor;

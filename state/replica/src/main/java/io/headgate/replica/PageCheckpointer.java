@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the store's write buffer into the page file and, from {@link ClusterFormats#PAGED} on, commits the result as
+ * Merges the store's write buffer into the page file and, from {@code ClusterFormats.PAGED} on, commits the result as
  * the member's checkpoint. A checkpoint writes only the pages that have changed, so they are frequent, and a start has
  * little of the log to replay. One runs at a time. Confined to the replica's thread.
  *

@@ -8,7 +8,7 @@ import io.headgate.pages.PageSettings;
 /**
  * The page files in a member's directory, and the one that holds the applied state. Confined to the replica's thread.
  *
- * <p>From {@link ClusterFormats#PAGED} on, the last commit of {@value #CURRENT} is the member's checkpoint. Before
+ * <p>From {@code ClusterFormats.PAGED} on, the last commit of {@value #CURRENT} is the member's checkpoint. Before
  * that the file is never committed, and each start rebuilds it from the checkpoint file that older releases read.
  */
 final class PageFiles {

@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.replica.disk.DurationHistogram;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.epoll.EpollSocketChannel;

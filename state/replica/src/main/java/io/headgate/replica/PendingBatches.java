@@ -1,6 +1,8 @@
 package io.headgate.replica;
 
-import io.headgate.replica.CommandBatch.Content;
+import io.headgate.replica.protocol.BatchCodec;
+import io.headgate.replica.protocol.BatchId;
+import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.store.Limits;
 import io.headgate.store.Reply;
 import io.headgate.store.Unavailable;

@@ -1,7 +1,7 @@
 package io.headgate.replica;
 
-import io.headgate.replica.PeerMessage.Answer;
-import io.headgate.replica.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.Answer;
+import io.headgate.replica.protocol.PeerMessage.Question;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.Unavailable;
 import java.util.ArrayList;

@@ -2,7 +2,14 @@ package io.headgate.replica;
 
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.disk.Disk;
-import io.headgate.replica.PeerMessage.Question;
+import io.headgate.replica.disk.FileDisk;
+import io.headgate.replica.disk.PageThreads;
+import io.headgate.replica.disk.ResourceShortage;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.PeerHandshake;
+import io.headgate.replica.protocol.PeerMessage;
+import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.ReleaseTooOldException;
 import io.headgate.store.Alarm;
 import io.headgate.store.BackupWriter;
 import io.headgate.store.Bytes;

@@ -9,6 +9,7 @@ import io.headgate.pages.PageAccess;
 import io.headgate.pages.PageEditor;
 import io.headgate.pages.PageFile;
 import io.headgate.pages.PageSnapshot;
+import io.headgate.replica.protocol.StatePart;
 import io.headgate.store.KeyspaceView;
 import java.nio.ByteBuffer;
 import java.util.Optional;

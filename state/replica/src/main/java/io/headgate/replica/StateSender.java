@@ -4,6 +4,7 @@ import io.headgate.consensus.Payload;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.EntryStream;
+import io.headgate.replica.protocol.StatePart;
 import io.headgate.store.KeyspaceView;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,7 @@
 package io.headgate.replica;
 
+import io.headgate.replica.protocol.ClusterFormats;
+
 /**
  * The quota of a member's store, and the shares of the heap for its cache, its log and its requests.
  *

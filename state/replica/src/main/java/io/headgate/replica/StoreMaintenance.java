@@ -1,6 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.pages.DamagedPageException;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.store.Alarm;
 import io.headgate.store.Command;
 import io.headgate.store.Keyspace;

@@ -10,6 +10,8 @@ import io.headgate.log.CheckpointReceiver;
 import io.headgate.log.CheckpointStore;
 import io.headgate.log.CheckpointWriter;
 import io.headgate.log.CorruptCheckpointException;
+import io.headgate.replica.protocol.CheckpointParts;
+import io.headgate.replica.protocol.MalformedDataException;
 import io.headgate.store.Unavailable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes, sends and receives the checkpoint file of the formats before {@link ClusterFormats#PAGED}, which holds the
+ * Writes, sends and receives the checkpoint file of the formats before {@code ClusterFormats.PAGED}, which holds the
  * whole state as a stream. It is needed while the cluster has members of older releases, or its format is held.
  *
  * <p>A worker reads the state a few chunks at a time, and the replica's thread writes them. That speeds up when the

@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import io.headgate.consensus.Ballot;
 import io.headgate.consensus.HardState;
+import io.headgate.replica.protocol.MalformedDataException;
 import java.nio.ByteBuffer;
 
 /** Encodes and decodes Paxos ballots and hard state for the durable log. */

@@ -3,8 +3,10 @@ package io.headgate.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.log.LogSettings;
-import io.headgate.replica.CommandBatch.Content;
 import io.headgate.replica.ManualCluster.Member;
+import io.headgate.replica.protocol.BatchId;
+import io.headgate.replica.protocol.CommandBatch.Content;
+import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.Operation;

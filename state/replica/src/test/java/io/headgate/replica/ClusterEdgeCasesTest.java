@@ -8,7 +8,7 @@ import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.replica.ManualCluster.Member;
-import io.headgate.replica.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.Question;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;

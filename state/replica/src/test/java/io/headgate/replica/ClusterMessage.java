@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.Command;
 import io.headgate.store.Event;
 import io.headgate.store.KeyRange;

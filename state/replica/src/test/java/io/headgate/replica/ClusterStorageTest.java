@@ -3,7 +3,8 @@ package io.headgate.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.replica.ManualCluster.Member;
-import io.headgate.replica.PeerMessage.Question;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.PeerMessage.Question;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;

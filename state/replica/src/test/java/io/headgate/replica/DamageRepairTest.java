@@ -13,6 +13,7 @@ import io.headgate.pages.PageFile;
 import io.headgate.pages.PageSettings;
 import io.headgate.pages.PageVerifier;
 import io.headgate.replica.ManualCluster.Member;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.store.Command;
 import io.headgate.store.Compare;
 import io.headgate.store.KeyRange;

@@ -3,6 +3,8 @@ package io.headgate.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.log.LogSettings;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.PeerCodec;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.CommandCodec;

@@ -2,6 +2,10 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.replica.disk.FileDisk;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.PeerCodec;
+import io.headgate.replica.protocol.PeerHandshake;
 import io.headgate.store.MemberInfo;
 import io.headgate.testkit.FreePorts;
 import io.netty.buffer.ByteBuf;

@@ -2,6 +2,7 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.replica.disk.FileDisk;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.MemberInfo;

@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.store.MemberInfo;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,8 @@
 package io.headgate.replica;
 
 import io.headgate.consensus.PaxosStatus;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.simulation.FragileDisk;
 import io.headgate.store.MemberInfo;
 import java.util.ArrayDeque;

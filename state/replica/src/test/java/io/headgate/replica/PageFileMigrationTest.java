@@ -3,6 +3,7 @@ package io.headgate.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.replica.ManualCluster.Member;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.simulation.FragileDisk;
 import io.headgate.store.Response;
 import org.junit.jupiter.api.BeforeEach;

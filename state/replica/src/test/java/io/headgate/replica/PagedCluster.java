@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.pages.PageSettings;
 import io.headgate.replica.ManualCluster.Member;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;

@@ -9,6 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.MalformedDataException;
+import io.headgate.replica.protocol.PeerCodec;
+import io.headgate.replica.protocol.PeerHandshake;
+import io.headgate.replica.protocol.PeerMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;

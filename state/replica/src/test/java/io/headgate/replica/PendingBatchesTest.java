@@ -2,7 +2,8 @@ package io.headgate.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.replica.CommandBatch.Content;
+import io.headgate.replica.protocol.BatchId;
+import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.store.Command;
 import io.headgate.store.Reply;
 import io.headgate.store.Response;

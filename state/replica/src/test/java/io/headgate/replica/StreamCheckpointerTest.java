@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.log.LogSettings;
 import io.headgate.replica.ManualCluster.Member;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.Operation;

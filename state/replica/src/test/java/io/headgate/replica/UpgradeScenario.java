@@ -8,6 +8,7 @@ import static io.headgate.property.Generators.oneOf;
 import io.headgate.property.Generator;
 import io.headgate.replica.ClusterMessage.Ask;
 import io.headgate.replica.ClusterMessage.Result;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.simulation.Call;
 import io.headgate.simulation.Client;
 import io.headgate.simulation.ClientEnvironment;

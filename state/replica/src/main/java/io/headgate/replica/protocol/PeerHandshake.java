@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 /**
  * The first frame of a connection between members, which identifies the cluster, the sender and the recipient.
@@ -9,24 +9,24 @@ package io.headgate.replica;
  * @param to the member it means to reach
  * @param format of the cluster, as far as the one who speaks has applied its log; who does not know it cannot listen
  */
-record PeerHandshake(long cluster, long from, long disk, long to, int format) {
+public record PeerHandshake(long cluster, long from, long disk, long to, int format) {
     /** Of a member that has not read its disk yet, and of any in format 0. */
-    PeerHandshake(long cluster, long from, long disk, long to) {
+    public PeerHandshake(long cluster, long from, long disk, long to) {
         this(cluster, from, disk, to, /* format= */ 0);
     }
 
     /** This greeting to someone else. */
-    PeerHandshake to(long member) {
+    public PeerHandshake to(long member) {
         return new PeerHandshake(cluster, from, disk, member, format);
     }
 
     /** This greeting with the number of the disk. */
-    PeerHandshake with(long number) {
+    public PeerHandshake with(long number) {
         return new PeerHandshake(cluster, from, number, to, format);
     }
 
     /** This greeting in another format. */
-    PeerHandshake in(int later) {
+    public PeerHandshake in(int later) {
         return new PeerHandshake(cluster, from, disk, to, later);
     }
 
@@ -35,7 +35,7 @@ record PeerHandshake(long cluster, long from, long disk, long to, int format) {
      *
      * @param knownDisk the number of the other's disk as the directory has it, 0 if it has none
      */
-    String refuses(PeerHandshake other, long knownDisk) {
+    public String refuses(PeerHandshake other, long knownDisk) {
         if (other.cluster != cluster) {
             return "the peer belongs to cluster " + Long.toHexString(other.cluster) + ", but this is cluster "
                     + Long.toHexString(cluster);

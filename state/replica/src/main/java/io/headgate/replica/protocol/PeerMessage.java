@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * A message between the members of a store cluster. It may be lost, delayed, duplicated or reordered, but is never
  * corrupted.
  */
-sealed interface PeerMessage {
+public sealed interface PeerMessage {
 
     /** For the consensus. */
     record Consensus(PaxosMessage message) implements PeerMessage {}
@@ -42,7 +42,7 @@ sealed interface PeerMessage {
      */
     record Hears(Set<Long> members, Set<Long> reached, int knows) implements PeerMessage {
         /** Of a release that knows format 0 only. */
-        Hears(Set<Long> members, Set<Long> reached) {
+        public Hears(Set<Long> members, Set<Long> reached) {
             this(members, reached, /* knows= */ 0);
         }
 

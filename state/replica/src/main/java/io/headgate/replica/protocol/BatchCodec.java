@@ -1,6 +1,6 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
-import io.headgate.replica.CommandBatch.Content;
+import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.store.CommandCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * The contents also travel by themselves, from the member whose clients sent them to the leader, which puts the header
  * before them without reading them.
  */
-final class BatchCodec {
+public final class BatchCodec {
     static final int HEADER_BYTES = 1 + 4 * Long.BYTES;
 
     /** What a batch of one content takes besides it. */
-    static final int BYTES_BESIDE_ONE = HEADER_BYTES + Integer.BYTES + 1 + Integer.BYTES;
+    public static final int BYTES_BESIDE_ONE = HEADER_BYTES + Integer.BYTES + 1 + Integer.BYTES;
 
     private static final byte FORMAT = 1;
     private static final byte STORE = 0;
@@ -34,7 +34,7 @@ final class BatchCodec {
 
     private BatchCodec() {}
 
-    static byte[] encodeContents(List<Content> contents) {
+    public static byte[] encodeContents(List<Content> contents) {
         int[] sizes = new int[contents.size()];
         int total = Integer.BYTES;
         for (int i = 0; i < sizes.length; i++) {
@@ -64,7 +64,7 @@ final class BatchCodec {
     }
 
     /** The bytes of a batch: its header, and contents that were encoded before. */
-    static byte[] join(BatchId name, long timeMillis, byte[] contents) {
+    public static byte[] join(BatchId name, long timeMillis, byte[] contents) {
         return ByteBuffer.allocate(HEADER_BYTES + contents.length)
                 .put(FORMAT)
                 .putLong(name.origin())
@@ -81,7 +81,7 @@ final class BatchCodec {
      * @param made gives the contents of batches that were made here: they need not be read; null for any other
      * @throws MalformedDataException if they are none
      */
-    static CommandBatch decode(ByteBuffer from, Function<BatchId, @Nullable List<Content>> made) {
+    public static CommandBatch decode(ByteBuffer from, Function<BatchId, @Nullable List<Content>> made) {
         try {
             byte format = from.get();
             if (format != FORMAT) {

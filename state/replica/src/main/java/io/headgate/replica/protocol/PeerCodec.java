@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.consensus.Ballot;
 import io.headgate.consensus.FaultyVote;
@@ -8,8 +8,8 @@ import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.consensus.Vote;
-import io.headgate.replica.PeerMessage.Answer;
-import io.headgate.replica.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.Answer;
+import io.headgate.replica.protocol.PeerMessage.Question;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Unavailable;
@@ -27,9 +27,9 @@ import java.util.TreeSet;
  * message kind (1), followed by the fields in the order of its record: a ballot as round and member (8 each), bytes and
  * lists preceded by their length (4), strings in UTF-8 preceded by their length (2).
  */
-final class PeerCodec {
+public final class PeerCodec {
     /** The largest message carries one full batch of contents, or a part of a checkpoint, and a little besides. */
-    static final int MOST_FRAME_BYTES = 24 << 20;
+    public static final int MOST_FRAME_BYTES = 24 << 20;
 
     /** Before the version. */
     private static final int MAGIC = 'H' << 24 | 'G' << 16 | 'P' << 8;
@@ -87,7 +87,7 @@ final class PeerCodec {
 
     private PeerCodec() {}
 
-    static void encode(PeerHandshake greeting, ByteBuf into) {
+    public static void encode(PeerHandshake greeting, ByteBuf into) {
         into.writeInt(GREETING_BYTES).writeInt(MAGIC | ClusterFormats.version(greeting.format()));
         into.writeLong(greeting.cluster())
                 .writeLong(greeting.from())
@@ -95,7 +95,7 @@ final class PeerCodec {
                 .writeLong(greeting.to());
     }
 
-    static PeerHandshake decodeGreeting(ByteBuf frame) {
+    public static PeerHandshake decodeGreeting(ByteBuf frame) {
         int bytes = frame.readableBytes();
         int begin = bytes < GREETING_BYTES ? 0 : frame.readInt();
         int format = (begin & VERSION_BITS) - ClusterFormats.version(0);
@@ -107,7 +107,7 @@ final class PeerCodec {
     }
 
     /** Writes a whole frame. */
-    static void encode(PeerMessage message, ByteBuf into) {
+    public static void encode(PeerMessage message, ByteBuf into) {
         int start = into.writerIndex();
         into.writeInt(0);
         encodeContent(message, into);
@@ -308,7 +308,7 @@ final class PeerCodec {
      *
      * @throws MalformedDataException if it says nothing; nothing larger than the frame was allocated
      */
-    static PeerMessage decode(ByteBuf frame) {
+    public static PeerMessage decode(ByteBuf frame) {
         try {
             PeerMessage message = message(frame);
             if (frame.isReadable()) {

@@ -1,16 +1,16 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.consensus.EntryKind;
 
 /** Maps log entry kinds to their numeric codes in the disk and wire formats. */
-final class EntryKindCodec {
+public final class EntryKindCodec {
     private static final byte COMMANDS = 0;
     private static final byte NOOP = 1;
     private static final byte MEMBERSHIP = 2;
 
     private EntryKindCodec() {}
 
-    static byte encode(EntryKind kind) {
+    public static byte encode(EntryKind kind) {
         return switch (kind) {
             case COMMANDS -> COMMANDS;
             case NOOP -> NOOP;
@@ -18,7 +18,7 @@ final class EntryKindCodec {
         };
     }
 
-    static EntryKind decode(byte number) {
+    public static EntryKind decode(byte number) {
         return switch (number) {
             case COMMANDS -> EntryKind.COMMANDS;
             case NOOP -> EntryKind.NOOP;

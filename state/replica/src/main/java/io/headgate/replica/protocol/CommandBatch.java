@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.store.Command;
 import java.util.List;
@@ -12,13 +12,13 @@ import java.util.List;
  *
  * @param timeMillis the log's time when the leader proposed this, see {@link io.headgate.store.LogClock}
  */
-record CommandBatch(BatchId name, long timeMillis, List<Content> contents) {
-    CommandBatch {
+public record CommandBatch(BatchId name, long timeMillis, List<Content> contents) {
+    public CommandBatch {
         contents = List.copyOf(contents);
     }
 
     /** One thing to apply. */
-    sealed interface Content {
+    public sealed interface Content {
         /** For the store. */
         record ForStore(Command command) implements Content {}
 

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.consensus.Membership;
 import io.headgate.consensus.Payload;
@@ -19,7 +19,7 @@ import java.util.Arrays;
  * other parts   index 4 · checksum 4 · bytes of the chunk
  * </pre>
  */
-final class CheckpointParts {
+public final class CheckpointParts {
     private static final int FIRST_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES;
     private static final int CHUNK_HEAD_BYTES = 2 * Integer.BYTES;
 
@@ -29,7 +29,7 @@ final class CheckpointParts {
     /** Where each part begins: who has some of them from another leader, or an earlier term, goes on from there. */
     private final long[] offsets;
 
-    CheckpointParts(Checkpoint checkpoint, Membership membership) {
+    public CheckpointParts(Checkpoint checkpoint, Membership membership) {
         this.checkpoint = checkpoint;
         this.membership = membership;
         offsets = new long[1 + checkpoint.totals().chunks()];
@@ -40,12 +40,12 @@ final class CheckpointParts {
         }
     }
 
-    Checkpoint checkpoint() {
+    public Checkpoint checkpoint() {
         return checkpoint;
     }
 
     /** The part that begins there; the first one if none does. */
-    SnapshotPart at(long offset) {
+    public SnapshotPart at(long offset) {
         int number = Math.max(Arrays.binarySearch(offsets, offset), 0);
         return new SnapshotPart(
                 checkpoint.header().slot(),
@@ -81,9 +81,9 @@ final class CheckpointParts {
     }
 
     /** What a first part says. */
-    record First(CheckpointHeader header, CheckpointTotals totals) {}
+    public record First(CheckpointHeader header, CheckpointTotals totals) {}
 
-    static First decodeFirst(Payload part) {
+    public static First decodeFirst(Payload part) {
         ByteBuffer from = part.buffer();
         if (from.remaining() < FIRST_BYTES) {
             throw new MalformedDataException("first part of a checkpoint: " + from.remaining() + " bytes (expected: "
@@ -96,7 +96,7 @@ final class CheckpointParts {
         return new First(new CheckpointHeader(cluster, slot, ballot, from), totals);
     }
 
-    static CheckpointChunk decodeChunk(Payload part) {
+    public static CheckpointChunk decodeChunk(Payload part) {
         ByteBuffer from = part.buffer();
         if (from.remaining() <= CHUNK_HEAD_BYTES) {
             throw new MalformedDataException("part of a checkpoint: " + from.remaining()

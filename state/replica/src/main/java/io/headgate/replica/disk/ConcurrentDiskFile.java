@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.disk;
 
 import io.headgate.disk.DiskException;
 import io.headgate.disk.DiskFile;

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.disk;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -15,9 +15,9 @@ public final class DurationHistogram {
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_MICROS.length + 1);
     private final AtomicLong sumNanos = new AtomicLong();
 
-    DurationHistogram() {}
+    public DurationHistogram() {}
 
-    void add(long nanos) {
+    public void add(long nanos) {
         int bucket = 0;
         while (bucket < BOUNDS_MICROS.length && nanos > BOUNDS_MICROS[bucket] * NANOS_PER_MICRO) {
             bucket++;

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.store.MemberInfo;
 
@@ -9,9 +9,9 @@ import io.headgate.store.MemberInfo;
  * @param disk the number that its disk drew when it was empty; 0 until the member has told it. A member with another
  *     one has lost its disk, and all it had promised: nobody listens to it
  */
-record MemberDirectoryEntry(MemberInfo member, long disk) {
+public record MemberDirectoryEntry(MemberInfo member, long disk) {
     /** What becomes of this entry when another one is put in its place: a disk that is known stays. */
-    MemberDirectoryEntry replacedBy(MemberDirectoryEntry next) {
+    public MemberDirectoryEntry replacedBy(MemberDirectoryEntry next) {
         return disk == 0 ? next : new MemberDirectoryEntry(next.member, disk);
     }
 }

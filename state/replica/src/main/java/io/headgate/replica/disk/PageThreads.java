@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.disk;
 
 import io.headgate.store.Unavailable;
 import java.util.concurrent.Executor;
@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The threads on which a running member waits for its page file. They start on demand and end when idle. */
-final class PageThreads {
+public final class PageThreads {
     /** Concurrent reads that miss the cache: enough to keep an SSD busy, and a bound on their responses' memory. */
     private static final int READERS = 6;
 
@@ -35,16 +35,16 @@ final class PageThreads {
     }
 
     /** Returns the executor for reads. Its queue is bounded by the API's limits on concurrent calls. */
-    Executor readers() {
+    public Executor readers() {
         return readers;
     }
 
-    Executor workers() {
+    public Executor workers() {
         return workers;
     }
 
     /** Rejects new tasks, and lets the accepted ones finish. */
-    void close() {
+    public void close() {
         readers.shutdown();
         workers.shutdown();
     }

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,15 +1,15 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import java.io.Serial;
 
 /**
  * Thrown when the cluster uses a format that only newer releases support. Nothing was changed; the process must exit.
  */
-final class ReleaseTooOldException extends RuntimeException {
+public final class ReleaseTooOldException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    ReleaseTooOldException(String message) {
+    public ReleaseTooOldException(String message) {
         super(message);
     }
 }

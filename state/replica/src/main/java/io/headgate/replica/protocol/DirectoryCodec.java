@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.consensus.Payload;
 import io.headgate.store.MemberInfo;
@@ -11,7 +11,7 @@ import java.util.List;
  * Encodes and decodes an entry of the member directory: disk id (8 bytes), member id (8), learner flag (1), name, peer
  * URLs, client URLs. Strings and lists are preceded by their length (2).
  */
-final class DirectoryCodec {
+public final class DirectoryCodec {
     /** More than one member could have a use for, and what a stranger's bytes may ask for. */
     static final int MOST_URLS = 64;
 
@@ -20,7 +20,7 @@ final class DirectoryCodec {
 
     private DirectoryCodec() {}
 
-    static int size(MemberDirectoryEntry entry) {
+    public static int size(MemberDirectoryEntry entry) {
         MemberInfo member = entry.member();
         return 2 * Long.BYTES + 1 + size(member.name()) + size(member.peerUrls()) + size(member.clientUrls());
     }
@@ -34,13 +34,13 @@ final class DirectoryCodec {
     }
 
     /** As a note of a change of members: who joins is reached from the slot on in which it becomes a member. */
-    static Payload toPayload(MemberDirectoryEntry entry) {
+    public static Payload toPayload(MemberDirectoryEntry entry) {
         ByteBuffer bytes = ByteBuffer.allocate(size(entry));
         encode(entry, bytes);
         return Payload.of(bytes.array());
     }
 
-    static void encode(MemberDirectoryEntry entry, ByteBuffer into) {
+    public static void encode(MemberDirectoryEntry entry, ByteBuffer into) {
         MemberInfo member = entry.member();
         into.putLong(entry.disk()).putLong(member.id()).put((byte) (member.learner() ? 1 : 0));
         encode(member.name(), into);
@@ -59,7 +59,7 @@ final class DirectoryCodec {
         texts.forEach(text -> encode(text, into));
     }
 
-    static MemberDirectoryEntry decode(ByteBuffer from) {
+    public static MemberDirectoryEntry decode(ByteBuffer from) {
         long disk = from.getLong();
         long id = from.getLong();
         boolean learner = from.get() != 0;

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.consensus.Payload;
 import java.nio.ByteBuffer;
@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param transfer a random number. Two transfers of one slot differ in their bytes, because freeing compacted versions
  *     is not replicated, so their parts must not be mixed
  */
-record StatePart(long transfer, ByteBuffer body) {
+public record StatePart(long transfer, ByteBuffer body) {
     private static final int HEADER_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     /** The transfer of a part that tells the receiver to start again. */
-    static final long NO_TRANSFER = 0;
+    public static final long NO_TRANSFER = 0;
 
-    static Payload encode(long clusterId, long transfer, byte[] body) {
+    public static Payload encode(long clusterId, long transfer, byte[] body) {
         return Payload.of(ByteBuffer.allocate(HEADER_BYTES + body.length)
                 .putLong(~clusterId)
                 .putLong(transfer)
@@ -33,12 +33,12 @@ record StatePart(long transfer, ByteBuffer body) {
                 .array());
     }
 
-    static boolean isOne(long clusterId, Payload payload) {
+    public static boolean isOne(long clusterId, Payload payload) {
         return payload.size() >= HEADER_BYTES && payload.buffer().getLong() == ~clusterId;
     }
 
     /** Decodes a payload for which {@link #isOne} holds. Returns null if its checksum is wrong. */
-    static @Nullable StatePart decode(Payload payload) {
+    public static @Nullable StatePart decode(Payload payload) {
         ByteBuffer from = payload.buffer();
         from.getLong();
         long transfer = from.getLong();

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.disk;
 
 import io.headgate.libc.Errno;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * is asked for its words for each number, once, by the function that the JDK asks, in the locale that the JVM has set
  * for the process.
  */
-enum ResourceShortage {
+public enum ResourceShortage {
     /** A disk without room, or a user's quota that is used up. */
     ROOM("the disk is full"),
 
@@ -27,7 +27,7 @@ enum ResourceShortage {
     DESCRIPTORS("too many open files. Raise the limit (ulimit -n).");
 
     /** What is wrong with a member that lacks it. */
-    final String complaint;
+    public final String complaint;
 
     ResourceShortage(String complaint) {
         this.complaint = complaint;
@@ -55,7 +55,7 @@ enum ResourceShortage {
     }
 
     /** What is lacking, if that is why the system refused something. */
-    static Optional<ResourceShortage> of(IOException failed) {
+    public static Optional<ResourceShortage> of(IOException failed) {
         String message = String.valueOf(failed.getMessage());
         return Arrays.stream(values())
                 .filter(shortage ->

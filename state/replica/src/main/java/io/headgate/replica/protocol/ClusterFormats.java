@@ -1,10 +1,10 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import io.headgate.consensus.PaxosMessage;
 import io.headgate.log.DurableLog;
-import io.headgate.replica.CommandBatch.Content;
-import io.headgate.replica.PeerMessage.Answer;
-import io.headgate.replica.PeerMessage.Question;
+import io.headgate.replica.protocol.CommandBatch.Content;
+import io.headgate.replica.protocol.PeerMessage.Answer;
+import io.headgate.replica.protocol.PeerMessage.Question;
 import io.headgate.store.Command;
 import io.headgate.store.CommandCodec;
 
@@ -33,18 +33,18 @@ import io.headgate.store.CommandCodec;
  * DurableLog#NEWEST_VERSION}, and {@link #USEFUL} with it. Members refuse the command until the cluster is there.
  * Messages go by the same rule.
  */
-final class ClusterFormats {
+public final class ClusterFormats {
     /** The newest format that this release knows. */
-    static final int NEWEST = DurableLog.NEWEST_VERSION - 1;
+    public static final int NEWEST = DurableLog.NEWEST_VERSION - 1;
 
     /** The format that keeps checkpoints in the page file, and has users and roles. */
-    static final int PAGED = 2;
+    public static final int PAGED = 2;
 
     /**
      * How far a cluster rises: to the newest format that brings more than the rise itself. Each rise ends the way back
      * to older releases, and begins another segment of the log.
      */
-    static final int USEFUL = PAGED;
+    public static final int USEFUL = PAGED;
 
     /** Releases before format 2 cannot decode a larger command, nor a checkpoint with the value that it writes. */
     private static final int OLD_MAX_COMMAND_BYTES = 2 << 20;
@@ -52,12 +52,12 @@ final class ClusterFormats {
     private ClusterFormats() {}
 
     /** As which version a format is written. */
-    static int version(int format) {
+    public static int version(int format) {
         return format + 1;
     }
 
     /** Why a member ends that is too old for its cluster. */
-    static String tooOld(int format, int newest) {
+    public static String tooOld(int format, int newest) {
         return "the cluster has format " + format + ", but this release supports formats up to " + newest
                 + ". Start the member with a newer release of headgate.";
     }
@@ -65,7 +65,7 @@ final class ClusterFormats {
     // Since which format there is what. A new kind does not compile until it has its row.
 
     /** Who gives an old command something new to hold, such as another operation, has to look into it here. */
-    static int since(Command command) {
+    public static int since(Command command) {
         if (CommandCodec.size(command) > OLD_MAX_COMMAND_BYTES) {
             return PAGED;
         }
@@ -80,7 +80,7 @@ final class ClusterFormats {
         };
     }
 
-    static int since(Content content) {
+    public static int since(Content content) {
         return switch (content) {
             case Content.ForStore(var command) -> since(command);
             case Content.ForDirectory _ -> 0;
@@ -88,7 +88,7 @@ final class ClusterFormats {
         };
     }
 
-    static int since(PeerMessage message) {
+    public static int since(PeerMessage message) {
         return switch (message) {
             case PeerMessage.Consensus(var inner) -> since(inner);
             case PeerMessage.Ask(var _, var question) -> since(question);

@@ -1,4 +1,4 @@
-package io.headgate.replica;
+package io.headgate.replica.disk;
 
 import io.headgate.disk.Disk;
 import io.headgate.disk.DiskException;
@@ -217,7 +217,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /** From now on completions are run by this, which answers for what they throw. */
-    void guardedBy(Consumer<Runnable> runner) {
+    public void guardedBy(Consumer<Runnable> runner) {
         guard = runner;
     }
 
@@ -227,7 +227,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
 
     /** What is missing to a disk that has no room for what is written. May be asked by any thread. */
-    ResourceShortage shortage() {
+    public ResourceShortage shortage() {
         return shortage;
     }
 

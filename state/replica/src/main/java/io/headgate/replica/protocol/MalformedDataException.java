@@ -1,15 +1,15 @@
-package io.headgate.replica;
+package io.headgate.replica.protocol;
 
 import java.io.Serial;
 
 /**
  * Thrown when bytes pass their checksum but cannot be decoded, which indicates a bug or another version of the program.
  */
-final class MalformedDataException extends RuntimeException {
+public final class MalformedDataException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    MalformedDataException(String message) {
+    public MalformedDataException(String message) {
         super(message);
     }
 }
