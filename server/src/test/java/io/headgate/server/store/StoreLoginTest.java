@@ -2,6 +2,7 @@ package io.headgate.server.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.model.AdminConfig.Token;
 import io.headgate.etcd.EtcdLogin;
 import io.headgate.failover.FailoverLedger;
 import io.headgate.member.StoreConnectionSettings;
@@ -155,9 +156,10 @@ class StoreLoginTest {
             member: { client: "%s", peer: "%s" }
             store: { user: node, password-file: node.password }
             sql: { bind: "%s" }
+            admin: { bind: "127.0.0.1:%d", tokens: { ada: { role: admin, sha256: %s } } }
             listeners: { web: { bind: "127.0.0.1:%d" } }
             """.formatted(
-                        place.clientUrl(), place.peerUrl(), sql, FreePorts.next()));
+                place.clientUrl(), place.peerUrl(), sql, FreePorts.next(), Token.hash("ada-secret"), FreePorts.next()));
         LiveCommand node = keep(LiveCommand.start(
                 "run",
                 file.toString(),
@@ -170,7 +172,10 @@ class StoreLoginTest {
         ok("node", "apply " + configuration("first"));
         node.await("ready:");
         etcdctl("auth", "enable");
-        Function<String, Run> query = statement -> RunningStore.headgate("sql", "--endpoints", sql, "-c", statement);
+        String token =
+                Files.writeString(directory.resolve("token"), "ada-secret").toString();
+        Function<String, Run> query = statement ->
+                RunningStore.headgate("sql", "--endpoints", sql, "-u", "ada", "--token-file", token, "-c", statement);
 
         assertThat(query.apply("create table t (id int primary key)").err()).isEmpty();
         // More writes than fit into a transaction over the network.
