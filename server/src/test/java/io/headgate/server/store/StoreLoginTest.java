@@ -102,9 +102,8 @@ class StoreLoginTest {
         endpoints = keep(RunningStore.in(directory.resolve("store"))).endpoint;
         createUsers("node", "apply");
         etcdctl("user", "add", "edge:edge");
-        etcdctl("user", "grant-role", "edge", "reader");
         ok("root", "store grant reader read-only");
-        etcdctl("role", "grant-permission", "reader", "readwrite", "/headgate/secret/", "--prefix");
+        etcdctl("user", "grant-role", "edge", "reader");
         ok("apply", "apply " + configuration("first"));
         Files.writeString(passwordFile("edge"), "edge");
         int adminPort = FreePorts.next();
