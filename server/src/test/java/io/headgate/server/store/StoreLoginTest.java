@@ -103,6 +103,7 @@ class StoreLoginTest {
         createUsers("node", "apply");
         etcdctl("user", "add", "edge:edge");
         ok("root", "store grant reader read-only");
+        etcdctl("role", "grant-permission", "reader", "readwrite", "/headgate/secret/", "--prefix");
         etcdctl("user", "grant-role", "edge", "reader");
         ok("apply", "apply " + configuration("first"));
         Files.writeString(passwordFile("edge"), "edge");
