@@ -258,7 +258,7 @@ class NodeFileTest {
         assertThat(ConfigObjects.text(node.over(shared)))
                 .isEqualTo(
                         "{\"admin\":{\"bind\":\"127.0.0.1:9902\"},\"dns\":{\"bind\":[\"192.0.2.1:53\"],\"rate-limit\":5},"
-                            + "\"listeners\":{\"web\":{\"bind\":\"192.0.2.1:80\",\"protocol\":\"http\"},"
-                            + "\"tls\":{\"bind\":\"0.0.0.0:443\"}},\"drain\":\"5s\"}");
+                                + "\"listeners\":{\"web\":{\"bind\":\"192.0.2.1:80\",\"protocol\":\"http\"},"
+                                + "\"tls\":{\"bind\":\"0.0.0.0:443\"}},\"drain\":\"5s\"}");
     }
 }
