@@ -94,10 +94,10 @@ final class InstallationBuilder {
         content.update(Files.readAllBytes(jar));
         return home.file("lib/headgate.jar", jar)
                 .text("lib/contents", """
-                    # For the launcher, which has set home.
-                    # The jar and its options in one number: an AOT cache is found by it, never another version's.
-                    build=%s
-                    class_path="$home/lib/headgate.jar"
-                    """.formatted(HexFormat.of().formatHex(content.digest(), 0, 8)));
+                        # For the launcher, which has set home.
+                        # The jar and its options in one number: an AOT cache is found by it, never another version's.
+                        build=%s
+                        class_path="$home/lib/headgate.jar"
+                        """.formatted(HexFormat.of().formatHex(content.digest(), 0, 8)));
     }
 }

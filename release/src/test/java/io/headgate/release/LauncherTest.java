@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 final class LauncherTest {
     private static final String NULL_BUG = """
-        package io.headgate.disk;
+            package io.headgate.disk;
 
-        final class NullBug {
-            String name() {
-                return null;
+            final class NullBug {
+                String name() {
+                    return null;
+                }
             }
-        }
-        """;
+            """;
 
     @TempDir
     private Path clone = Path.of("");

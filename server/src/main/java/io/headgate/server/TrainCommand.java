@@ -90,10 +90,10 @@ final class TrainCommand implements Callable<Integer> {
             ask(new Socket(InetAddress.getLoopbackAddress(), admin), "/metrics");
             // Many begin with as little as this: what only they come by is not to be missing.
             Files.writeString(file, """
-                drain: 1s
-                listeners: { web: { bind: "127.0.0.1:%d" } }
-                hosts: { "*": { routes: [{ respond: { status: 200, body: ok } }] } }
-                """.formatted(clear));
+                    drain: 1s
+                    listeners: { web: { bind: "127.0.0.1:%d" } }
+                    hosts: { "*": { routes: [{ respond: { status: 200, body: ok } }] } }
+                    """.formatted(clear));
             Signals.raise("HUP");
             awaitAnswer(run, clear, "\r\n\r\nok");
             Signals.raise("TERM");
@@ -104,55 +104,55 @@ final class TrainCommand implements Callable<Integer> {
     private static String configuration(int clear, int tls, int layer4, int admin, int backend, int echo) {
         boolean passes = IoTransport.AUTO.servesLayer4();
         String listeners = """
-              tcp: { bind: "127.0.0.1:%d", protocol: tcp, pool: tcp }
-              udp: { bind: "127.0.0.1:%d", protocol: udp, pool: udp }
-            """.formatted(layer4, layer4);
+                  tcp: { bind: "127.0.0.1:%d", protocol: tcp, pool: tcp }
+                  udp: { bind: "127.0.0.1:%d", protocol: udp, pool: udp }
+                """.formatted(layer4, layer4);
         String pools = """
-              tcp: { policy: maglev, endpoints: ["127.0.0.1:%d"] }
-              udp: { policy: maglev, endpoints: ["127.0.0.1:%d"] }
-            """.formatted(backend, echo);
+                  tcp: { policy: maglev, endpoints: ["127.0.0.1:%d"] }
+                  udp: { policy: maglev, endpoints: ["127.0.0.1:%d"] }
+                """.formatted(backend, echo);
         return """
-            sites: { here: {}, there: {} }
-            drain: 1s
-            admin: { bind: "127.0.0.1:%d" }
-            listeners:
-              web: { bind: "127.0.0.1:%d", protocol: http, trusted-proxies: ["10.0.0.0/8"], timeouts: { idle: 30s } }
-              edge: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: cert.pem, key: key.pem }] }
-            %s
-            limits:
-              clients: { rate: 1000000/s, burst: 1000000 }
-              logins: { rate: 1000/s, burst: 1000, key: "header:x-api-key", count: [401], ban: 1s }
-              busy: { concurrency: 1000 }
-            hosts:
-              "*.example.com": { routes: [{ redirect: { path: / } }] }
-              "*":
-                routes:
-                  - match: { path: /api, method: [GET], headers: { x-a: { present: true } }, query: { v: "1" } }
-                    split: { web: 90, carts: 10 }
-                    rewrite: { prefix: / }
-                    headers: { request: { set: { x-front: headgate } }, response: { remove: [server] } }
-                    timeout: 5s
-                    retries: { attempts: 2, on: [connect-failure, reset, 503] }
-                  - { match: { path: /login }, pool: web, limits: [clients, logins] }
-                  - { match: { path: { exact: /old } }, redirect: { status: 301, path: /new } }
-                  - { match: { path: { regex: "/v[0-9]+" } }, respond: { status: 200, body: ok } }
-                  - { match: { path: /cart }, pool: carts, limits: [clients] }
-                  # By its own TLS: another client of it would bring the classes of another TLS along.
-                  - { match: { path: /again }, rewrite: { path: / }, pool: again }
-                  - { match: { path: / }, pool: web }
-            pools:
-              web:
-                policy: least-request
-                health: { http: /healthz, interval: 100ms }
-                endpoints: { here: ["127.0.0.1:%d"], there: ["localhost:%d"] }
-              carts:
-                policy: round-robin
-                persistence: { cookie: cart }
-                rate-limits: [busy]
-                endpoints: { here: ["127.0.0.1:%d"] }
-              again: { tls: { ca: cert.pem, server-name: localhost }, endpoints: { here: ["127.0.0.1:%d"] } }
-            %s
-            """.formatted(
+                sites: { here: {}, there: {} }
+                drain: 1s
+                admin: { bind: "127.0.0.1:%d" }
+                listeners:
+                  web: { bind: "127.0.0.1:%d", protocol: http, trusted-proxies: ["10.0.0.0/8"], timeouts: { idle: 30s } }
+                  edge: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: cert.pem, key: key.pem }] }
+                %s
+                limits:
+                  clients: { rate: 1000000/s, burst: 1000000 }
+                  logins: { rate: 1000/s, burst: 1000, key: "header:x-api-key", count: [401], ban: 1s }
+                  busy: { concurrency: 1000 }
+                hosts:
+                  "*.example.com": { routes: [{ redirect: { path: / } }] }
+                  "*":
+                    routes:
+                      - match: { path: /api, method: [GET], headers: { x-a: { present: true } }, query: { v: "1" } }
+                        split: { web: 90, carts: 10 }
+                        rewrite: { prefix: / }
+                        headers: { request: { set: { x-front: headgate } }, response: { remove: [server] } }
+                        timeout: 5s
+                        retries: { attempts: 2, on: [connect-failure, reset, 503] }
+                      - { match: { path: /login }, pool: web, limits: [clients, logins] }
+                      - { match: { path: { exact: /old } }, redirect: { status: 301, path: /new } }
+                      - { match: { path: { regex: "/v[0-9]+" } }, respond: { status: 200, body: ok } }
+                      - { match: { path: /cart }, pool: carts, limits: [clients] }
+                      # By its own TLS: another client of it would bring the classes of another TLS along.
+                      - { match: { path: /again }, rewrite: { path: / }, pool: again }
+                      - { match: { path: / }, pool: web }
+                pools:
+                  web:
+                    policy: least-request
+                    health: { http: /healthz, interval: 100ms }
+                    endpoints: { here: ["127.0.0.1:%d"], there: ["localhost:%d"] }
+                  carts:
+                    policy: round-robin
+                    persistence: { cookie: cart }
+                    rate-limits: [busy]
+                    endpoints: { here: ["127.0.0.1:%d"] }
+                  again: { tls: { ca: cert.pem, server-name: localhost }, endpoints: { here: ["127.0.0.1:%d"] } }
+                %s
+                """.formatted(
                 admin, clear, tls, passes ? listeners : "", backend, backend, backend, tls, passes ? pools : "");
     }
 

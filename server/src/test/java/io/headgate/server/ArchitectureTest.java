@@ -58,41 +58,42 @@ class ArchitectureTest {
     /** Maven allows every transitive dependency. These packages are restricted further, so that they stay reusable. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-        # package         | may use, of Headgate            | and of libraries
-        property          | ''                              | javax.tools org.junit org.opentest4j
-        history           | ''                              | ''
-        coordination      | ''                              | ''
-        testkit           | ''                              | com.sun.net.httpserver javax.net org.junit
-        disk              | ''                              | ''
-        simulation        | property history disk           | ''
-        libc              | ''                              | ''
-        subprocess        | ''                              | ''
-        pki               | ''                              | javax.naming javax.net javax.security org.slf4j
-        apiclient         | pki                             | javax.net tools.jackson
-        kubernetes.client | apiclient pki subprocess        | javax.net tools.jackson
-        report            | ''                              | com.samskivert
-        telemetry         | ''                              | ''
-        consensus         | ''                              | ''
-        log               | disk                            | ''
-        store             | ''                              | com.sun.management
-        replica           | pki consensus log store disk libc | io.netty javax.net org.slf4j
-        grpcjson          | ''                              | com.google io.grpc io.netty org.slf4j tools.jackson
-        bbolt             | ''                              | ''
-        sql               | store                           | com.sun.management org.h2 org.slf4j
-        pgwire            | sql pki                         | javax.net javax.security org.slf4j
-        http              | ''                              | ''
-        balance           | ''                              | javax.crypto
-        limit             | ''                              | javax.crypto
-        gossip            | ''                              | javax.crypto
-        preamble          | pki                             | ''
-        handover          | libc                            | ''
-        nftables          | balance pki                     | ''
-        dns               | handover libc                   | javax.crypto io.netty org.slf4j
-        proxy             | http preamble handover balance pki libc dns subprocess | javax.net javax.security io.netty org.slf4j
-        autoscale.forecast | ''                             | ''
-        autoscale.recommend | autoscale.forecast            | ''
-        sandbox           | telemetry pki preamble dns      | javax.net io.netty
-        """)
+            # package         | may use, of Headgate            | and of libraries
+            property          | ''                              | javax.tools org.junit org.opentest4j
+            history           | ''                              | ''
+            coordination      | ''                              | ''
+            testkit           | ''                              | com.sun.net.httpserver javax.net org.junit
+            disk              | ''                              | ''
+            simulation        | property history disk           | ''
+            libc              | ''                              | ''
+            subprocess        | ''                              | ''
+            pki               | ''                              | javax.naming javax.net javax.security org.slf4j
+            apiclient         | pki                             | javax.net tools.jackson
+            kubernetes.client | apiclient pki subprocess        | javax.net tools.jackson
+            report            | ''                              | com.samskivert
+            telemetry         | ''                              | ''
+            consensus         | ''                              | ''
+            log               | disk                            | ''
+            pages             | disk                            | ''
+            store             | pages                           | ''
+            replica           | pki consensus log store pages disk libc | com.sun.management io.netty javax.net org.slf4j
+            grpcjson          | ''                              | com.google io.grpc io.netty org.slf4j tools.jackson
+            bbolt             | ''                              | ''
+            sql               | store                           | com.sun.management org.h2 org.slf4j
+            pgwire            | sql pki                         | javax.net javax.security org.slf4j
+            http              | ''                              | ''
+            balance           | ''                              | javax.crypto
+            limit             | ''                              | javax.crypto
+            gossip            | ''                              | javax.crypto
+            preamble          | pki                             | ''
+            handover          | libc                            | ''
+            nftables          | balance pki                     | ''
+            dns               | handover libc                   | javax.crypto io.netty org.slf4j
+            proxy             | http preamble handover balance pki libc dns subprocess | javax.net javax.security io.netty org.slf4j
+            autoscale.forecast | ''                             | ''
+            autoscale.recommend | autoscale.forecast            | ''
+            sandbox           | telemetry pki preamble dns      | javax.net io.netty
+            """)
     void aPackageUsesOnlyWhatItMay(String name, String ours, String libraries) {
         String[] allowed = Stream.concat(
                         Arrays.stream(headgate(name + " " + ours)), patterns("", libraries + " java org.jspecify"))
@@ -109,13 +110,13 @@ class ArchitectureTest {
     /** The etcd API and the fleet use only the store's interface, so that they also work with a real etcd. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-        # packages                             | must not use
-        etcd                                   | consensus log replica
-        fleet ratelimit autoscale certificates | consensus log replica etcd
-        auth                                   | consensus log replica etcd
-        failover sandbox probe                 | drill configuration fleet
-        autoscale.metrics autoscale.kubernetes | configuration fleet proxy store
-        """)
+            # packages                             | must not use
+            etcd                                   | consensus log replica
+            fleet ratelimit autoscale certificates | consensus log replica etcd
+            auth                                   | consensus log replica etcd
+            failover sandbox probe                 | drill configuration fleet
+            autoscale.metrics autoscale.kubernetes | configuration fleet proxy store
+            """)
     void packagesStayIndependent(String names, String forbidden) {
         noClasses()
                 .that()
@@ -141,7 +142,7 @@ class ArchitectureTest {
     void consensusLogAndStoreUseNoSocketOrFile() {
         noClasses()
                 .that()
-                .resideInAnyPackage(headgate("consensus log store"))
+                .resideInAnyPackage(headgate("consensus log pages store"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.net..", "java.nio.file..", "java.nio.channels..")

@@ -383,25 +383,25 @@ class ReleasedDataTest {
         listeners: { web: { bind: "10.0.1.5:80" } }
         dns: { bind: ["10.0.1.5:53"] }
         """, """
-            node: { name: east-1 }
-            member:
-              client: "https://10.0.1.5:2379"
-              peer: "https://10.0.1.5:2380"
-              advertise-client: "https://192.0.2.5:2379"
-              advertise-peer: "https://192.0.2.5:2380"
-              cluster: { east-1: "https://192.0.2.5:2380", west-1: "https://192.0.2.6:2380" }
-              ca: shop.pem
-              cert: shop.pem
-              key: shop.key
-              data: store
-              quota-backend-bytes: "1000000000"
-              auto-compaction-mode: revision
-              auto-compaction-retention: "1000"
-            store: {}
-            """, """
-                node: { name: west-2 }
-                member: { client: "http://127.0.0.1:2379", peer: "http://127.0.0.1:2380", join: "http://127.0.0.1:1" }
-                """})
+                    node: { name: east-1 }
+                    member:
+                      client: "https://10.0.1.5:2379"
+                      peer: "https://10.0.1.5:2380"
+                      advertise-client: "https://192.0.2.5:2379"
+                      advertise-peer: "https://192.0.2.5:2380"
+                      cluster: { east-1: "https://192.0.2.5:2380", west-1: "https://192.0.2.6:2380" }
+                      ca: shop.pem
+                      cert: shop.pem
+                      key: shop.key
+                      data: store
+                      quota-backend-bytes: "1000000000"
+                      auto-compaction-mode: revision
+                      auto-compaction-retention: "1000"
+                    store: {}
+                    """, """
+                    node: { name: west-2 }
+                    member: { client: "http://127.0.0.1:2379", peer: "http://127.0.0.1:2380", join: "http://127.0.0.1:1" }
+                    """})
     void aNodesOwnFileIsReadAsItWas(String text) throws IOException {
         for (String file : List.of("shop.pem", "shop.key")) {
             Path stored = Path.of("../operations/configuration/src/test/resources/io/headgate/configuration", file);

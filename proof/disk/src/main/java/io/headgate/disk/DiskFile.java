@@ -55,8 +55,8 @@ public interface DiskFile {
     void sync(Consumer<SyncOutcome> completion);
 
     /**
-     * Closes a file from {@link Disk#openConcurrent} that has no operation in progress. Any thread may call it, also
-     * repeatedly, and it does not block.
+     * Closes a file that was deleted, which returns its space, or one from {@link Disk#openConcurrent}. It does not
+     * block, and may be repeated. A sync that is in progress may fail.
      */
     default void release() {}
 }

@@ -51,10 +51,10 @@ class NodeFileTest {
     void aNodeLogsInToItsOwnMemberAndNeverServesThePasswordFile() throws IOException {
         Path password = Files.writeString(folder.resolve("password"), "secret");
         String text = """
-            node: { name: a }
-            member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", user: a, password-file: password }
-            store: %s
-            """;
+                node: { name: a }
+                member: { client: "http://127.0.0.1:1", peer: "http://127.0.0.1:2", user: a, password-file: password }
+                store: %s
+                """;
 
         NodeFile inherited = ((NodeFile.Result.Valid) read(text.formatted("{}")).orElseThrow()).node();
         NodeFile own = ((NodeFile.Result.Valid) read(text.formatted("{ user: b, password-file: password }"))
@@ -170,12 +170,12 @@ class NodeFileTest {
             Files.createFile(folder.resolve(file));
         }
         NodeFile node = ((NodeFile.Result.Valid) read("""
-            node: { name: a, expose: www }
-            store: { endpoints: ["127.0.0.1:1"], ca: ca.pem, cert: edge.pem }
-            member:
-              { client: "https://127.0.0.1:2", peer: "https://127.0.0.1:3", data: db,
-                ca: ca.pem, cert: member.pem, key: member.key }
-            """).orElseThrow()).node();
+                node: { name: a, expose: www }
+                store: { endpoints: ["127.0.0.1:1"], ca: ca.pem, cert: edge.pem }
+                member:
+                  { client: "https://127.0.0.1:2", peer: "https://127.0.0.1:3", data: db,
+                    ca: ca.pem, cert: member.pem, key: member.key }
+                """).orElseThrow()).node();
         assertThat(node.summary()).contains(", may expose " + www);
         assertThat(node.exposure().allowed())
                 .isNotNull()
@@ -193,10 +193,10 @@ class NodeFileTest {
     @CsvSource({"unix:own.sock, true", "127.0.0.1:80, false"})
     void theModeOfASharedListenerAppliesOnlyToAUnixSocket(String bind, boolean keepsMode) throws IOException {
         String text = """
-            node: { name: a }
-            store: { endpoints: ["127.0.0.1:1"] }
-            listeners: { web: { bind: "%s" } }
-            """.formatted(bind);
+                node: { name: a }
+                store: { endpoints: ["127.0.0.1:1"] }
+                listeners: { web: { bind: "%s" } }
+                """.formatted(bind);
         NodeFile node = ((NodeFile.Result.Valid) read(text).orElseThrow()).node();
         var shared = (Mapping) Objects.requireNonNull(YamlReader.read(
                 "revision 1", "listeners: { web: { bind: 'unix:web.sock', mode: '0600' } }", new ProblemCollector()));
@@ -226,10 +226,10 @@ class NodeFileTest {
     @Test
     void itsOwnAddressReplacesThatOfADefaultListener() throws IOException {
         NodeFile node = ((NodeFile.Result.Valid) read("""
-            node: { name: a }
-            store: { endpoints: ["127.0.0.1:1"] }
-            listeners: { https: { bind: "192.0.2.1:8443" } }
-            """).orElseThrow()).node();
+                        node: { name: a }
+                        store: { endpoints: ["127.0.0.1:1"] }
+                        listeners: { https: { bind: "192.0.2.1:8443" } }
+                        """).orElseThrow()).node();
         var shared = (Mapping) Objects.requireNonNull(
                 YamlReader.read("shared", "hosts: { a.example: { tls: local } }", new ProblemCollector()));
         assertThat(ConfigObjects.text(node.over(shared)))
@@ -240,21 +240,21 @@ class NodeFileTest {
     @Test
     void itsOwnAddressesTakeThePlaceOfTheSharedOnes() throws IOException {
         NodeFile node = ((NodeFile.Result.Valid) read("""
-            node: { name: edge-1, site: east }
-            store: { endpoints: ["10.0.0.1:2379", "https://10.0.0.2:2379"] }
-            admin: { bind: "127.0.0.1:9902" }
-            dns: { bind: ["192.0.2.1:53"] }
-            listeners: { web: { bind: "192.0.2.1:80" }, gone: { bind: "192.0.2.1:81" } }
-            """).orElseThrow()).node();
+                        node: { name: edge-1, site: east }
+                        store: { endpoints: ["10.0.0.1:2379", "https://10.0.0.2:2379"] }
+                        admin: { bind: "127.0.0.1:9902" }
+                        dns: { bind: ["192.0.2.1:53"] }
+                        listeners: { web: { bind: "192.0.2.1:80" }, gone: { bind: "192.0.2.1:81" } }
+                        """).orElseThrow()).node();
         assertThat(Objects.requireNonNull(node.admin()).bind().getPort()).isEqualTo(9902);
         assertThat(node.summary())
                 .isEqualTo("node edge-1 in east, configuration from the store at 10.0.0.1:2379, 10.0.0.2:2379");
         var shared = (Mapping) Objects.requireNonNull(YamlReader.read("shared", """
-            admin: { bind: "127.0.0.1:9901" }
-            dns: { bind: ["192.0.2.9:53"], rate-limit: 5 }
-            listeners: { web: { bind: "0.0.0.0:80", protocol: http }, tls: { bind: "0.0.0.0:443" } }
-            drain: 5s
-            """, new ProblemCollector()));
+                        admin: { bind: "127.0.0.1:9901" }
+                        dns: { bind: ["192.0.2.9:53"], rate-limit: 5 }
+                        listeners: { web: { bind: "0.0.0.0:80", protocol: http }, tls: { bind: "0.0.0.0:443" } }
+                        drain: 5s
+                        """, new ProblemCollector()));
         assertThat(ConfigObjects.text(node.over(shared)))
                 .isEqualTo(
                         "{\"admin\":{\"bind\":\"127.0.0.1:9902\"},\"dns\":{\"bind\":[\"192.0.2.1:53\"],\"rate-limit\":5},"

@@ -190,9 +190,9 @@ final class StoreCommandsTest {
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
     void aNodeWhoseClockIsWrongIsListedWithThat() throws IOException {
         Path front = Files.writeString(folder.resolve("timed.yaml"), """
-            listeners: { web: { bind: "127.0.0.1:1" } }
-            hosts: { "*": { routes: [{ respond: { body: ok } }] } }
-            """);
+                listeners: { web: { bind: "127.0.0.1:1" } }
+                hosts: { "*": { routes: [{ respond: { body: ok } }] } }
+                """);
         try (var shared = RunningStore.in(folder.resolve("clocks"))) {
             String endpoint = shared.endpoint;
             RunningStore.headgate("apply", front.toString(), "--wait", "0s", "--endpoints", endpoint);

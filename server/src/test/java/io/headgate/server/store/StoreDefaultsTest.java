@@ -107,11 +107,11 @@ class StoreDefaultsTest {
     @Test
     void aContextSaysItAllUnlessTheStoreIsNamedOtherwise() throws IOException {
         Path file = contexts("""
-            # My stores.
-            contexts:
-              lab: { endpoints: ["127.0.0.1:1"] }
-              shop: { endpoints: ["https://shop:1"], ca: ca.pem, cert: me.pem }
-            """);
+                # My stores.
+                contexts:
+                  lab: { endpoints: ["127.0.0.1:1"] }
+                  shop: { endpoints: ["https://shop:1"], ca: ca.pem, cert: me.pem }
+                """);
         assertThat(access(Map.of(), NOTHING, null).endpoints())
                 .extracting(StoreEndpoint::port)
                 .containsExactly(2379);
@@ -139,10 +139,10 @@ class StoreDefaultsTest {
     @Test
     void aCertificateThatIsNotThereIsAMatterOfItsOwnContext() throws IOException {
         Path file = contexts("""
-            contexts:
-              lab: { endpoints: ["127.0.0.1:1"] }
-              shop: { endpoints: ["https://shop:1"], ca: moved.pem }
-            """);
+                contexts:
+                  lab: { endpoints: ["127.0.0.1:1"] }
+                  shop: { endpoints: ["https://shop:1"], ca: moved.pem }
+                """);
         StoreContexts contexts = StoreContexts.read(file);
         assertThat(contexts.store("lab").toString()).isEqualTo("127.0.0.1:1");
         assertThatThrownBy(() -> contexts.store("shop"))

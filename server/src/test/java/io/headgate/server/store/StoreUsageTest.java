@@ -41,68 +41,68 @@ final class StoreUsageTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        get                                                  | Missing required parameter: 'KEY'
-        get ''                                               | KEY is empty. Give a key, or add --prefix
-        get a b --prefix                                     | END and --prefix cannot be used together
-        get a --rev -1                                       | --rev: -1 (expected: 0 or more)
-        get a --limit -1                                     | --limit: -1 (expected: 0 or more)
-        get a --keys-only --value-only                       | --keys-only and --value-only cannot be used together
-        get a --endpoints nowhere                            | 'nowhere' (expected: HOST:PORT
-        get a --endpoints h:99999                            | 'h:99999' (expected: HOST:PORT
-        get a --timeout 0                                    | --timeout: 0s (expected: 1ms..8760h)
-        get a --cert c.pem                                   | --cacert, --cert, --key: c.pem does not exist (expected: a PEM file)
-        get a --key k.pem                                    | --key requires --cert
-        get a --cacert absent.pem                            | absent.pem
-        get a -o xml                                         | 'xml'
-        put a                                                | Missing required parameter: 'VALUE'
-        put '' v                                             | KEY must not be empty
-        put a b --lease xyz                                  | 'xyz' (expected: up to 16 hexadecimal digits
-        watch a --rev -1                                     | --rev: -1 (expected: 0 or more)
-        watch a -o yaml                                      | yaml is not supported for a stream of events (expected: table or json
-        compact soon                                         | 'soon'
-        lease grant soon                                     | 'soon'
-        member remove xyz                                    | 'xyz' (expected: up to 16 hexadecimal digits
-        bench --clients 0                                    | --clients: 0 (expected: 1..10000)
-        bench --total 0                                      | --total: 0 (expected: 1..
-        bench --keys 0                                       | --keys: 0 (expected: 1..
-        bench --value-bytes 0                                | --value-bytes: 0 (expected: 1..1048576)
-        bench --request post                                 | 'post'
-        backup .                                             | FILE: . already exists. Choose a new name.
-        verify absent                                        | absent: no such file or directory
-        restore absent                                       | FILE: absent does not exist or is not a file
-        import absent                                        | FILE: absent does not exist or is not a file
-        import absent --bump-revision -1                     | --bump-revision: -1 (expected: 0..
-        import absent --bump-revision soon                   | 'soon'
-        import absent --cluster n1=http://h:1,n2=https://h:2 | n2=https://h:2 (expected: http://, like the first URL)
-        import absent --name n3 --cluster n1=http://h:1      | --cluster: member n3 is not listed. Set --name to one of
-        serve --listen-client http://0.0.0.0:2379            | --listen-client: http://0.0.0.0:2379 would accept remote connections
-        serve --listen-peer http://10.1.2.3:2380             | https:// with --peer-cert, --peer-key and --peer-ca
-        serve --listen-client tcp://127.0.0.1:1              | --listen-client: tcp://127.0.0.1:1 (expected: http://HOST:PORT
-        serve --listen-peer http://127.0.0.1                 | --listen-peer: http://127.0.0.1 (expected: http://HOST:PORT
-        serve --advertise-client http://x                    | --advertise-client: http://x (expected
-        serve --join nowhere                                 | --join: nowhere (expected
-        serve --join http://h:1 --cluster default=http://h:2 | --join and --cluster cannot be used together
-        serve --cluster n1=http://127.0.0.1:2380             | --cluster: member default is not listed. Set --name to one of
-        serve --cluster default=http://h                     | --cluster: default=http://h (expected: NAME=http://HOST:PORT)
-        serve --cluster default=https://h:1                  | --cluster: default=https://h:1 (expected: http://
-        serve --cluster default=http://h:1,b=http://h:1      | has duplicate URLs
-        serve --listen-client https://127.0.0.1:1            | --listen-client with https requires --cert, and --key if
-        serve --listen-peer https://127.0.0.1:1              | --listen-peer with https requires --peer-cert and --peer-ca
-        serve --cert c.pem --key k.pem                       | --cert, --key and --client-ca require --listen-client https
-        serve --peer-ca c.pem                                | --peer-cert, --peer-key and --peer-ca require --listen-peer https
-        serve --client-ca absent.pem                         | --client-ca: cannot read absent.pem
-        serve --listen-metrics 10.1.2.3:2381                 | --listen-metrics: 10.1.2.3:2381 is not a loopback address
-        serve --quota-backend-bytes -1                       | --quota-backend-bytes: -1 (expected: 0 or more bytes)
-        serve --watch-progress-notify-interval 50ms          | 50ms (expected: a duration such as 5s, 100ms..
-        serve --max-request-bytes 10485761                   | --max-request-bytes: 10485761 (expected: 1..10485760)
-        serve --cache-bytes 64                               | --cache-bytes: 64 (expected: a number of bytes, at least
-        serve --max-txn-ops 0                                | --max-txn-ops: 0 (expected: 1..16384)
-        serve --auth-token-ttl 0                             | --auth-token-ttl: 0 (expected: seconds or a duration
-        serve --auto-compaction-retention soon               | soon (expected: a duration such as 30m
-        serve --auto-compaction-mode revision --auto-compaction-retention 1h | 1h (expected: a number of revisions
-        serve --auto-compaction-mode daily --auto-compaction-retention 1 | daily (expected: periodic or revision)
-        serve --name ' '                                     | --name: ' ' is blank
-        """)
+            get                                                  | Missing required parameter: 'KEY'
+            get ''                                               | KEY is empty. Give a key, or add --prefix
+            get a b --prefix                                     | END and --prefix cannot be used together
+            get a --rev -1                                       | --rev: -1 (expected: 0 or more)
+            get a --limit -1                                     | --limit: -1 (expected: 0 or more)
+            get a --keys-only --value-only                       | --keys-only and --value-only cannot be used together
+            get a --endpoints nowhere                            | 'nowhere' (expected: HOST:PORT
+            get a --endpoints h:99999                            | 'h:99999' (expected: HOST:PORT
+            get a --timeout 0                                    | --timeout: 0s (expected: 1ms..8760h)
+            get a --cert c.pem                                   | --cacert, --cert, --key: c.pem does not exist (expected: a PEM file)
+            get a --key k.pem                                    | --key requires --cert
+            get a --cacert absent.pem                            | absent.pem
+            get a -o xml                                         | 'xml'
+            put a                                                | Missing required parameter: 'VALUE'
+            put '' v                                             | KEY must not be empty
+            put a b --lease xyz                                  | 'xyz' (expected: up to 16 hexadecimal digits
+            watch a --rev -1                                     | --rev: -1 (expected: 0 or more)
+            watch a -o yaml                                      | yaml is not supported for a stream of events (expected: table or json
+            compact soon                                         | 'soon'
+            lease grant soon                                     | 'soon'
+            member remove xyz                                    | 'xyz' (expected: up to 16 hexadecimal digits
+            bench --clients 0                                    | --clients: 0 (expected: 1..10000)
+            bench --total 0                                      | --total: 0 (expected: 1..
+            bench --keys 0                                       | --keys: 0 (expected: 1..
+            bench --value-bytes 0                                | --value-bytes: 0 (expected: 1..1048576)
+            bench --request post                                 | 'post'
+            backup .                                             | FILE: . already exists. Choose a new name.
+            verify absent                                        | absent: no such file or directory
+            restore absent                                       | FILE: absent does not exist or is not a file
+            import absent                                        | FILE: absent does not exist or is not a file
+            import absent --bump-revision -1                     | --bump-revision: -1 (expected: 0..
+            import absent --bump-revision soon                   | 'soon'
+            import absent --cluster n1=http://h:1,n2=https://h:2 | n2=https://h:2 (expected: http://, like the first URL)
+            import absent --name n3 --cluster n1=http://h:1      | --cluster: member n3 is not listed. Set --name to one of
+            serve --listen-client http://0.0.0.0:2379            | --listen-client: http://0.0.0.0:2379 would accept remote connections
+            serve --listen-peer http://10.1.2.3:2380             | https:// with --peer-cert, --peer-key and --peer-ca
+            serve --listen-client tcp://127.0.0.1:1              | --listen-client: tcp://127.0.0.1:1 (expected: http://HOST:PORT
+            serve --listen-peer http://127.0.0.1                 | --listen-peer: http://127.0.0.1 (expected: http://HOST:PORT
+            serve --advertise-client http://x                    | --advertise-client: http://x (expected
+            serve --join nowhere                                 | --join: nowhere (expected
+            serve --join http://h:1 --cluster default=http://h:2 | --join and --cluster cannot be used together
+            serve --cluster n1=http://127.0.0.1:2380             | --cluster: member default is not listed. Set --name to one of
+            serve --cluster default=http://h                     | --cluster: default=http://h (expected: NAME=http://HOST:PORT)
+            serve --cluster default=https://h:1                  | --cluster: default=https://h:1 (expected: http://
+            serve --cluster default=http://h:1,b=http://h:1      | has duplicate URLs
+            serve --listen-client https://127.0.0.1:1            | --listen-client with https requires --cert, and --key if
+            serve --listen-peer https://127.0.0.1:1              | --listen-peer with https requires --peer-cert and --peer-ca
+            serve --cert c.pem --key k.pem                       | --cert, --key and --client-ca require --listen-client https
+            serve --peer-ca c.pem                                | --peer-cert, --peer-key and --peer-ca require --listen-peer https
+            serve --client-ca absent.pem                         | --client-ca: cannot read absent.pem
+            serve --listen-metrics 10.1.2.3:2381                 | --listen-metrics: 10.1.2.3:2381 is not a loopback address
+            serve --quota-backend-bytes -1                       | --quota-backend-bytes: -1 (expected: 0 or more bytes)
+            serve --watch-progress-notify-interval 50ms          | 50ms (expected: a duration such as 5s, 100ms..
+            serve --max-request-bytes 10485761                   | --max-request-bytes: 10485761 (expected: 1..10485760)
+            serve --cache-bytes 64                               | --cache-bytes: 64 (expected: a number of bytes, at least
+            serve --max-txn-ops 0                                | --max-txn-ops: 0 (expected: 1..16384)
+            serve --auth-token-ttl 0                             | --auth-token-ttl: 0 (expected: seconds or a duration
+            serve --auto-compaction-retention soon               | soon (expected: a duration such as 30m
+            serve --auto-compaction-mode revision --auto-compaction-retention 1h | 1h (expected: a number of revisions
+            serve --auto-compaction-mode daily --auto-compaction-retention 1 | daily (expected: periodic or revision)
+            serve --name ' '                                     | --name: ' ' is blank
+            """)
     void badUsageSaysWhatWasGivenAndWhatWasExpected(String command, String expected) {
         List<String> arguments = Pattern.compile("'([^']*)'|(\\S+)")
                 .matcher("store " + command)

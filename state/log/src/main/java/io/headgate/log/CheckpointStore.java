@@ -1,5 +1,6 @@
 package io.headgate.log;
 
+import io.headgate.disk.DiskFile;
 import io.headgate.disk.Disk;
 import io.headgate.disk.DiskException;
 import io.headgate.disk.SyncOutcome;
@@ -91,7 +92,9 @@ public final class CheckpointStore {
     public void delete() {
         newest = null;
         if (disk.exists(CheckpointFormat.NAME)) {
+            DiskFile file = disk.open(CheckpointFormat.NAME);
             disk.delete(CheckpointFormat.NAME);
+            file.release();
         }
     }
 

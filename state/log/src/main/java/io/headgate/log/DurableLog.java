@@ -524,7 +524,10 @@ public final class DurableLog {
 
     private void deleteBefore(int number) {
         Map<Integer, LogSegment> old = segments.headMap(number);
-        old.keySet().forEach(segment -> disk.delete(LogSegment.name(segment)));
+        for (LogSegment segment : old.values()) {
+            disk.delete(LogSegment.name(segment.number));
+            segment.file.release();
+        }
         old.clear();
         spare.prepare();
     }

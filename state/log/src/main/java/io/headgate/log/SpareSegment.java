@@ -142,9 +142,12 @@ final class SpareSegment {
     }
 
     private void deleteFile() {
-        file = null;
         if (disk.exists(NAME)) {
             disk.delete(NAME);
+        }
+        if (file != null) {
+            file.release();
+            file = null;
         }
     }
 

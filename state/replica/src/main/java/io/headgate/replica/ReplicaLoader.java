@@ -23,6 +23,7 @@ import io.headgate.log.LogRecovery;
 import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.PageFile;
 import io.headgate.replica.protocol.BatchId;
+import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.MalformedDataException;
 import io.headgate.replica.protocol.MemberDirectoryEntry;
 import io.headgate.store.Keyspace;
@@ -123,7 +124,7 @@ final class ReplicaLoader {
         var whose = new LogIdentity(identity.clusterId(), identity.memberId());
         try {
             // The log asks for a sync first, so that the disk works while the checkpoint is read.
-            DurableLog.open(environment.disk(), whose, settings.log(), start::opened);
+            DurableLog.open(environment.disk(), whose, settings.log(), ClusterFormats.version(start.foundingFormat()), start::opened);
         } catch (LogFormatException e) {
             environment.fatal(String.valueOf(e.getMessage()));
             return;
@@ -301,14 +302,17 @@ final class ReplicaLoader {
         });
     }
 
+    /** Only a member that founds a cluster alone knows that no other member runs an older release. */
+    private int foundingFormat() {
+        return identity.others().isEmpty() && !identity.isJoining() ? environment.usefulFormat() : 0;
+    }
+
     private AppliedState founding() {
         Map<Long, MemberDirectoryEntry> founders = new TreeMap<>();
         founders.put(identity.memberId(), new MemberDirectoryEntry(identity.self(), 0));
         identity.others().forEach(member -> founders.put(member.id(), new MemberDirectoryEntry(member, 0)));
         Membership membership = Membership.of(new TreeSet<>(founders.keySet()), QuorumSystem.majority());
-        // Other founders may run an older release.
-        int format = identity.others().isEmpty() ? environment.usefulFormat() : 0;
-        return new AppliedState(format, FOUNDING_SLOT, emptyKeyspace(), membership, founders, Map.of());
+        return new AppliedState(foundingFormat(), FOUNDING_SLOT, emptyKeyspace(), membership, founders, Map.of());
     }
 
     private AppliedState nothing() {

@@ -165,7 +165,9 @@ final class DiskSyncer {
             times.add(tookNanos);
             return SyncOutcome.DURABLE;
         } catch (IOException failed) {
-            LOG.error("fsync failed; recent writes may not be durable", failed);
+            if (sync.channel().isOpen()) {
+                LOG.error("fsync failed; recent writes may not be durable", failed);
+            }
             return SyncOutcome.FAILED;
         }
     }

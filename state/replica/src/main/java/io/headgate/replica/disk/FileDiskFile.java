@@ -143,6 +143,18 @@ final class FileDiskFile implements DiskFile {
         syncer.sync(channel, /* withSize= */ false, completion);
     }
 
+    /** Closing a deleted file frees its blocks, which takes too long for the owner's thread. */
+    @Override
+    public void release() {
+        Thread.ofVirtual().name("file-close").start(() -> {
+            try {
+                close();
+            } catch (IOException _) {
+                // The descriptor is closed even so, and the file's contents are not needed.
+            }
+        });
+    }
+
     void close() throws IOException {
         channel.close();
     }
