@@ -25,8 +25,11 @@ final class PageCheckpointer {
     /** A checkpoint starts at once when this much log has been applied since the last one. */
     private static final long MAX_REPLAY_BYTES = 4 << 20;
 
-    /** At this fraction of that amount it starts with the next maintenance, so within a second. */
+    /** This fraction of that amount is committed after {@link #PERIODIC_NANOS}. */
     private static final int PERIODIC_DIVISOR = 16;
+
+    /** Long enough for changes of the same leaves to share their writes. */
+    private static final long PERIODIC_NANOS = 4_000_000_000L;
 
     /** Any smaller amount is committed after this time. */
     private static final long IDLE_NANOS = 60_000_000_000L;
@@ -139,8 +142,9 @@ final class PageCheckpointer {
         long idleNanos = environment.nanoTime() - lastStartNanos;
         boolean isDirty =
                 state.slot() > files.committedSlot() || state.keyspace().bufferedBytes() > 0;
-        boolean isDue = uncommittedBytes >= maxReplayBytes / PERIODIC_DIVISOR
-                || state.keyspace().bufferedBytes() >= bufferBytes / PERIODIC_DIVISOR
+        boolean hasChanged = uncommittedBytes >= maxReplayBytes / PERIODIC_DIVISOR
+                || state.keyspace().bufferedBytes() >= bufferBytes / PERIODIC_DIVISOR;
+        boolean isDue = (hasChanged && idleNanos >= PERIODIC_NANOS)
                 || (isDirty && (idleNanos >= IDLE_NANOS || storage.lacksReserve()))
                 || files.committedSlot() == 0;
         if (storage.lacksReserve()) {

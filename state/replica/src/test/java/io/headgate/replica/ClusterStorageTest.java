@@ -210,7 +210,7 @@ final class ClusterStorageTest {
             cluster.run(one, two);
         }
         cluster.drop();
-        cluster.pass(1_000, one, two);
+        cluster.pass(5_000, one, two);
         assertThat(checkpoints(one)).isGreaterThan(checkpoints(three));
 
         List.of(one, two, three).forEach(Member::failPower);
