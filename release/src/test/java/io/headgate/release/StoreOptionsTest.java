@@ -67,7 +67,7 @@ final class StoreOptionsTest {
                             "@" + MadePackages.ROOT.resolve("release/java-options"),
                             "@" + MadePackages.ROOT.resolve("release/store-options"),
                             collector,
-                            "-Xmx96m",
+                            "-Xmx64m",
                             "-version")
                     .ok();
             assertThat(output).as(collector).doesNotContainIgnoringCase("warning");
