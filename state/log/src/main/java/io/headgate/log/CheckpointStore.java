@@ -1,8 +1,8 @@
 package io.headgate.log;
 
-import io.headgate.disk.DiskFile;
 import io.headgate.disk.Disk;
 import io.headgate.disk.DiskException;
+import io.headgate.disk.DiskFile;
 import io.headgate.disk.SyncOutcome;
 import java.util.Optional;
 import java.util.function.Consumer;

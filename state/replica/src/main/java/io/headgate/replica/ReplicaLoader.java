@@ -124,7 +124,12 @@ final class ReplicaLoader {
         var whose = new LogIdentity(identity.clusterId(), identity.memberId());
         try {
             // The log asks for a sync first, so that the disk works while the checkpoint is read.
-            DurableLog.open(environment.disk(), whose, settings.log(), ClusterFormats.version(start.foundingFormat()), start::opened);
+            DurableLog.open(
+                    environment.disk(),
+                    whose,
+                    settings.log(),
+                    ClusterFormats.version(start.foundingFormat()),
+                    start::opened);
         } catch (LogFormatException e) {
             environment.fatal(String.valueOf(e.getMessage()));
             return;
