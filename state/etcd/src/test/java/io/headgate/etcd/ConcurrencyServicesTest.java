@@ -126,7 +126,7 @@ class ConcurrencyServicesTest {
     @Test
     void aWaiterSurvivesLeaderChangesDuringItsWriteAndItsRead() throws Exception {
         client.lock("lock", 1).response();
-        faults.put("submitAs", _ -> unavailable(Unavailable.Reason.LEADER_CHANGED, /* definite= */ false));
+        faults.put("submit", _ -> unavailable(Unavailable.Reason.LEADER_CHANGED, /* definite= */ false));
         var waiter = client.lock("lock", 2);
         client.awaitKeys("lock", 2);
         Await.until("the write's failure", faults::isEmpty);
@@ -145,7 +145,7 @@ class ConcurrencyServicesTest {
 
     @Test
     void aCallThatCannotEnqueueIsRejectedWithACodeThatClientsRetry() throws Exception {
-        faults.put("submitAs", _ -> unavailable(Unavailable.Reason.NO_LEADER, /* definite= */ true));
+        faults.put("submit", _ -> unavailable(Unavailable.Reason.NO_LEADER, /* definite= */ true));
 
         assertThat(client.lock("lock", 1).next()).isEqualTo("UNAVAILABLE: etcdserver: no leader");
     }
@@ -159,7 +159,7 @@ class ConcurrencyServicesTest {
         client.lock("held", 1).response();
         for (String name : List.of("held", "free")) {
             var written = new CompletableFuture<Void>();
-            faults.put("submitAs", reply -> written.thenCompose(_ -> reply));
+            faults.put("submit", reply -> written.thenCompose(_ -> reply));
             var call = client.lock(name, 1);
             Await.until("the write", faults::isEmpty);
             call.cancel();

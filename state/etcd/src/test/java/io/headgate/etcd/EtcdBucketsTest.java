@@ -148,10 +148,10 @@ class EtcdBucketsTest {
 
     @Test
     void aValueThatNoStoreHereTakesIsNamed() throws Exception {
-        put("large", "x".repeat(3 << 20), 2, 2, 1);
+        put("large", "x".repeat(11 << 20), 2, 2, 1);
         assertThatThrownBy(this::read)
                 .isInstanceOf(EtcdSnapshotException.class)
-                .hasMessageContaining("large has 3145733 bytes at revision 2 (expected: at most 2097152");
+                .hasMessageContaining("large has 11534341 bytes at revision 2 (expected: at most 11010048");
     }
 
     /** Leases whose time is shorter than any here, and keys of one that has ended, as etcd has them after a crash. */
