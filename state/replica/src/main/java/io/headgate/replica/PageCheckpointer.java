@@ -70,6 +70,7 @@ final class PageCheckpointer {
     private final PageFiles files;
     private final MemberStorage storage;
     private final LogRetention retention;
+    private final SpaceReserve reserve;
     private final MemberEnvironment environment;
     private final MemberCounters counters;
     private final long maxReplayBytes;
@@ -103,6 +104,7 @@ final class PageCheckpointer {
         this.retention = retention;
         this.environment = environment;
         this.counters = counters;
+        reserve = new SpaceReserve(environment.disk(), settings.log().segmentBytes());
         long logBytes = settings.consensus().limits().logBytes();
         maxReplayBytes = Math.min(MAX_REPLAY_BYTES, Math.min(settings.checkpointBytes(), logBytes / 4));
         bufferBytes = settings.pages().bufferBytes();
@@ -149,6 +151,8 @@ final class PageCheckpointer {
                 || files.committedSlot() == 0;
         if (storage.lacksReserve()) {
             retention.dropCommitted();
+        } else if (state.isPaged() && !hasFailed) {
+            reserve.maintain(files.current().statistics().usedBytes());
         }
         if (hasFailed
                 ? idleNanos >= RETRY_NANOS
@@ -295,6 +299,7 @@ final class PageCheckpointer {
             retention.dropCommitted();
             // A store that grows would keep the space, and the log could not take the deletes that free it.
             if (round.storeBytes < mergedStoreBytes) {
+                reserve.release();
                 storage.releaseReserve();
             }
         }

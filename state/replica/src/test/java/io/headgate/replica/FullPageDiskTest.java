@@ -50,7 +50,9 @@ final class FullPageDiskTest {
         Member one = cluster.member(1);
         int puts = fill(cluster, keys);
         assertThat(puts).isGreaterThan(200);
-        assertThat(one.replica().view().isDiskFull()).isTrue();
+        assertThat(cluster.running)
+                .filteredOn(member -> member.replica().view().isDiskFull())
+                .hasSizeGreaterThan(members / 2);
         assertThat(cluster.await(PagedCluster.get(one, 0))).isEqualTo(PagedCluster.value(0));
 
         Reply deleted = cluster.await(one.replica()
