@@ -467,8 +467,13 @@ public record NodeFile(
                             limits);
         }
 
+        /** Reads a value that may be written as a number, with or without quotes. */
+        private static @Nullable String numberOrText(YamlValue value) {
+            return value.isScalar() && !value.isText() ? value.shown() : value.text(TextRule.ANY);
+        }
+
         private static @Nullable Long bytes(YamlValue value) {
-            String text = value.text(TextRule.ANY);
+            String text = numberOrText(value);
             if (text == null) {
                 return null;
             }
@@ -483,7 +488,7 @@ public record NodeFile(
         }
 
         private static @Nullable HistoryRetention retention(String mode, YamlValue value) {
-            String text = value.text(TextRule.ANY);
+            String text = numberOrText(value);
             try {
                 return text == null ? null : MemberValues.retention(mode, text);
             } catch (IllegalArgumentException _) {
