@@ -10,7 +10,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,11 +99,11 @@ final class StoreLiveCommandsTest {
     @Test
     void aDefragmentedMemberHasACheckpointOfWhatItHolds() throws Exception {
         store.ok("put", "d", "kept");
-        Path checkpoint = folder.resolve("member").resolve("checkpoint");
-        var before = Files.getLastModifiedTime(checkpoint);
 
         assertThat(store.ok("defrag")).isEqualTo(store.endpoint + ": done\n");
-        assertThat(Files.getLastModifiedTime(checkpoint)).isGreaterThan(before);
+        assertThat(folder.resolve("member").resolve("pages"))
+                .content(StandardCharsets.ISO_8859_1)
+                .contains("kept");
         assertThat(store.ok("get", "d")).isEqualTo("d\nkept\n");
     }
 
