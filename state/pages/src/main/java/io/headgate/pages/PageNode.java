@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A tree node in its stored form, a slotted page. It is searched in place, so loading it decodes nothing.
@@ -50,12 +51,59 @@ final class PageNode implements TreeNode {
         for (TreeEntry cell : cells) {
             into.putInt(slot, into.position());
             slot += Integer.BYTES;
-            Varints.put(into, cell.key().length - prefix);
-            into.put(cell.key(), prefix, cell.key().length - prefix);
-            Varints.put(into, cell.tag());
-            into.put(cell.data(), cell.from(), cell.to() - cell.from());
+            putCell(into, cell, prefix);
         }
         return new PageNode(into.array());
+    }
+
+    private static void putCell(ByteBuffer into, TreeEntry cell, int prefix) {
+        Varints.put(into, cell.key().length - prefix);
+        into.put(cell.key(), prefix, cell.key().length - prefix);
+        Varints.put(into, cell.tag());
+        into.put(cell.data(), cell.from(), cell.to() - cell.from());
+    }
+
+    /**
+     * Returns a copy in which some cells are replaced. It copies the others as bytes, without decoding them.
+     *
+     * @param cells in key order
+     * @return null unless this node has all their keys, and the copy is at most {@code maxBytes} long
+     */
+    @Nullable
+    PageNode replace(List<TreeEntry> cells, int maxBytes) {
+        int[] indexes = new int[cells.size()];
+        long length = bytes.length;
+        for (int i = 0; i < indexes.length; i++) {
+            int index = search(cells.get(i).key());
+            if (index < 0 || cells.get(i).isDeletion()) {
+                return null;
+            }
+            indexes[i] = index;
+            length += cellBytes(cells.get(i), prefixLength) - (Integer.BYTES + end(index) - offset(index));
+        }
+        if (length > maxBytes) {
+            return null;
+        }
+        ByteBuffer into = ByteBuffer.allocate((int) length).put(bytes, 0, offset(0));
+        int next = 0;
+        for (int i = 0; i < indexes.length; i++) {
+            copyCells(next, indexes[i], into);
+            into.putInt(HEADER_BYTES + indexes[i] * Integer.BYTES, into.position());
+            putCell(into, cells.get(i), prefixLength);
+            next = indexes[i] + 1;
+        }
+        copyCells(next, size, into);
+        return new PageNode(into.array());
+    }
+
+    private void copyCells(int from, int to, ByteBuffer into) {
+        if (from < to) {
+            int shift = into.position() - offset(from);
+            for (int index = from; index < to; index++) {
+                into.putInt(HEADER_BYTES + index * Integer.BYTES, offset(index) + shift);
+            }
+            into.put(bytes, offset(from), end(to - 1) - offset(from));
+        }
     }
 
     /** Returns the size of the node that holds these cells. */
@@ -132,8 +180,7 @@ final class PageNode implements TreeNode {
         System.arraycopy(bytes, prefixFrom, key, 0, prefixLength);
         System.arraycopy(bytes, from, key, prefixLength, rest);
         long tag = Varints.at(bytes, from + rest);
-        int end = index + 1 < size ? offset(index + 1) : bytes.length;
-        return new TreeEntry(key, bytes, from + rest + Varints.size(tag), end, tag >>> 1, (tag & 1) != 0, 0);
+        return new TreeEntry(key, bytes, from + rest + Varints.size(tag), end(index), tag >>> 1, (tag & 1) != 0, 0);
     }
 
     ChildPointer pointer(int index) {
@@ -157,6 +204,10 @@ final class PageNode implements TreeNode {
 
     private int offset(int index) {
         return (int) INT.get(bytes, HEADER_BYTES + index * Integer.BYTES);
+    }
+
+    private int end(int index) {
+        return index + 1 < size ? offset(index + 1) : bytes.length;
     }
 
     private int tagOffset(int index) {

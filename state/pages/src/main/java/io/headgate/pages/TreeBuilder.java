@@ -72,12 +72,39 @@ final class TreeBuilder {
                     && ChildPointer.of(pointer).extent().length() <= NodePacking.MAX_NODE_BYTES) {
                 return false;
             }
-            List<Integer> ends = NodePacking.ends(pending.cells, below);
-            NodePacking.balanceLast(pending.cells, ends, below);
-            write(below, ends);
+            flush(below);
         }
         add(level + 1, pointer);
         return true;
+    }
+
+    /**
+     * Adds a leaf as a whole, if its changes only replace values and it stays at least half full. That is several times
+     * cheaper than packing its entries again.
+     *
+     * @return false if the caller has to call {@link #startLeaf} and add the entries
+     */
+    boolean addUpdatedLeaf(byte[] oldSeparator, boolean isOldLeafHot, PageNode leaf, List<TreeEntry> changes) {
+        List<TreeEntry> pending = level(0).cells;
+        int capacity = PageExtent.pagesFor(leaf.bytes().length) * PageExtent.PAGE_BYTES;
+        PageNode updated = leaf.replace(changes, capacity);
+        if (updated == null
+                || updated.bytes().length < capacity / 2
+                || (!pending.isEmpty() && PageNode.length(pending) < MIN_NODE_BYTES)) {
+            return false;
+        }
+        flush(0);
+        startLeaf(oldSeparator, isOldLeafHot);
+        add(1, writeNode(separator, updated));
+        return true;
+    }
+
+    /** Writes all pending cells of a level. */
+    private void flush(int level) {
+        List<TreeEntry> cells = level(level).cells;
+        List<Integer> ends = NodePacking.ends(cells, level);
+        NodePacking.balanceLast(cells, ends, level);
+        write(level, ends);
     }
 
     /** Writes the remaining nodes, and returns the root; null if the tree is empty. */
@@ -123,7 +150,7 @@ final class TreeBuilder {
         int start = 0;
         for (int end : ends) {
             List<TreeEntry> cells = pending.cells.subList(start, end);
-            add(level + 1, writeNode(level, cells));
+            add(level + 1, writeNode(level == 0 ? separator : cells.getFirst().key(), PageNode.of(level, cells)));
             for (TreeEntry cell : cells) {
                 pending.bytes -= PageNode.cellBytes(cell, /* prefix= */ 0);
             }
@@ -142,26 +169,21 @@ final class TreeBuilder {
     }
 
     /** Writes one node, and returns the cell that points to it. */
-    private TreeEntry writeNode(int level, List<TreeEntry> cells) {
-        PageNode node = PageNode.of(level, cells);
+    private TreeEntry writeNode(byte[] key, PageNode node) {
         PageExtent extent = writer.write(node.bytes());
-        if (level > 0 || isHot) {
+        if (!node.isLeaf() || isHot) {
             cache.add(extent.firstPage(), node);
         }
         long stamp = 0;
         long count = 0;
         int highestPage = extent.lastPage();
-        for (TreeEntry cell : cells) {
-            stamp = Math.max(stamp, cell.stamp());
-            if (level == 0) {
-                count += cell.isCounted() ? 1 : 0;
-            } else {
-                ChildPointer child = ChildPointer.of(cell);
-                count += child.count();
-                highestPage = Math.max(highestPage, child.highestPage());
-            }
+        for (int i = 0; i < node.size(); i++) {
+            stamp = Math.max(stamp, node.stamp(i));
+            count += node.count(i);
+            highestPage = node.isLeaf()
+                    ? highestPage
+                    : Math.max(highestPage, node.pointer(i).highestPage());
         }
-        byte[] key = level == 0 ? separator : cells.getFirst().key();
         return TreeEntry.of(key, new ChildPointer(count, highestPage, extent).encode(), stamp, /* isCounted= */ false);
     }
 }

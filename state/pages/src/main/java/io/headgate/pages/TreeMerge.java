@@ -1,12 +1,14 @@
 package io.headgate.pages;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the buffered changes of one tree into a copy of it, in one pass in key order. Subtrees without changes are
  * shared with the old tree; the other nodes are taken apart and passed to a {@link TreeBuilder}. Splitting, merging
- * and a change of height all result from the builder's packing.
+ * and a change of height all result from the builder's packing. A leaf in which only values change keeps its layout.
  */
 final class TreeMerge {
     private final PageStorage storage;
@@ -30,7 +32,9 @@ final class TreeMerge {
     @Nullable
     ChildPointer into(@Nullable ChildPointer root) {
         if (root == null) {
-            addChangesBelow(null);
+            for (; change != null; change = changes.next()) {
+                addChange(change);
+            }
         } else if (change != null || root.highestPage() >= pageLimit) {
             rewrite(root.extent(), new byte[0], null);
         } else {
@@ -44,22 +48,41 @@ final class TreeMerge {
         PageNode node = storage.loadOnce(extent);
         writer.free(extent);
         if (node.isLeaf()) {
-            builder.startLeaf(separator, storage.cache().isHot(extent.firstPage()));
-            rewriteLeaf(node, end);
+            rewriteLeaf(node, separator, storage.cache().isHot(extent.firstPage()), end);
         } else {
             rewriteBranch(node, end);
         }
     }
 
-    private void rewriteLeaf(PageNode leaf, byte @Nullable [] end) {
-        for (int i = 0; i < leaf.size(); i++) {
-            TreeEntry entry = leaf.entry(i);
-            addChangesBelow(entry.key());
-            if (change == null || !Arrays.equals(change.key(), entry.key())) {
-                builder.addEntry(entry);
-            }
+    private void rewriteLeaf(PageNode leaf, byte[] separator, boolean isHot, byte @Nullable [] end) {
+        List<TreeEntry> own = new ArrayList<>();
+        for (; change != null && hasChangeBelow(end); change = changes.next()) {
+            own.add(change);
         }
-        addChangesBelow(end);
+        if (builder.addUpdatedLeaf(separator, isHot, leaf, own)) {
+            return;
+        }
+        builder.startLeaf(separator, isHot);
+        int next = 0;
+        for (TreeEntry changed : own) {
+            int found = leaf.search(changed.key());
+            addEntries(leaf, next, found < 0 ? -found - 1 : found);
+            next = found < 0 ? -found - 1 : found + 1;
+            addChange(changed);
+        }
+        addEntries(leaf, next, leaf.size());
+    }
+
+    private void addEntries(PageNode leaf, int from, int to) {
+        for (int i = from; i < to; i++) {
+            builder.addEntry(leaf.entry(i));
+        }
+    }
+
+    private void addChange(TreeEntry changed) {
+        if (!changed.isDeletion()) {
+            builder.addEntry(changed);
+        }
     }
 
     private void rewriteBranch(PageNode branch, byte @Nullable [] end) {
@@ -79,13 +102,5 @@ final class TreeMerge {
 
     private boolean hasChangeBelow(byte @Nullable [] end) {
         return change != null && (end == null || Arrays.compareUnsigned(change.key(), end) < 0);
-    }
-
-    private void addChangesBelow(byte @Nullable [] end) {
-        for (; change != null && hasChangeBelow(end); change = changes.next()) {
-            if (!change.isDeletion()) {
-                builder.addEntry(change);
-            }
-        }
     }
 }
