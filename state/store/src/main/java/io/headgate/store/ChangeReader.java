@@ -39,6 +39,14 @@ final class ChangeReader {
         if (from.revision() > lastRevision) {
             return new Batch(events, from, /* isFragment= */ false);
         }
+        KeyValue latest = onlyChangeSince(from, lastRevision);
+        if (latest != null && !request.previous()) {
+            boolean isDelete = latest.version() == 0;
+            if (isWanted(latest.key(), isDelete)) {
+                events.add(isDelete ? new Event.Delete(latest, null) : new Event.Put(latest, null));
+            }
+            return new Batch(events, ChangePosition.startOf(lastRevision + 1), /* isFragment= */ false);
+        }
         EntryCursor cursor = view.versions.changes(skipQuiet(from, lastRevision), lastRevision);
         long revision = 0;
         int eventsBeforeRevision = 0;
@@ -53,7 +61,7 @@ final class ChangeReader {
                     return new Batch(events, ChangePosition.startOf(revision), /* isFragment= */ false);
                 }
             }
-            if (!request.range().contains(change.key()) || !(change.isDelete() ? request.deletes() : request.puts())) {
+            if (!isWanted(change.key(), change.isDelete())) {
                 continue;
             }
             Event event = event(change);
@@ -68,6 +76,20 @@ final class ChangeReader {
             events.add(event);
         }
         return new Batch(events, ChangePosition.startOf(lastRevision + 1), /* isFragment= */ false);
+    }
+
+    /** Returns the store's latest change if it is the only one in these revisions, as for a watch that keeps up. */
+    private @Nullable KeyValue onlyChangeSince(ChangePosition from, long lastRevision) {
+        KeyValue latest = view.summary.latestChange;
+        return latest != null
+                        && latest.modRevision() == lastRevision
+                        && from.equals(ChangePosition.startOf(lastRevision))
+                ? latest
+                : null;
+    }
+
+    private boolean isWanted(Bytes key, boolean isDelete) {
+        return request.range().contains(key) && (isDelete ? request.deletes() : request.puts());
     }
 
     /** Returns the position of the range's next change if the key index finds it cheaply, otherwise {@code from}. */

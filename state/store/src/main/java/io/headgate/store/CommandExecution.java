@@ -45,6 +45,12 @@ final class CommandExecution {
         return isClaimed || changes > 0;
     }
 
+    /** Returns the change if there is exactly one. */
+    @Nullable
+    KeyValue onlyChange() {
+        return changes == 1 ? listed.getFirst() : null;
+    }
+
     /** Wakes the watches that the changes concern. */
     void signal(WatchIndex watches) {
         if (changes > listed.size()) {

@@ -104,8 +104,4 @@ final class CommitOutcomeTable {
         expired.clear();
         edit.summary.forgottenThrough = forgottenThrough;
     }
-
-    List<Outcome> outcomes() {
-        return List.copyOf(byAge);
-    }
 }

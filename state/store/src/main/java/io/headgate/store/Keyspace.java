@@ -49,6 +49,7 @@ public final class Keyspace {
     private record State(PageSnapshot pages, StoreSummary summary) {}
 
     private final Executor readers;
+    private final SerialReads largeReads;
     private final WatchIndex watches = new WatchIndex();
     private final AtomicLong watchNumbers = new AtomicLong();
 
@@ -83,6 +84,7 @@ public final class Keyspace {
 
     private Keyspace(PageSnapshot pages, StoreSummary summary, Executor readers) {
         this.readers = readers;
+        largeReads = new SerialReads(readers);
         state = new State(pages, summary);
         signalledRevision = summary.revision;
         outcomes = new CommitOutcomeTable(summary.forgottenThrough);
@@ -153,7 +155,10 @@ public final class Keyspace {
             edit.pages.spillIfFull();
             var execution = new CommandExecution(edit);
             Response response = new CommandRules(edit, execution, leases, outcomes).apply(command);
-            edit.summary.revision += execution.takesRevision() ? 1 : 0;
+            if (execution.takesRevision()) {
+                edit.summary.revision++;
+                edit.summary.latestChange = execution.onlyChange();
+            }
             publish(edit);
             execution.signal(watches);
             if (response instanceof Response.AuthChanged) {
@@ -316,17 +321,17 @@ public final class Keyspace {
      * @throws Unavailable if the store is not {@linkplain #isUsable usable}, or was discarded
      */
     public KeyspaceView view() {
-        return view(PageAccess.BLOCKING);
+        return view(PageAccess.BLOCKING, ResponseSizeLimit::forRead);
     }
 
-    private KeyspaceView view(PageAccess access) {
+    private KeyspaceView view(PageAccess access, Supplier<ResponseSizeLimit> limits) {
         DamagedPageException failure = loadFailure;
         if (failure != null) {
             throw unreadable(failure);
         }
         for (State current = state; ; current = state) {
             if (current.pages.tryRetain()) {
-                return new KeyspaceView(current.pages, current.summary, access);
+                return new KeyspaceView(current.pages, current.summary, access, limits);
             }
             if (current.equals(state)) {
                 throw new Unavailable(Unavailable.Reason.STOPPED, /* definite= */ true, "the store is closed");
@@ -336,15 +341,24 @@ public final class Keyspace {
 
     /**
      * Runs a query without blocking the caller: at once if the cache has its pages, otherwise again on a reader thread,
-     * which then completes the future. The query must therefore have no side effects.
+     * which then completes the future. One whose response turns out to be large is repeated too, after the other large
+     * ones. The query must therefore have no side effects.
      */
     public <T> CompletableFuture<T> query(Function<KeyspaceView, T> query) {
         try {
-            return CompletableFuture.completedFuture(run(PageAccess.CACHED, query));
+            return querySmall(PageAccess.CACHED, query);
         } catch (PageMiss _) {
-            return offload(() -> run(PageAccess.BLOCKING, query));
+            return offload(() -> querySmall(PageAccess.BLOCKING, query)).thenCompose(result -> result);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private <T> CompletableFuture<T> querySmall(PageAccess access, Function<KeyspaceView, T> query) {
+        try {
+            return CompletableFuture.completedFuture(run(access, ResponseSizeLimit::forSmallRead, query));
+        } catch (ResponseSizeLimit.LargeRead _) {
+            return largeReads.submit(() -> run(PageAccess.BLOCKING, query));
         }
     }
 
@@ -354,7 +368,11 @@ public final class Keyspace {
     }
 
     <T> T run(PageAccess access, Function<KeyspaceView, T> query) {
-        try (KeyspaceView view = view(access)) {
+        return run(access, ResponseSizeLimit::forRead, query);
+    }
+
+    private <T> T run(PageAccess access, Supplier<ResponseSizeLimit> limits, Function<KeyspaceView, T> query) {
+        try (KeyspaceView view = view(access, limits)) {
             return query.apply(view);
         } catch (DamagedPageException damage) {
             throw unreadable(damage);

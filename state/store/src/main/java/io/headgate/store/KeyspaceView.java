@@ -7,6 +7,7 @@ import io.headgate.store.auth.AuthState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * One immutable state of a store, with all of its uncompacted revisions. Its pages are not reused until it is closed.
@@ -16,9 +17,11 @@ public final class KeyspaceView implements AutoCloseable {
     final StoreSummary summary;
     final VersionReader versions;
     private final PageSnapshot pages;
+    private final Supplier<ResponseSizeLimit> limits;
 
     /** Takes over one reference to the snapshot. */
-    KeyspaceView(PageSnapshot pages, StoreSummary summary, PageAccess access) {
+    KeyspaceView(PageSnapshot pages, StoreSummary summary, PageAccess access, Supplier<ResponseSizeLimit> limits) {
+        this.limits = limits;
         this.pages = pages;
         this.summary = summary;
         versions = new VersionReader(pages.reader(access));
@@ -59,9 +62,7 @@ public final class KeyspaceView implements AutoCloseable {
         Response response;
         try {
             Optional<Refusal> refusal = operation instanceof Operation.Range ? Optional.empty() : path.check(operation);
-            response = refusal.isPresent()
-                    ? new Response.Refused(refusal.get())
-                    : read(operation, path, ResponseSizeLimit.forRead());
+            response = refusal.isPresent() ? new Response.Refused(refusal.get()) : read(operation, path, limits.get());
         } catch (RefusedException tooLarge) {
             response = new Response.Refused(tooLarge.refusal());
         }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a store's state that is not in its trees. A command changes a copy, which is not changed again once it is
@@ -48,6 +49,10 @@ final class StoreSummary {
     /** Only whether it is enabled is stored here. The rest is loaded from {@link StoreTrees#AUTH}. */
     AuthState auth = AuthState.INITIAL;
 
+    /** The only change of a recent revision. Its watchers share it instead of each reading the trees. Not stored. */
+    @Nullable
+    KeyValue latestChange;
+
     StoreSummary copy() {
         var copy = new StoreSummary();
         copy.slot = slot;
@@ -64,6 +69,7 @@ final class StoreSummary {
         copy.isFormatHeld = isFormatHeld;
         copy.alarms = alarms;
         copy.auth = auth;
+        copy.latestChange = latestChange;
         return copy;
     }
 

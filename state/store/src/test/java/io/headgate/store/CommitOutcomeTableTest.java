@@ -82,7 +82,6 @@ class CommitOutcomeTableTest {
             table.add(new CommitOutcomeTable.Outcome(new TransactionId(0, i), 10 + i, 0));
             table.expire(0);
         }
-        assertThat(table.outcomes()).hasSize(Limits.MAX_OUTCOMES);
         assertThat(table.forgottenThrough()).isEqualTo(14);
         assertThat(table.find(new TransactionId(0, 4))).isNull();
         assertThat(table.find(new TransactionId(0, 5))).isNotNull();

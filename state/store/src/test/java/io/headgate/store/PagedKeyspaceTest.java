@@ -2,10 +2,14 @@ package io.headgate.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.pages.MemoryFile;
+import io.headgate.pages.PageFile;
 import io.headgate.pages.PageSettings;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -94,11 +98,50 @@ final class PagedKeyspaceTest {
     }
 
     @Test
+    void largeQueriesLeaveTheCallersThreadAndRunOneAtATime() {
+        Queue<Runnable> readers = new ArrayDeque<>();
+        var cached = new Keyspace(
+                PageFile.create(new MemoryFile(), PageSettings.DEFAULT).snapshot(), readers::add);
+        Bytes value = Bytes.wrap(new byte[1 << 20]);
+        IntStream.range(0, 9)
+                .forEach(i -> cached.apply(i + 1, 0, new Command.Execute(Operation.Put.of(key(i), value))));
+
+        var first = cached.query(view -> view.range(Operation.Range.of(KeyRange.ALL)));
+        var second = cached.query(view -> view.range(Operation.Range.of(KeyRange.ALL)));
+        var small = cached.query(view -> view.range(Operation.Range.of(KeyRange.of(key(0)))));
+
+        assertThat(small).isCompleted();
+        for (var large : List.of(first, second)) {
+            assertThat(large).isNotDone();
+            assertThat(readers).hasSize(1);
+            readers.remove().run();
+            assertThat(((Response.Ranged) large.resultNow()).keyValues()).hasSize(9);
+        }
+    }
+
+    @Test
+    void aWatchThatKeepsUpReadsNoPages() {
+        try (Watch watch = keyspace.watch(WatchRequest.of(KeyRange.ALL, 0), () -> {})) {
+            store.put(key(0), VALUE);
+            store.merge();
+
+            long reads = store.nodeReads(() -> assertThat(((Watch.Polled.Events) watch.poll(10, 1_000)).events())
+                    .extracting(event -> event.current().value())
+                    .containsExactly(VALUE));
+
+            assertThat(reads).isZero();
+        }
+    }
+
+    @Test
     void aChangeDuringTheLoadOfAWatchIsNeitherLostNorDeliveredEarly() {
         long first = store.put(key(0), VALUE);
         store.merge();
         List<String> signals = new ArrayList<>();
-        Watch watch = keyspace.watch(WatchRequest.of(KeyRange.ALL, first), () -> signals.add("ready"));
+        // Previous values are never shared, so this watch reads the trees.
+        var request =
+                new WatchRequest(KeyRange.ALL, first, /* previous= */ true, /* puts= */ true, /* deletes= */ true);
+        Watch watch = keyspace.watch(request, () -> signals.add("ready"));
 
         assertThat(watch.pollCached(10, 1_000, Long.MAX_VALUE)).isNull();
         long second = store.put(key(1), VALUE);
