@@ -79,7 +79,10 @@ final class StoreOptionsTest {
         String storeOptions = "@" + home.resolve(options);
         assertThat(run(launcher, "store", "serve"))
                 .containsSubsequence(storeOptions, "-Xmx1g", "store", "serve")
-                .contains("-XX:AOTCache=" + home.resolve(storeCache));
+                .contains("-XX:AOTCache=" + home.resolve(storeCache))
+                .doesNotContain("-Xms128m");
+        assertThat(runWith("-Xms1g", launcher, "store", "serve")).containsSubsequence("-Xms128m", "-Xms1g");
+        assertThat(runWith("", launcher, "run")).doesNotContain("-Xms128m");
         assertThat(Files.readAllLines(home.resolve(storeCache))).endsWith("train", "--store");
         for (var other : List.of(run(launcher, "run", "store"), run(launcher))) {
             assertThat(other).doesNotContain(storeOptions, "").contains("-XX:AOTCache=" + home.resolve(mainCache));
@@ -87,11 +90,16 @@ final class StoreOptionsTest {
         assertThat(Files.readAllLines(home.resolve(mainCache))).endsWith("train");
     }
 
-    /** Returns the arguments that the launcher passes to Java. */
     private List<String> run(String launcher, String... arguments) throws IOException, InterruptedException {
+        return runWith("-Xmx1g", launcher, arguments);
+    }
+
+    /** Returns the arguments that the launcher passes to Java. */
+    private List<String> runWith(String javaOptions, String launcher, String... arguments)
+            throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(home.resolve(launcher).toString()));
         command.addAll(List.of(arguments));
-        var environment = Map.of("HEADGATE_JAVA_HOME", home.resolve("jdk").toString(), "HEADGATE_OPTS", "-Xmx1g");
+        var environment = Map.of("HEADGATE_JAVA_HOME", home.resolve("jdk").toString(), "HEADGATE_OPTS", javaOptions);
         return Shell.run(home, environment, command).ok().lines().toList();
     }
 
