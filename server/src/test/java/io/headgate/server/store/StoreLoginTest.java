@@ -89,12 +89,17 @@ class StoreLoginTest {
     void eachProfileAllowsItsCommandsOnHeadgatesStore() throws Exception {
         endpoints = keep(RunningStore.in(directory.resolve("store"))).endpoint;
         eachProfileAllowsItsCommands();
+
+        ok("read-only", "store status");
+        ok("root", "store backup " + directory.resolve("backup"));
     }
 
     @Test
     void eachProfileAllowsItsCommandsOnEtcd() throws Exception {
         endpoints = keep(ServedEtcd.in(directory)).endpoint();
         eachProfileAllowsItsCommands();
+
+        assertThat(run("read-only", "store status").err()).contains("in etcd, the root role");
     }
 
     @Test
@@ -259,12 +264,10 @@ class StoreLoginTest {
                 "nodes",
                 "drill status",
                 "wait",
-                "store status",
                 "store member list")) {
             ok("read-only", command);
         }
         ok("node", "store get /headgate/secret/ --prefix");
-        ok("root", "store backup " + directory.resolve("backup"));
         var ledger = new FailoverLedger(connect("guard"), "orders");
         ledger.keepGuarded("east");
         assertThat(ledger.known()).isNotNull();

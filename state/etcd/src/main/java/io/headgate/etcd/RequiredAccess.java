@@ -47,10 +47,12 @@ final class RequiredAccess {
         if (method.getFullMethodName().startsWith("etcdserverpb.Lease/")) {
             return "access to all keys attached to the lease for " + name;
         }
-        // Any user may call these, so the caller is a certificate whose name is not a user.
-        return "MemberList".equals(name) || "Status".equals(name)
-                ? "to exist as a user for " + name
-                : "the root role for " + name;
+        // Any user may call these two, so the caller is a certificate whose name is not a user.
+        return switch (String.valueOf(name)) {
+            case "MemberList" -> "to exist as a user for MemberList";
+            case "Status" -> "to exist as a user (in etcd, the root role) for Status";
+            default -> "the root role for " + name;
+        };
     }
 
     private void add(Object request) {

@@ -16,13 +16,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs one script against etcd 3.5 and Headgate, and compares responses, error codes and messages. The script avoids
- * the differences that docs/reference/store-auth.md lists, which {@link StoreAuthTest} covers.
+ * Runs one script against etcd and Headgate, and compares responses, error codes and messages. It needs etcd 3.5.30,
+ * which {@code ./verify --all} uses: earlier releases check fewer permissions. The script avoids the differences that
+ * docs/reference/store-auth.md lists, which {@link StoreAuthTest} covers.
  */
 @Tag("system-store")
 @Tag("exhaustive")
@@ -71,6 +73,13 @@ class AuthDifferentialTest {
         - UserList
         - AuthDisable
         - MemberRemove ID: 5
+        - MemberList
+        - Status
+        - Alarm
+        - Compact revision: 1
+        - LeaseGrant ID: 9 TTL: 600
+        - LeaseTimeToLive ID: 7
+        - LeaseLeases
         - Authenticate name: "nobody" password: "pw"
         - Authenticate name: "app" password: "wrong"
         - Authenticate name: "cert" password: "pw"
@@ -118,6 +127,11 @@ class AuthDifferentialTest {
         app LeaseRevoke ID: 8
         app LeaseTimeToLive ID: 7 keys: true
         app LeaseTimeToLive ID: 7
+        app LeaseGrant ID: 9 TTL: 600
+        app LeaseLeases
+        app Compact revision: 1
+        app Alarm
+        app Alarm action: ACTIVATE memberID: 1 alarm: NOSPACE
         app Range key: "a" range_end: "e"
         app Range key: "a" range_end: "e\\0"
         app Range key: "w" serializable: true
@@ -128,11 +142,16 @@ class AuthDifferentialTest {
         app Txn compare { key: "d" } success { request_put { key: "b" } }
         app Txn success { request_range { key: "a" } } failure { request_range { key: "secret" } }
         app Txn success { request_delete_range { key: "w" prev_kv: true } }
+        app Txn success { request_txn { success { request_range { key: "secret" } } } }
+        app Txn success { request_txn { compare { key: "secret" } } }
+        app Txn success { request_put { key: "w" prev_kv: true } }
+        app Txn success { request_put { key: "a" lease: 7 } }
         app DeleteRange key: "a" range_end: "d"
         app DeleteRange key: "w" prev_kv: true
         app DeleteRange key: "a" range_end: "c" prev_kv: true
         app Watch a e
         app Watch a f
+        app Watch x
         root RoleDelete role: "two"
         app UserGet name: "app"
         app Range key: "d"
@@ -160,7 +179,13 @@ class AuthDifferentialTest {
                     .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
                     .forEach(method -> methods.put(method.getBareMethodName(), method));
 
-            assertThat(run(server.address())).containsExactlyElementsOf(run(etcd.address()));
+            List<String> expected = run(etcd.address());
+            List<String> actual = run(server.address());
+
+            assertThat(IntStream.range(0, expected.size())
+                            .filter(line -> !actual.get(line).equals(expected.get(line)))
+                            .mapToObj(line -> "\nHeadgate: " + actual.get(line) + "\netcd:     " + expected.get(line)))
+                    .isEmpty();
         }
     }
 
@@ -193,7 +218,8 @@ class AuthDifferentialTest {
     private Message send(EtcdClient client, String name, String text) throws Exception {
         if (name.equals("Watch")) {
             try (var stream = new RecordedStream(client)) {
-                stream.create(watch(text.substring(0, 1), text.substring(2, 3)));
+                String end = text.substring(1).strip();
+                stream.create(watch(text.substring(0, 1), end.isEmpty() ? "\0" : end));
                 stream.await(responses -> !responses.isEmpty());
                 return stream.answers().getFirst();
             }

@@ -78,7 +78,10 @@ final class RealEtcd implements AutoCloseable {
         try (var client = EtcdClient.to(address)) {
             client.call(EtcdClient.STATUS.waitingForReady(), StatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException failed) {
-            throw new IllegalStateException("etcd does not answer at " + address, failed);
+            // With authentication enabled, etcd rejects an anonymous Status once it is up.
+            if (!EtcdError.USER_EMPTY.text().equals(failed.getStatus().getDescription())) {
+                throw new IllegalStateException("etcd does not answer at " + address, failed);
+            }
         }
     }
 
