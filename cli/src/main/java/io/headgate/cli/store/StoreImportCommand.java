@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Create a member of a new cluster from an etcd snapshot. Keys, revisions, history, leases, users and roles"
                     + " are preserved. Import the same file for each member, with the same --cluster and --token, then"
-                    + " start it with `serve`. Without --name, creates a directory NAME.store in --data for every member"
-                    + " in --cluster."
+                    + " start it with `serve`. Without --name, creates a directory NAME.store in --data for every"
+                    + " member in --cluster."
         },
         mixinStandardHelpOptions = true)
 final class StoreImportCommand implements Callable<Integer> {

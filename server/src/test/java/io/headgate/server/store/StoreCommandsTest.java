@@ -286,6 +286,21 @@ final class StoreCommandsTest {
     }
 
     @Test
+    void aDirectoryOfAnInterruptedRestoreDoesNotStart() throws IOException {
+        Path file = folder.resolve("interrupted-backup");
+        Path restored = folder.resolve("interrupted");
+        store.ok("backup", file.toString());
+        RunningStore.headgate("store", "restore", file.toString(), "--data", restored.toString());
+        // A restore writes this file last, so a kill at any earlier point leaves the directory without it.
+        Files.delete(restored.resolve(MemberFile.NAME));
+
+        Run serve = RunningStore.headgate("store", "serve", "--data", restored.toString());
+
+        assertThat(serve.exitCode()).isEqualTo(1);
+        assertThat(serve.err()).contains("Repeat an interrupted restore in an empty directory");
+    }
+
+    @Test
     void aBackupMayBeginAboveWhatClientsSawAfterIt() throws IOException {
         store.ok("put", "raised", "one");
         Path file = folder.resolve("older");

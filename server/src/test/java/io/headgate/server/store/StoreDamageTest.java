@@ -6,6 +6,7 @@ import io.headgate.server.testing.RunningStore;
 import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ final class StoreDamageTest {
         try (RunningStore store = RunningStore.in(directory)) {
             store.ok("put", "key", "intact".repeat(5_000));
             store.ok("defrag");
+            assertThat(statusCode(store, "/readyz")).isEqualTo(200);
             assertThat(metrics(store))
                     .contains(
                             "headgate_store_file_damages_total 0.0\n", "headgate_store_cache_limit_bytes 6.7108864E7\n")
@@ -40,6 +42,20 @@ final class StoreDamageTest {
                     "the damage is counted", () -> metrics(store).contains("headgate_store_file_damages_total 1.0\n"));
             Await.until(
                     "status reports the damage", () -> store.run("status").out().contains("the file pages is damaged"));
+            assertThat(store.run("status").out()).contains("CORRUPT@");
+            assertThat(statusCode(store, "/health")).isEqualTo(503);
+            assertThat(statusCode(store, "/readyz")).isEqualTo(503);
+            assertThat(statusCode(store, "/livez")).isEqualTo(200);
+        }
+    }
+
+    private static int statusCode(RunningStore store, String path) throws IOException {
+        var connection = (HttpURLConnection)
+                URI.create("http://" + store.endpoint + path).toURL().openConnection();
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
         }
     }
 

@@ -118,6 +118,25 @@ final class StoreFullDiskTest {
         }
     }
 
+    @Test
+    void aRestoreThatFillsTheDiskLeavesNothingBehind() throws Exception {
+        Path backup = folder.resolve("backup");
+        try (RunningStore store = RunningStore.in(folder.resolve("source"))) {
+            for (int i = 0; i < 20; i++) {
+                store.ok("put", "big/" + i, VALUE);
+            }
+            store.ok("backup", backup.toString());
+        }
+        Files.write(disk.resolve("ballast"), new byte[15 << 20]);
+        Path member = disk.resolve("member");
+
+        Run restore = RunningStore.headgate("store", "restore", backup.toString(), "--data", member.toString());
+
+        assertThat(restore.exitCode()).isEqualTo(1);
+        assertThat(restore.err()).contains(member.toString(), "no space left", "nothing was restored");
+        assertThat(member).doesNotExist();
+    }
+
     /** Takes most of the disk. A checkpoint after each put keeps the log short. */
     private static void growPageFile(RunningStore store, Path pages) throws IOException {
         try (var connection =

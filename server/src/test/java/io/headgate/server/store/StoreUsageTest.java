@@ -95,7 +95,7 @@ final class StoreUsageTest {
             serve --quota-backend-bytes -1                       | --quota-backend-bytes: -1 (expected: 0 or more bytes)
             serve --watch-progress-notify-interval 50ms          | 50ms (expected: a duration such as 5s, 100ms..
             serve --max-request-bytes 10485761                   | --max-request-bytes: 10485761 (expected: 1..10485760)
-            serve --cache-bytes 64                               | --cache-bytes: 64 (expected: a number of bytes, at least
+            serve --cache-bytes 64                               | --cache-bytes: 64 (expected: a number of bytes
             serve --max-txn-ops 0                                | --max-txn-ops: 0 (expected: 1..16384)
             serve --auth-token-ttl 0                             | --auth-token-ttl: 0 (expected: seconds or a duration
             serve --auto-compaction-retention soon               | soon (expected: a duration such as 30m

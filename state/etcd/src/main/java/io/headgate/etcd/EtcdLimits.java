@@ -44,7 +44,7 @@ final class EtcdLimits {
     /** Bytes in one piece of a snapshot. etcd's. */
     static final int SNAPSHOT_PIECE_BYTES = 32 * 1_024;
 
-    /** Backups under way at one member: each retains the pages of its state. */
+    /** Concurrent backups of one member. Each retains the pages of its state. */
     static final int SNAPSHOTS = 4;
 
     /** A client that pings more often is sent away. etcd's. */

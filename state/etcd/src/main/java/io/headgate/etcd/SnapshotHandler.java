@@ -29,7 +29,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
     private final EtcdEventLoops loops;
     private final EtcdResponseHeaders headers;
 
-    /** Backups under way. */
+    /** The number of backups in progress. */
     private final AtomicInteger open = new AtomicInteger();
 
     SnapshotHandler(Member member, EtcdResponseHeaders headers, EtcdEventLoops loops) {

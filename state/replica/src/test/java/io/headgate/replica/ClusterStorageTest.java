@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests full disks and checkpoints in both checkpoint formats, with three members. Member 1 is the initial leader. */
 final class ClusterStorageTest {
-    /** Longer than anybody is loyal to a leader or waits for one. */
+    /** Longer than the leader lease and the election timeout. */
     private static final int ELECTION_MILLIS = 400;
 
     private static final Bytes KEY = Bytes.of("key");
@@ -39,7 +39,7 @@ final class ClusterStorageTest {
         one.start();
         two.start();
         three.start();
-        // Longer than it takes until all have told each other the numbers of their disks.
+        // Long enough for the members to exchange their disk ids.
         cluster.pass(3_000, one, two, three);
         assertThat(one.leads()).isTrue();
     }
@@ -58,7 +58,7 @@ final class ClusterStorageTest {
 
     // Full disks.
 
-    /** So many puts as need more room than these members' logs have. */
+    /** Fills the disks of these members, then writes more than their logs have preallocated. */
     private void fill(Member... full) {
         for (Member member : full) {
             member.disk.setFull(true);
@@ -83,7 +83,7 @@ final class ClusterStorageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, ClusterFormats.PAGED})
-    void aLeaderWithoutRoomLetsSomebodyLeadWhoHasIt(int format) {
+    void aLeaderWithAFullDiskHandsOverToAMemberWithSpace(int format) {
         start(format);
         fill(one);
 
@@ -114,7 +114,7 @@ final class ClusterStorageTest {
         assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
     }
 
-    /** Whoever is asked: nothing is sent to a leader that could only wait. */
+    /** No member forwards a write that the leader could not commit. */
     @ParameterizedTest
     @ValueSource(ints = {0, ClusterFormats.PAGED})
     void aFollowerRefusesAtOnceWhatAMajorityHasNoRoomFor(int format) {
@@ -152,7 +152,7 @@ final class ClusterStorageTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, ClusterFormats.PAGED})
-    void aMinorityWithoutRoomKeepsNobodyFromWriting(int format) {
+    void fullDisksOnAMinorityDoNotBlockWrites(int format) {
         start(format);
         fill(three);
 
@@ -220,7 +220,7 @@ final class ClusterStorageTest {
         assertThat(cluster.checkpointParts()).isZero();
     }
 
-    /** A log that has given its reserve back for a checkpoint gets it back, and goes on, when there is room. */
+    /** The log frees its reserve for a checkpoint, and recreates it when there is space again. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aCheckpointFileThatAFullDiskEndedIsTriedAgain(boolean isBegun) {
@@ -241,9 +241,9 @@ final class ClusterStorageTest {
         assertThat(one.disk.list()).contains("log-spare");
     }
 
-    /** Nobody asked for this one: nobody is there to be told either. */
+    /** An automatic checkpoint has no caller to report its failure to. */
     @Test
-    void aMemberGoesOnThoughItsNextCheckpointFileCannotBeBegun() {
+    void aMemberKeepsRunningIfItCannotCreateACheckpointFile() {
         start(/* format= */ 0);
         long before = two.consensus().compactedThrough();
         two.disk.setFull(true);
@@ -295,7 +295,7 @@ final class ClusterStorageTest {
         }
     }
 
-    /** What comes twice does not make two of each message that follows from it, and those four. */
+    /** A duplicated message must not double the number of all later messages. */
     @ParameterizedTest
     @ValueSource(ints = {0, ClusterFormats.PAGED})
     void aCheckpointComesWholeThroughANetworkThatRepeatsItself(int format) {

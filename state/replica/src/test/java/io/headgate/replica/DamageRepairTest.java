@@ -80,6 +80,7 @@ final class DamageRepairTest {
         assertRepaired(cluster, member, cluster.member(3));
         cluster.await(put(member, 1));
         assertThat(member.replica().view().errors()).isEmpty();
+        assertThat(member.replica().view().isDamaged()).isFalse();
         assertThat(member.replica().counters().damages()).isEqualTo(1);
     }
 
@@ -175,6 +176,23 @@ final class DamageRepairTest {
                 .contains("checksum mismatch", "restore a backup");
         assertThat(member.logged).anyMatch(line -> line.contains("restore a backup"));
         cluster.await(put(member, INTACT));
+        assertThat(cluster.await(get(member, INTACT))).isEqualTo(value(INTACT));
+    }
+
+    @Test
+    void singleMemberRejectsWritesAfterOneHasStalledAtADamagedPage() {
+        PagedCluster cluster = loaded(1);
+        Member member = cluster.member(1);
+        damageValue(member, DAMAGED);
+        var _ = rewriteDamaged(member);
+        cluster.manual.run(member);
+
+        CompletableFuture<Reply> later = put(member, INTACT);
+
+        assertThat(later.exceptionNow()).isInstanceOfSatisfying(Unavailable.class, failure -> {
+            assertThat(failure.reason()).isEqualTo(Unavailable.Reason.DISK);
+            assertThat(failure.definite()).isTrue();
+        });
         assertThat(cluster.await(get(member, INTACT))).isEqualTo(value(INTACT));
     }
 

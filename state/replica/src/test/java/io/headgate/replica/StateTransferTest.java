@@ -8,6 +8,10 @@ import io.headgate.simulation.FragileDisk;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.Operation;
+import io.headgate.store.auth.AuthChange;
+import io.headgate.store.auth.AuthSecret;
+import io.headgate.store.auth.AuthState;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +62,29 @@ final class StateTransferTest {
 
         assertThat(startedTransfers()).isEqualTo(1);
         assertThat(three.disk.list()).doesNotContain(PageFiles.INCOMING);
+    }
+
+    @Test
+    void usersAndTheTokenKeyArriveAndSurviveARestart() {
+        cluster.running = new Member[] {one, two};
+        for (AuthChange change : List.of(
+                new AuthChange.AddUser("root", AuthSecret.NONE, /* noPassword= */ true),
+                new AuthChange.GrantRole("root", "root"),
+                new AuthChange.Enable(new AuthSecret(new byte[] {1, 2, 3})))) {
+            cluster.await(one.replica().submit(new Command.ChangeAuth(change)));
+        }
+        cluster.await(one.replica().checkpoint());
+        cluster.manual.drop();
+        cluster.running = new Member[] {one, two, three};
+        AuthState auth = one.replica().keyspace().auth();
+        assertThat(auth.isEnabled()).isTrue();
+
+        cluster.passUntil(this::hasInstalled);
+        assertThat(three.replica().keyspace().auth()).isEqualTo(auth);
+
+        three.failPower();
+        cluster.manual.run(three);
+        assertThat(three.replica().keyspace().auth()).isEqualTo(auth);
     }
 
     @Test

@@ -18,8 +18,8 @@ import io.headgate.store.CommandCodec;
  * Each member says twice a second which format it knows ({@link PeerMessage.Hears}). When the leader hears at one time
  * that all members know a later one that is of use ({@link #USEFUL}), it puts {@link Content.ForFormat} into the log.
  * Whoever applies that goes by it: the format is part of the replicated state, the same on every member after the same
- * slot. {@link io.headgate.store.Keyspace#FORMAT_HOLD} keeps it from rising: it is looked at when the entry is applied,
- * so that who was told that the format is held can rely on it.
+ * slot. {@link io.headgate.store.Keyspace#FORMAT_HOLD} keeps it from rising: it is checked when the entry is applied,
+ * so a client can rely on a hold once it is acknowledged.
  *
  * <h2>What stops a release that is too old</h2>
  *
