@@ -367,8 +367,11 @@ final class SiteCuts implements Callable<Integer> {
                     servedSinceNanos = System.nanoTime();
                     isServed = true;
                 }
-            } catch (IOException _) {
+            } catch (IOException failed) {
                 if (!Thread.currentThread().isInterrupted()) {
+                    if (resolver.network() == Network.WEST) {
+                        System.out.println("a client of the connected site lost a request: " + failed);
+                    }
                     isServed = false;
                     lastAnswer = "";
                     lost++;
