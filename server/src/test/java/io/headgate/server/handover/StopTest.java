@@ -85,7 +85,12 @@ class StopTest {
             node.stop();
             Await.until("new connections are refused", () -> isRefused(http));
             node.await("draining: for up to 10 s");
-            assertThat(ask(idle, "/")).startsWith("http/1.1 200").contains("connection: close");
+            // The listener closes before the connections start to drain, so one response may still keep alive.
+            Await.until("a response closes the connection", () -> {
+                String response = ask(idle, "/");
+                assertThat(response).startsWith("http/1.1 200");
+                return response.contains("connection: close");
+            });
             Await.until(node::said, () -> !node.now().isAlive());
             assertThat(node.said()).contains("stopped: all connections finished");
         }
