@@ -42,7 +42,7 @@ final class ChangeReader {
         KeyValue latest = onlyChangeSince(from, lastRevision);
         if (latest != null && !request.previous()) {
             boolean isDelete = latest.version() == 0;
-            if (isWanted(latest.key(), isDelete)) {
+            if (request.matches(latest.key(), isDelete)) {
                 events.add(isDelete ? new Event.Delete(latest, null) : new Event.Put(latest, null));
             }
             return new Batch(events, ChangePosition.startOf(lastRevision + 1), /* isFragment= */ false);
@@ -61,7 +61,7 @@ final class ChangeReader {
                     return new Batch(events, ChangePosition.startOf(revision), /* isFragment= */ false);
                 }
             }
-            if (!isWanted(change.key(), change.isDelete())) {
+            if (!request.matches(change.key(), change.isDelete())) {
                 continue;
             }
             Event event = event(change);
@@ -86,10 +86,6 @@ final class ChangeReader {
                         && from.equals(ChangePosition.startOf(lastRevision))
                 ? latest
                 : null;
-    }
-
-    private boolean isWanted(Bytes key, boolean isDelete) {
-        return request.range().contains(key) && (isDelete ? request.deletes() : request.puts());
     }
 
     /** Returns the position of the range's next change if the key index finds it cheaply, otherwise {@code from}. */

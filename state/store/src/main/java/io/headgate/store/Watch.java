@@ -171,7 +171,7 @@ public final class Watch implements AutoCloseable {
     void changed(KeyValue change) {
         if (signal.get() == ARMED
                 && change.modRevision() >= from
-                && isWanted(change)
+                && request.matches(change.key(), /* isDelete= */ change.version() == 0)
                 && signal.compareAndSet(ARMED, change.modRevision())) {
             ready.run();
         }
@@ -182,10 +182,6 @@ public final class Watch implements AutoCloseable {
         if (signal.get() == ARMED && signal.compareAndSet(ARMED, revision)) {
             ready.run();
         }
-    }
-
-    private boolean isWanted(KeyValue change) {
-        return change.version() == 0 ? request.deletes() : request.puts();
     }
 
     /** Ends it; {@code ready} is not called any more, but for a call that is under way. */

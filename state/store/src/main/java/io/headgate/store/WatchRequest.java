@@ -19,4 +19,9 @@ public record WatchRequest(KeyRange range, long fromRevision, boolean previous, 
     public static WatchRequest of(KeyRange range, long fromRevision) {
         return new WatchRequest(range, fromRevision, false, true, true);
     }
+
+    /** Returns whether a change of this key is in the range and passes the filters. */
+    boolean matches(Bytes key, boolean isDelete) {
+        return (isDelete ? deletes : puts) && range.contains(key);
+    }
 }
