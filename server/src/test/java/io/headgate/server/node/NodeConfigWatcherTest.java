@@ -92,7 +92,9 @@ class NodeConfigWatcherTest {
                 + "listeners: { web: { bind: \"" + address(1) + "\" } }";
         write(edge, "a", "b", "c", "d");
         LiveCommand node = start();
+        // The node reaches the store and opens its admin listener on different threads, in either order.
         node.await("no configuration yet");
+        node.await("admin: http://" + address(0));
         assertThat(ask("a")).isEqualTo(200);
 
         write(edge, "b", "c", "d");
