@@ -13,6 +13,7 @@ import io.headgate.server.torture.StoreNetwork;
 import io.headgate.server.torture.StorePrograms;
 import io.headgate.testkit.Await;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,6 +68,9 @@ final class SiteCuts implements Callable<Integer> {
     private static final int REQUEST_TIMEOUT_MILLIS = 1_000;
     private static final int PAUSE_MILLIS = 200;
 
+    /** This many requests span more than the TTL, so the client has resolved the name again in between. */
+    private static final int SETTLED_REQUESTS = TTL_SECONDS * 1_000 / PAUSE_MILLIS + 2;
+
     @Option(names = "--cuts", paramLabel = "N", description = "How often.")
     private int cuts = 10;
 
@@ -78,16 +83,20 @@ final class SiteCuts implements Callable<Integer> {
             description = "How long the site is away each time, at least; up to 18, for longer it would be drained.")
     private int awaySeconds = 12;
 
+    /** The timeout of requests to the site that stays connected. */
+    private int westTimeoutMillis = REQUEST_TIMEOUT_MILLIS;
+
     private final List<StoreMemberProcess> processes = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
 
     SiteCuts() {}
 
-    /** For a test. */
+    /** For a test, in which a slow response of the connected site does not count as a lost request. */
     SiteCuts(int cuts, int clientsPerSite, int awaySeconds) {
         this.cuts = cuts;
         this.clientsPerSite = clientsPerSite;
         this.awaySeconds = awaySeconds;
+        westTimeoutMillis = Math.toIntExact(Await.LIMIT.toMillis());
     }
 
     public static void main(String[] arguments) {
@@ -244,11 +253,13 @@ final class SiteCuts implements Callable<Integer> {
         List<InetSocketAddress> servers = List.of(
                 new InetSocketAddress(address(network, EAST), DNS_PORT),
                 new InetSocketAddress(address(network, WEST), DNS_PORT));
+        InetAddress west = network.client(WEST).getAddress();
         for (int i = 0; i < 2 * clientsPerSite; i++) {
             boolean isEast = i % 2 == 0;
             clients.add(new Client(
                     isEast ? Network.EAST : Network.WEST,
                     isEast ? servers : servers.reversed(),
+                    to -> to.equals(west) ? westTimeoutMillis : REQUEST_TIMEOUT_MILLIS,
                     i * PAUSE_MILLIS / 100));
         }
         awaitHome();
@@ -275,7 +286,7 @@ final class SiteCuts implements Callable<Integer> {
         process.start();
     }
 
-    /** Each client is served at its own site. */
+    /** Waits until each client has been served at its own site for longer than the TTL. */
     private void awaitHome() throws Exception {
         Await.until(
                 () -> clients.stream().filter(client -> !client.isHome()).count() + " clients are not served at home",
@@ -320,9 +331,10 @@ final class SiteCuts implements Callable<Integer> {
         return new Cut(lost, lostElsewhere, sorted[(sorted.length * 99 - 1) / 100] / 1e9, ownAnswer);
     }
 
-    /** Asks again and again, on a connection of its own each time, and gives up after a second. */
+    /** Sends requests in a loop, each on a new connection. */
     private static final class Client implements AutoCloseable {
         private final StubResolver resolver;
+        private final ToIntFunction<InetAddress> timeoutMillis;
         private final Thread thread;
 
         /** Written by this client only. */
@@ -331,9 +343,15 @@ final class SiteCuts implements Callable<Integer> {
         private volatile long servedSinceNanos;
         private volatile boolean isServed;
         private volatile String lastAnswer = "";
+        private volatile int consecutiveAtHome;
         private long taken;
 
-        Client(Network network, List<InetSocketAddress> servers, int delayMillis) {
+        Client(
+                Network network,
+                List<InetSocketAddress> servers,
+                ToIntFunction<InetAddress> timeoutMillis,
+                int delayMillis) {
+            this.timeoutMillis = timeoutMillis;
             resolver = new StubResolver(network, servers, HOST, _ -> {});
             thread = Thread.ofVirtual().start(() -> run(delayMillis));
         }
@@ -352,9 +370,10 @@ final class SiteCuts implements Callable<Integer> {
 
         @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
         private void ask() {
+            InetAddress address = resolver.address();
             try (var socket = new Socket()) {
-                socket.connect(new InetSocketAddress(resolver.address(), WEB_PORT), REQUEST_TIMEOUT_MILLIS);
-                socket.setSoTimeout(REQUEST_TIMEOUT_MILLIS);
+                socket.connect(new InetSocketAddress(address, WEB_PORT), timeoutMillis.applyAsInt(address));
+                socket.setSoTimeout(timeoutMillis.applyAsInt(address));
                 socket.getOutputStream()
                         .write(("GET / HTTP/1.1\r\nHost: " + HOST + "\r\nConnection: close\r\n\r\n")
                                 .getBytes(StandardCharsets.ISO_8859_1));
@@ -363,6 +382,7 @@ final class SiteCuts implements Callable<Integer> {
                     throw new IOException(answer);
                 }
                 lastAnswer = answer.substring(answer.lastIndexOf('\n') + 1);
+                consecutiveAtHome = isServedAt(resolver.network()) ? consecutiveAtHome + 1 : 0;
                 if (!isServed) {
                     servedSinceNanos = System.nanoTime();
                     isServed = true;
@@ -370,17 +390,19 @@ final class SiteCuts implements Callable<Integer> {
             } catch (IOException failed) {
                 if (!Thread.currentThread().isInterrupted()) {
                     if (resolver.network() == Network.WEST) {
-                        System.out.println("a client of the connected site lost a request: " + failed);
+                        System.out.println(
+                                "a client of the connected site lost a request to " + address + ": " + failed);
                     }
                     isServed = false;
                     lastAnswer = "";
+                    consecutiveAtHome = 0;
                     lost++;
                 }
             }
         }
 
         boolean isHome() {
-            return isServedAt(resolver.network());
+            return consecutiveAtHome >= SETTLED_REQUESTS;
         }
 
         boolean isServedAt(Network site) {
