@@ -16,9 +16,6 @@ import io.headgate.store.Response;
 
 /** Converts the store's responses to those of etcd's KV service. Rejections become exceptions. */
 final class KvResponses {
-    /** Up to this size a copy is smaller than a read-only view, and protobuf writes it faster. */
-    private static final int MAX_COPIED_BYTES = 64;
-
     private KvResponses() {}
 
     static RangeResponse range(ResponseHeader header, Response response) {
@@ -145,11 +142,6 @@ final class KvResponses {
     }
 
     static ByteString bytes(Bytes from) {
-        if (from.isEmpty()) {
-            return ByteString.EMPTY;
-        }
-        return from.size() <= MAX_COPIED_BYTES
-                ? UnsafeByteOperations.unsafeWrap(from.toArray())
-                : UnsafeByteOperations.unsafeWrap(from.buffer());
+        return from.isEmpty() ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(from.buffer());
     }
 }
