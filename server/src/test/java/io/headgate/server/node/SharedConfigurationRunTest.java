@@ -231,6 +231,7 @@ class SharedConfigurationRunTest {
                     """.formatted(backend.port()));
             assertThat(run("apply", file.toString()).exitCode()).isZero();
             for (Edge edge : List.of(east, west)) {
+                edge.command().await("ready:");
                 edge.command().await("health checks are shared by east-1, west-1");
                 edge.command().await("-> healthy");
                 assertThat(edge.get()).isEqualTo("/hello");
