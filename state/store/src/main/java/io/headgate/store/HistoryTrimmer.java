@@ -57,9 +57,26 @@ final class HistoryTrimmer {
         if (change.previous() != null) {
             edit.discard(change.previous());
         }
-        TreeEntry newest = change.isDelete() ? edit.current(change.key()) : null;
-        if (newest != null && StoredVersion.of(newest).position().equals(change.position())) {
+        if (change.isDelete()) {
+            removeTombstone(edit, change);
+        }
+    }
+
+    /** Removes the tombstone of a delete, unless another compacted change supersedes it and therefore drops it. */
+    private static void removeTombstone(StoreEdit edit, StoredChange delete) {
+        TreeEntry newest = edit.current(delete.key());
+        if (newest == null) {
+            return;
+        }
+        VersionReader.Moment compacted =
+                edit.versions.momentAt(StoredVersion.of(newest), ChangePosition.endOf(edit.summary.compactedRevision));
+        if (compacted.version() == null || !compacted.version().position().equals(delete.position())) {
+            return;
+        }
+        if (compacted.next() == null) {
             edit.remove(newest);
+        } else {
+            dropPrevious(edit, edit.versions.changeAt(compacted.next()));
         }
     }
 

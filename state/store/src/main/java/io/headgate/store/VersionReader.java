@@ -66,9 +66,13 @@ final class VersionReader {
                     break;
                 }
             }
-            version = StoredChange.of(existing(StoreTrees.CHANGES, next.key())).previous();
+            version = changeAt(next).previous();
         }
         return new Moment(version, next);
+    }
+
+    StoredChange changeAt(ChangePosition position) {
+        return StoredChange.of(existing(StoreTrees.CHANGES, position.key()));
     }
 
     /** Returns the version that a change wrote. */

@@ -1,6 +1,7 @@
 package io.headgate.store;
 
 import static io.headgate.property.Generators.booleans;
+import static io.headgate.property.Generators.composite;
 import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.lists;
 import static io.headgate.property.Generators.oneOf;
@@ -9,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.headgate.pages.PageSettings;
+import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.util.ArrayList;
@@ -34,6 +36,50 @@ class KeyspaceModelTest {
         }
         var read = tc.draw(CommandGenerators.reads(), "read");
         assertThat(store.range(read)).isEqualTo(model.range(read));
+    }
+
+    /** Arbitrary commands rarely delete a key and create it again with a compaction in between. */
+    @HegelTest(testCases = 500)
+    void trimmingKeepsExactlyTheUncompactedHistoryOfKeysThatComeAndGo(TestCase tc) {
+        var store = new Keyspace();
+        var untrimmed = new Keyspace();
+        var model = new StoreModel();
+        for (int steps = tc.draw(integers(0, 2 * STEPS), "steps"); steps > 0; steps--) {
+            Command command = tc.draw(churn(store.revision()), "command");
+            store.apply(store.slot() + 1, 0, command);
+            untrimmed.apply(untrimmed.slot() + 1, 0, command);
+            model.apply(command);
+            store.tidy(tc.draw(integers(0, 3), "trimmed"));
+
+            assertReadsAreTheModels(store, model);
+            assertThat(history(store)).isEqualTo(history(untrimmed));
+        }
+
+        store.tidy(Integer.MAX_VALUE);
+        assertThat(store.storeBytes())
+                .isEqualTo(States.read(States.written(untrimmed)).storeBytes());
+    }
+
+    private static Generator<Command> churn(long revision) {
+        Generator<Bytes> keys = sampledFrom(Bytes.of("a"), Bytes.of("b"));
+        Generator<Bytes> values = sampledFrom(Bytes.of("1"), Bytes.wrap(new byte[StoredVersion.MAX_INLINE_BYTES + 1]));
+        return oneOf(
+                composite(tc -> new Command.Execute(Operation.Put.of(tc.draw(keys), tc.draw(values)))),
+                keys.map(
+                        key -> new Command.Execute(new Operation.DeleteRange(KeyRange.of(key), /* previous= */ false))),
+                integers(0, 4).map(age -> new Command.Compact(revision - age)));
+    }
+
+    private static Watch.Polled history(Keyspace store) {
+        var request = new WatchRequest(
+                KeyRange.ALL,
+                Math.max(1, store.compactedRevision()),
+                /* previous= */ true,
+                /* puts= */ true,
+                /* deletes= */ true);
+        try (Watch watch = store.watch(request, () -> {})) {
+            return watch.poll(1_000, 1_000_000);
+        }
     }
 
     @ParameterizedTest

@@ -98,6 +98,25 @@ final class PagedKeyspaceTest {
     }
 
     @Test
+    void compactionRemovesTheTombstoneOfAKeyThatWasCreatedAgainLater() {
+        store.put(key(0), VALUE);
+        store.apply(new Command.Execute(new Operation.DeleteRange(KeyRange.of(key(0)), /* previous= */ false)));
+        long compacted = store.put(key(1), VALUE);
+        long recreated = store.put(key(0), VALUE);
+
+        store.apply(new Command.Compact(compacted));
+        keyspace.tidy(Integer.MAX_VALUE);
+
+        assertThat(keyspace.storeBytes()).isEqualTo(keyspace.liveBytes());
+        assertThat(keyspace.first(KeyRange.ALL, compacted, 0))
+                .extracting(KeyValue::key)
+                .containsExactly(key(1));
+        assertThat(keyspace.first(KeyRange.ALL, recreated, 0))
+                .extracting(KeyValue::key)
+                .containsExactly(key(0), key(1));
+    }
+
+    @Test
     void largeQueriesLeaveTheCallersThreadAndRunOneAtATime() {
         Queue<Runnable> readers = new ArrayDeque<>();
         var cached = new Keyspace(
