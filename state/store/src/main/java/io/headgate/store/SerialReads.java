@@ -24,7 +24,7 @@ final class SerialReads {
 
     private final Executor readers;
 
-    /** The running read, then those that wait. Bounded by the API's limits on concurrent calls. Guarded by this. */
+    /** The running read, then those that wait, even if their clients have gone. Guarded by this. */
     private final Queue<Read<?>> queue = new ArrayDeque<>();
 
     SerialReads(Executor readers) {
