@@ -93,8 +93,8 @@ final class KubernetesRunTest {
         try (var api = new StubApiServer();
                 NodeProcess node = start(api)) {
             api.add("ingresses", redirect("one", ""));
-            await(node, http, "one.test", "/", "HTTP/1.1 301");
             await(node, probes, "localhost", "/readyz", "HTTP/1.1 200");
+            await(node, http, "one.test", "/", "HTTP/1.1 301");
             assertThat(api.find("secrets", "headgate-cookie-secret")
                             .at("/data/secret")
                             .asString(""))
