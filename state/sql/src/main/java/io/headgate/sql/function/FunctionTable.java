@@ -1,0 +1,51 @@
+package io.headgate.sql.function;
+
+import io.headgate.sql.type.DataType;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** All functions, operators and casts of PostgreSQL, with the bodies of those that Headgate implements. Immutable. */
+public final class FunctionTable {
+    private final PostgresSignatures signatures;
+    private final Map<Integer, FunctionBody> bodies;
+
+    FunctionTable(PostgresSignatures signatures, Map<Integer, FunctionBody> bodies) {
+        this.signatures = signatures;
+        this.bodies = Map.copyOf(bodies);
+    }
+
+    /** Returns the overloads of a function in {@code pg_catalog}. */
+    public List<FunctionSignature> functions(String name) {
+        return Collections.unmodifiableList(signatures.functions.getOrDefault(name, List.of()));
+    }
+
+    /** Returns the overloads of an operator, both prefix and infix. */
+    public List<OperatorSignature> operators(String name) {
+        return Collections.unmodifiableList(signatures.operators.getOrDefault(name, List.of()));
+    }
+
+    /** Finds a cast between two different types. */
+    public Optional<CastSignature> cast(DataType source, DataType target) {
+        return signatures.cast(source, target);
+    }
+
+    /** Returns a function's body; empty if Headgate does not implement it. */
+    public Optional<FunctionBody> body(FunctionSignature function) {
+        return Optional.ofNullable(bodies.get(function.oid()));
+    }
+
+    public Stream<FunctionSignature> allFunctions() {
+        return signatures.functions.values().stream().flatMap(List::stream);
+    }
+
+    public Stream<OperatorSignature> allOperators() {
+        return signatures.operators.values().stream().flatMap(List::stream);
+    }
+
+    public Stream<CastSignature> allCasts() {
+        return signatures.casts().stream();
+    }
+}

@@ -1,0 +1,5 @@
+/** Functions, operators and casts on JSON. */
+@NullMarked
+package io.headgate.sql.function.json;
+
+import org.jspecify.annotations.NullMarked;

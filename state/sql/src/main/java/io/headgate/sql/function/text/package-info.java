@@ -1,0 +1,5 @@
+/** Functions, operators and casts on text, bytea and uuid. */
+@NullMarked
+package io.headgate.sql.function.text;
+
+import org.jspecify.annotations.NullMarked;

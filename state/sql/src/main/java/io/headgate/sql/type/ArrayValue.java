@@ -1,0 +1,67 @@
+package io.headgate.sql.type;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An array of up to six dimensions, with its elements in row-major order. Immutable. */
+public final class ArrayValue {
+    /** The only array without elements. It has no dimensions. */
+    public static final ArrayValue EMPTY = new ArrayValue(List.of(), new Object[0]);
+
+    /** The subscripts of one dimension. */
+    public record Dimension(int lowerBound, int length) {
+        public int upperBound() {
+            return lowerBound + length - 1;
+        }
+    }
+
+    private final List<Dimension> dimensions;
+    private final @Nullable Object[] elements;
+
+    private ArrayValue(List<Dimension> dimensions, @Nullable Object[] elements) {
+        this.dimensions = dimensions;
+        this.elements = elements;
+    }
+
+    /** Returns an array that takes ownership of {@code elements}, whose number is the product of the lengths. */
+    public static ArrayValue of(List<Dimension> dimensions, @Nullable Object[] elements) {
+        return elements.length == 0 ? EMPTY : new ArrayValue(List.copyOf(dimensions), elements);
+    }
+
+    /** Returns a one-dimensional array that starts at subscript 1. */
+    public static ArrayValue of(Collection<? extends @Nullable Object> elements) {
+        return of(List.of(new Dimension(1, elements.size())), elements.toArray());
+    }
+
+    public List<Dimension> dimensions() {
+        return dimensions;
+    }
+
+    /** Returns the number of elements in all dimensions. */
+    public int size() {
+        return elements.length;
+    }
+
+    /** Returns an element by its offset in row-major order, from 0. */
+    public @Nullable Object get(int offset) {
+        return elements[offset];
+    }
+
+    public List<@Nullable Object> elements() {
+        return Collections.<@Nullable Object>unmodifiableList(Arrays.<@Nullable Object>asList(elements));
+    }
+
+    /** Returns an array of the same shape, with a function applied to the elements that are not null. */
+    public ArrayValue map(Function<Object, @Nullable Object> function) {
+        @Nullable Object[] mapped = new Object[elements.length];
+        for (int i = 0; i < mapped.length; i++) {
+            Object element = elements[i];
+            mapped[i] = element == null ? null : function.apply(element);
+        }
+        return of(dimensions, mapped);
+    }
+}
