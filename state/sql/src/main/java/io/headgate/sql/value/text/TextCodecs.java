@@ -1,18 +1,25 @@
 package io.headgate.sql.value.text;
 
-import java.util.UUID;
-import io.headgate.sql.value.UnsupportedCodec;
+import io.headgate.sql.value.SessionSetting;
 import io.headgate.sql.value.ValueCodec;
+import java.util.UUID;
 
 /** The codecs of the character types, bytea and uuid. */
 public final class TextCodecs {
-    public static final ValueCodec<?> TEXT = new UnsupportedCodec("text");
-    public static final ValueCodec<?> VARCHAR = new UnsupportedCodec("varchar");
-    public static final ValueCodec<?> BPCHAR = new UnsupportedCodec("bpchar");
-    public static final ValueCodec<?> NAME = new UnsupportedCodec("name");
-    public static final ValueCodec<?> CHAR = new UnsupportedCodec("char");
-    public static final ValueCodec<?> BYTEA = new UnsupportedCodec("bytea");
-    public static final ValueCodec<?> UUID = new UnsupportedCodec("uuid");
+    public static final ValueCodec<String> TEXT = CharacterCodec.TEXT;
+    public static final ValueCodec<String> VARCHAR = CharacterCodec.VARCHAR;
+    public static final ValueCodec<String> BPCHAR = CharacterCodec.BPCHAR;
+    public static final ValueCodec<String> NAME = CharacterCodec.NAME;
+
+    /** The codec of {@code "char"}. A value is empty for the byte 0, and otherwise the byte as one character. */
+    public static final ValueCodec<String> CHAR = new SingleByteCodec();
+
+    public static final ValueCodec<byte[]> BYTEA = new ByteaCodec();
+    public static final ValueCodec<UUID> UUID = new UuidCodec();
+
+    /** The setting {@code bytea_output}. */
+    public static final SessionSetting<ByteaFormat> BYTEA_OUTPUT = new SessionSetting<>(
+            "bytea_output", ByteaFormat.HEX, (text, _) -> ByteaFormat.ofSetting(text), ByteaFormat::settingName);
 
     private TextCodecs() {}
 }
