@@ -1,0 +1,50 @@
+package io.headgate.sql.value.number;
+
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.value.ValueCodec;
+import io.headgate.sql.value.ValueContext;
+import java.nio.ByteBuffer;
+
+/** The codec of a type whose binary format is a big-endian integer of a fixed size. */
+abstract class FixedWidthCodec<T> implements ValueCodec<T> {
+    private final int bytes;
+
+    FixedWidthCodec(int bytes) {
+        this.bytes = bytes;
+    }
+
+    abstract T fromBits(long bits);
+
+    abstract long toBits(T value);
+
+    /** Rejects a binary value that does not have exactly the remaining length. */
+    static void expectRemaining(ByteBuffer in, int bytes) {
+        if (in.remaining() < bytes) {
+            throw new SqlException(SqlState.PROTOCOL_VIOLATION, "insufficient data left in message");
+        }
+        if (in.remaining() > bytes) {
+            throw new SqlException(SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
+        }
+    }
+
+    @Override
+    public final T receive(ByteBuffer in, ValueContext context) {
+        expectRemaining(in, bytes);
+        long bits = 0;
+        while (in.hasRemaining()) {
+            bits = bits << Byte.SIZE | Byte.toUnsignedLong(in.get());
+        }
+        return fromBits(bits);
+    }
+
+    @Override
+    public final byte[] send(T value, ValueContext context) {
+        byte[] out = new byte[bytes];
+        long bits = toBits(value);
+        for (int i = bytes - 1; i >= 0; i--, bits >>= Byte.SIZE) {
+            out[i] = (byte) bits;
+        }
+        return out;
+    }
+}
