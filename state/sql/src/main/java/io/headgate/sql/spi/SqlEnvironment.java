@@ -1,0 +1,41 @@
+package io.headgate.sql.spi;
+
+import java.util.random.RandomGenerator;
+
+/**
+ * The clocks, randomness and threads of an engine: everything that could make two runs of the same statements on the
+ * same store differ. Simulations supply their own. Thread-safe.
+ */
+public interface SqlEnvironment {
+    /** The environment of a process that has no other work. */
+    SqlEnvironment REAL = real(PriorityWork.NONE);
+
+    /** Returns the environment of a process with work that has priority over statements. */
+    static SqlEnvironment real(PriorityWork priorityWork) {
+        return new ProcessEnvironment(priorityWork);
+    }
+
+    /** Returns the time of a monotonic clock. */
+    long nanoTime();
+
+    /** Returns the milliseconds since 1970. */
+    long wallMillis();
+
+    /** Returns the microseconds since 1970. */
+    default long wallMicros() {
+        return wallMillis() * 1_000;
+    }
+
+    /** Returns a generator for the calling thread. */
+    RandomGenerator random();
+
+    /** Sleeps for about this long, or less if the thread is interrupted. */
+    void pause(long nanos);
+
+    default PriorityWork priorityWork() {
+        return PriorityWork.NONE;
+    }
+
+    /** Returns an unstarted thread for background work. */
+    Thread background(String name, Runnable task);
+}
