@@ -1,0 +1,4 @@
+package io.headgate.sql.catalog;
+
+/** A schema. */
+public record SchemaDefinition(int oid, String name) {}

@@ -1,0 +1,21 @@
+package io.headgate.sql.catalog;
+
+import io.headgate.sql.function.FunctionContext;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A read-only table whose rows are computed: a system table, or a table of {@code pg_catalog}. */
+public non-sealed interface VirtualTable extends CatalogRelation {
+    @Override
+    List<ColumnDefinition> columns();
+
+    /** Returns the names of the columns whose bounds make {@link #rows} cheaper. */
+    default Set<String> searchableColumns() {
+        return Set.of();
+    }
+
+    /** Returns rows with all columns. They may include rows outside the bounds. */
+    Iterator<@Nullable Object[]> rows(FunctionContext context, List<ColumnBounds> bounds);
+}

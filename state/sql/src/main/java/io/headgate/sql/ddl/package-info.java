@@ -1,0 +1,5 @@
+/** DDL. */
+@NullMarked
+package io.headgate.sql.ddl;
+
+import org.jspecify.annotations.NullMarked;
