@@ -17,6 +17,18 @@ public final class SqlLimits {
     /** Characters or bytes of one value that a function builds, such as {@code repeat}. */
     public static final int MAX_VALUE_LENGTH = 16 << 20;
 
+    /** Nesting of JSON arrays and objects: each level takes stack frames wherever a value is read or written. */
+    public static final int MAX_JSON_DEPTH = 500;
+
+    /** Estimated heap of one {@code jsonb} value or array, which is several times the length of its text. */
+    public static final int MAX_CONTAINER_BYTES = 64 << 20;
+
+    /** Elements of an array, which a few characters can demand, as in {@code array_fill}. */
+    public static final int MAX_ARRAY_ELEMENTS = 2 << 20;
+
+    /** Dimensions of an array, as in PostgreSQL. */
+    public static final int MAX_ARRAY_DIMENSIONS = 6;
+
     /** Attempts to send a commit whose outcome is unknown, each until the store's own timeout. */
     public static final int COMMIT_ATTEMPTS = 5;
 

@@ -1,10 +1,14 @@
 package io.headgate.sql.type;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** An array of up to six dimensions, with its elements in row-major order. Immutable. */
@@ -35,6 +39,47 @@ public final class ArrayValue {
     /** Returns a one-dimensional array that starts at subscript 1. */
     public static ArrayValue of(Collection<? extends @Nullable Object> elements) {
         return of(List.of(new Dimension(1, elements.size())), elements.toArray());
+    }
+
+    /** Returns the number of elements of a shape, or throws if the shape exceeds a limit. Call before allocating. */
+    public static int checkedSize(List<Dimension> dimensions) {
+        checkRank(dimensions.size());
+        long size = dimensions.isEmpty() ? 0 : 1;
+        for (Dimension dimension : dimensions) {
+            size *= Integer.toUnsignedLong(dimension.length());
+            checkSize(size);
+            if ((long) dimension.lowerBound() + dimension.length() > Integer.MAX_VALUE) {
+                throw new SqlException(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED, "array lower bound is too large: " + dimension.lowerBound());
+            }
+        }
+        return (int) size;
+    }
+
+    /** Throws unless an array can have this many elements. */
+    public static void checkSize(long size) {
+        if (size < 0 || size > SqlLimits.MAX_ARRAY_ELEMENTS) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "array size exceeds the maximum allowed (" + SqlLimits.MAX_ARRAY_ELEMENTS + ")");
+        }
+    }
+
+    /** Throws unless an array can have this many dimensions. */
+    public static void checkRank(int rank) {
+        if (rank > SqlLimits.MAX_ARRAY_DIMENSIONS) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "number of array dimensions (" + rank + ") exceeds the maximum allowed ("
+                            + SqlLimits.MAX_ARRAY_DIMENSIONS + ")");
+        }
+    }
+
+    /** Returns the dimensions as text, such as {@code [1:2][0:3]}. */
+    public String bounds() {
+        return dimensions.stream()
+                .map(dimension -> "[" + dimension.lowerBound() + ":" + dimension.upperBound() + "]")
+                .collect(Collectors.joining());
     }
 
     public List<Dimension> dimensions() {
