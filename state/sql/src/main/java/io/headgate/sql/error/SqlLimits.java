@@ -41,5 +41,14 @@ public final class SqlLimits {
     /** Concurrent sessions of one node. */
     public static final int MAX_SESSIONS = 200;
 
+    /** Characters of a regular expression, and states plus edges of its automaton: the work per character of text. */
+    public static final int MAX_REGEX_SIZE = 250_000;
+
+    /** Groups or lookaround constraints of a regular expression times the text's length: each takes a bit of heap. */
+    public static final int MAX_REGEX_MARKS = 256 << 20;
+
+    /** Consecutive combining marks in a text to normalize: ordering them takes quadratic time. */
+    public static final int MAX_COMBINING_MARKS = 1_000;
+
     private SqlLimits() {}
 }
