@@ -8,6 +8,9 @@ public final class SqlLimits {
     /** Nesting of parentheses, subqueries and views: each level takes stack frames in the parser and the planner. */
     public static final int MAX_DEPTH = 200;
 
+    /** Height of a syntax tree, which a chain such as {@code a + b + c} increases without any parentheses. */
+    public static final int MAX_TREE_HEIGHT = 1_000;
+
     /** Columns of a table, as in PostgreSQL. */
     public static final int MAX_COLUMNS = 1_600;
 

@@ -27,6 +27,8 @@ public sealed interface FromItem {
      *
      * @param usingAlias the name in {@code USING (...) AS name}
      * @param alias the alias of a join in parentheses
+     * @param position the position of the first keyword
+     * @param end the offset after the right item
      */
     record Join(
             JoinKind kind,
@@ -36,7 +38,9 @@ public sealed interface FromItem {
             @Nullable SqlExpression on,
             List<String> using,
             @Nullable String usingAlias,
-            @Nullable Alias alias)
+            @Nullable Alias alias,
+            int position,
+            int end)
             implements FromItem {}
 
     enum JoinKind {

@@ -74,8 +74,8 @@ public sealed interface SqlQuery extends ParsedStatement {
     record CommonTable(
             String name, List<String> columns, @Nullable Boolean materialized, SqlQuery query, int position) {}
 
-    /** An item of a select list or of {@code RETURNING}. */
-    record Target(SqlExpression expression, @Nullable String alias) {}
+    /** An item of a select list or of {@code RETURNING}, with the offset after its expression. */
+    record Target(SqlExpression expression, @Nullable String alias, int end) {}
 
     record NamedWindow(String name, WindowSpecification window) {}
 
