@@ -6,5 +6,19 @@ import io.headgate.sql.function.FunctionTableBuilder;
 public final class TextFunctions {
     private TextFunctions() {}
 
-    public static void register(FunctionTableBuilder table) {}
+    public static void register(FunctionTableBuilder table) {
+        CharacterTypeFunctions.register(table);
+        SubstringFunctions.register(table);
+        TextEditFunctions.register(table);
+        TextSplitFunctions.register(table);
+        ConcatFunctions.register(table);
+        QuoteFunctions.register(table);
+        UnicodeFunctions.register(table);
+        LikeFunctions.register(table);
+        RegexFunctions.register(table);
+        ByteaFunctions.register(table);
+        EncodingFunctions.register(table);
+        TextHashFunctions.register(table);
+        ByteSizeFunctions.register(table);
+    }
 }

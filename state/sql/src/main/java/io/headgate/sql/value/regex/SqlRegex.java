@@ -1,0 +1,75 @@
+package io.headgate.sql.value.regex;
+
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.value.ValueContext;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A compiled regular expression. Immutable. */
+public final class SqlRegex {
+    /** A lookaround constraint with the paths of its body. */
+    record CompiledLookaround(PatternPart body, boolean isAhead) {}
+
+    final PatternPart root;
+    final PatternAutomaton forward;
+    final PatternAutomaton backward;
+    final List<CompiledLookaround> lookarounds;
+    final boolean ignoresCase;
+
+    /** The characters with which a match can begin after the start of the text; null if it may be empty. */
+    final @Nullable CodePointSet firstCharacters;
+
+    private final int groupCount;
+    private final int size;
+
+    private SqlRegex(PatternParser.Result pattern) {
+        var automaton = new PatternAutomaton.Builder();
+        var compiler = new PatternCompiler(automaton);
+        root = compiler.compile(pattern.root());
+        lookarounds = pattern.lookarounds().stream()
+                .map(each -> new CompiledLookaround(compiler.compile(each.body()), each.isAhead()))
+                .toList();
+        forward = automaton.build(/* isForward= */ true);
+        backward = automaton.build(/* isForward= */ false);
+        ignoresCase = pattern.options().ignoresCase();
+        firstCharacters = forward.firstCharacters(root).orElse(null);
+        groupCount = pattern.groupCount();
+        size = automaton.size();
+    }
+
+    /** Compiles a pattern, or throws {@code 2201B} if it is invalid and class {@code 54} if it exceeds a limit. */
+    public static SqlRegex compile(String pattern, RegexOptions options) {
+        checkSize(pattern.length());
+        return new SqlRegex(PatternParser.parse(pattern, options));
+    }
+
+    public SqlRegexMatcher matcher(String text, ValueContext context) {
+        return new SqlRegexMatcher(this, text, context);
+    }
+
+    /** Returns the number of capturing groups. */
+    public int groupCount() {
+        return groupCount;
+    }
+
+    /** Returns the number of states and edges, to which the heap of this object is proportional. */
+    int size() {
+        return size;
+    }
+
+    static void checkSize(int size) {
+        if (size > SqlLimits.MAX_REGEX_SIZE) {
+            throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "regular expression is too large");
+        }
+    }
+
+    /** Checks the limit before sets of positions in a text are allocated. */
+    static void checkMarks(int setCount, int textLength) {
+        if ((long) setCount * textLength > SqlLimits.MAX_REGEX_MARKS) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED, "regular expression is too complex for a text of this length");
+        }
+    }
+}
