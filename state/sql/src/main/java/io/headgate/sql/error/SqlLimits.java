@@ -53,5 +53,8 @@ public final class SqlLimits {
     /** Consecutive combining marks in a text to normalize: ordering them takes quadratic time. */
     public static final int MAX_COMBINING_MARKS = 1_000;
 
+    /** Characters of a template of {@code to_char} or {@code to_number} for numbers: each may become an object. */
+    public static final int MAX_NUMBER_TEMPLATE_LENGTH = 16_000;
+
     private SqlLimits() {}
 }
