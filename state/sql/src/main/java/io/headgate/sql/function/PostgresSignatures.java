@@ -1,8 +1,8 @@
 package io.headgate.sql.function;
 
 import io.headgate.sql.type.DataType;
-import io.headgate.sql.type.FactTable;
 import io.headgate.sql.type.Types;
+import io.headgate.sql.value.FactTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

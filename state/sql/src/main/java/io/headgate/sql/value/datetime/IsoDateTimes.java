@@ -1,21 +1,35 @@
 package io.headgate.sql.value.datetime;
 
 import io.headgate.sql.value.ValueContext;
+import java.time.LocalDate;
 
 /** The ISO 8601 forms that JSON uses whatever {@code DateStyle} is. Times and intervals use their codecs. */
 public final class IsoDateTimes {
     private IsoDateTimes() {}
 
     public static String date(int date) {
-        return JavaTime.toLocalDate(date).toString();
+        return DateTimeText.date(date, DateStyle.DEFAULT);
     }
 
     public static String timestamp(long timestamp) {
-        return JavaTime.toLocalDateTime(timestamp).toString();
+        return Timestamps.isFinite(timestamp) ? format(timestamp, "") : DateTimeText.infinity(timestamp);
     }
 
     /** Formats an instant in the session's time zone. */
     public static String timestamptz(long timestamp, ValueContext context) {
-        return JavaTime.toOffsetDateTime(timestamp).toString();
+        if (!Timestamps.isFinite(timestamp)) {
+            return DateTimeText.infinity(timestamp);
+        }
+        int offset = context.setting(DateTimeSettings.TIME_ZONE).offsetAt(timestamp);
+        return format(
+                timestamp + offset * Micros.SECOND, DateTimeText.offset(offset) + (offset % 3_600 == 0 ? ":00" : ""));
+    }
+
+    private static String format(long local, String offset) {
+        LocalDate day = JavaTime.toLocalDate(Dates.ofTimestamp(local));
+        StringBuilder out = DateTimeText.appendDate(new StringBuilder(), day, DateStyle.DEFAULT)
+                .append('T');
+        return DateTimeText.withEra(
+                DateTimeText.appendTime(out, Math.floorMod(local, Micros.DAY)).append(offset), day);
     }
 }

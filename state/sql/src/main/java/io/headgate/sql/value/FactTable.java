@@ -1,4 +1,4 @@
-package io.headgate.sql.type;
+package io.headgate.sql.value;
 
 import java.io.IOException;
 import java.io.InputStream;
