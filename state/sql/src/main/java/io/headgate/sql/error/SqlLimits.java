@@ -23,6 +23,9 @@ public final class SqlLimits {
     /** Nesting of JSON arrays and objects: each level takes stack frames wherever a value is read or written. */
     public static final int MAX_JSON_DEPTH = 500;
 
+    /** Operands and accessors of a {@code jsonpath}, each of which takes stack frames during evaluation. */
+    public static final int MAX_JSONPATH_TERMS = 500;
+
     /** Estimated heap of one {@code jsonb} value or array, which is several times the length of its text. */
     public static final int MAX_CONTAINER_BYTES = 64 << 20;
 

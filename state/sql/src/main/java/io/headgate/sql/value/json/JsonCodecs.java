@@ -2,7 +2,6 @@ package io.headgate.sql.value.json;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.value.UnsupportedCodec;
 import io.headgate.sql.value.ValueCodec;
 import io.headgate.sql.value.ValueContext;
 import io.headgate.sql.value.text.Utf8Text;
@@ -13,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 public final class JsonCodecs {
     public static final ValueCodec<String> JSON = new TextCodec();
     public static final ValueCodec<JsonbValue> JSONB = new TreeCodec();
-    public static final ValueCodec<?> JSONPATH = new UnsupportedCodec("jsonpath");
+    public static final ValueCodec<JsonPath> JSONPATH = new PathCodec();
 
     /** The byte before the text in the binary formats of {@code jsonb} and {@code jsonpath}. */
     private static final char VERSION = 1;
@@ -100,6 +99,43 @@ public final class JsonCodecs {
         @Override
         public long heapBytes(JsonbValue value) {
             return value.heapBytes();
+        }
+    }
+
+    private static final class PathCodec implements ValueCodec<JsonPath> {
+        @Override
+        public JsonPath parse(String text, ValueContext context) {
+            return new JsonPathParser(text).parse();
+        }
+
+        @Override
+        public String format(JsonPath value, ValueContext context) {
+            return JsonPathPrinter.print(value);
+        }
+
+        @Override
+        public JsonPath receive(ByteBuffer in, ValueContext context) {
+            return parse(decodeVersioned(in), context);
+        }
+
+        @Override
+        public byte[] send(JsonPath value, ValueContext context) {
+            return (VERSION + format(value, context)).getBytes(StandardCharsets.UTF_8);
+        }
+
+        @Override
+        public boolean isOrdered() {
+            return false;
+        }
+
+        @Override
+        public int compare(JsonPath left, JsonPath right) {
+            throw unordered("jsonpath");
+        }
+
+        @Override
+        public long heapBytes(JsonPath value) {
+            return 32L * JsonPathPrinter.print(value).length();
         }
     }
 }
