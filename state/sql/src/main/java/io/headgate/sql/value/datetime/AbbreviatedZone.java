@@ -20,8 +20,8 @@ record AbbreviatedZone(String name, RegionZone region) implements SqlTimeZone {
     }
 
     @Override
-    public Designation designationAt(long instant) {
-        return meaningAt(instant).orElseGet(() -> region.designationAt(instant));
+    public Optional<Designation> knownDesignationAt(long instant) {
+        return meaningAt(instant).or(() -> region.knownDesignationAt(instant));
     }
 
     @Override

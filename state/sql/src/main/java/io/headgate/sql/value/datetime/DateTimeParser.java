@@ -242,6 +242,7 @@ final class DateTimeParser {
 
     private void abbreviation(SqlTimeZone abbreviation) {
         if (!abbreviation.isFixed()) {
+            draft.claim(Part.DAYLIGHT);
             setZone(abbreviation);
             return;
         }

@@ -53,7 +53,7 @@ final class IsoIntervalParser {
             if (designator >= 0) {
                 position++;
                 add(section.units.get(designator), value);
-            } else if (isFirst) {
+            } else if (isFirst && (atEndOfSection() || text.charAt(position) == section.separator)) {
                 withoutDesignators(section, value);
                 if (position < text.length() && !(section.equals(DATE) && atEndOfSection())) {
                     throw input.malformed();

@@ -1,6 +1,5 @@
 package io.headgate.sql.value.datetime;
 
-import io.headgate.sql.error.SqlException;
 import io.headgate.sql.value.datetime.SqlTimeZone.Designation;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -36,11 +35,9 @@ record RegionZone(String name, ZoneRules rules, List<Usage> history) implements 
     }
 
     @Override
-    public Designation designationAt(long instant) {
+    public Optional<Designation> knownDesignationAt(long instant) {
         int offset = offsetAt(instant);
-        return find(instant, designation -> designation.offsetSeconds() == offset)
-                .orElseThrow(() -> SqlException.unsupported(
-                        "the abbreviation of time zone \"" + name + "\" at " + IsoDateTimes.timestamp(instant)));
+        return find(instant, designation -> designation.offsetSeconds() == offset);
     }
 
     @Override

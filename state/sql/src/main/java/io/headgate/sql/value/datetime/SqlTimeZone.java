@@ -1,5 +1,8 @@
 package io.headgate.sql.value.datetime;
 
+import io.headgate.sql.error.SqlException;
+import java.util.Optional;
+
 /** The rules that relate instants to local times. Instants and local times are finite timestamps. Immutable. */
 public sealed interface SqlTimeZone permits RegionZone, PosixZone, AbbreviatedZone {
     /** An offset with its name, such as {@code CEST}. */
@@ -17,8 +20,15 @@ public sealed interface SqlTimeZone permits RegionZone, PosixZone, AbbreviatedZo
      */
     int offsetOfLocal(long local);
 
-    /** Returns the designation at an instant, or throws {@code 0A000} if it is not known. */
-    Designation designationAt(long instant);
+    /** Returns the designation at an instant; empty if the abbreviation is not known. */
+    Optional<Designation> knownDesignationAt(long instant);
+
+    /** Returns the designation at an instant, or throws {@code 0A000}. */
+    default Designation designationAt(long instant) {
+        return knownDesignationAt(instant)
+                .orElseThrow(() -> SqlException.unsupported(
+                        "the abbreviation of time zone \"" + name() + "\" at " + IsoDateTimes.timestamp(instant)));
+    }
 
     /** Returns whether the offset never changes. */
     boolean isFixed();

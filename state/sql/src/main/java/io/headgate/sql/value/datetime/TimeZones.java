@@ -64,6 +64,12 @@ public final class TimeZones {
         return byAbbreviation(name).or(() -> byName(name)).orElseThrow(() -> unknown(name));
     }
 
+    /** Like {@link #resolve}, but an abbreviation whose offset has changed stands for its region. */
+    public static SqlTimeZone resolveRegion(String name) {
+        SqlTimeZone zone = resolve(name);
+        return zone instanceof AbbreviatedZone abbreviated ? abbreviated.region() : zone;
+    }
+
     /** Like {@link #resolve}, but reads a signed number as an ISO 8601 offset, as the input of a timestamp does. */
     public static SqlTimeZone resolveOffsetOrName(String name) {
         if (!name.isEmpty() && FieldScanner.isDigit(name.charAt(0))) {
