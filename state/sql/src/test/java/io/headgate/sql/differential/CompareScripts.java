@@ -9,8 +9,10 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs scripts on Headgate and PostgreSQL, and prints the differences. {@code state/sql/regress} describes its use. */
@@ -39,20 +41,29 @@ public final class CompareScripts {
         var names = new ArrayList<>(List.of(arguments));
         boolean listsUnsupported = names.remove("--unsupported");
         boolean isRegression = names.remove("--regress");
-        String directory = System.getenv("HEADGATE_PG_REGRESS");
-        int from = names.indexOf("--from");
-        if (from >= 0 && from + 1 < names.size()) {
-            names.remove(from);
-            directory = names.remove(from);
-        }
-        if (isRegression ? directory == null : names.isEmpty()) {
-            System.err.println(
-                    "usage: [--unsupported] FILE... | [--unsupported] --regress [--from DIRECTORY] [SUITE...]");
+        String directory = option(names, "--from", System.getenv().getOrDefault("HEADGATE_PG_REGRESS", ""));
+        int expressions = Integer.parseInt(option(names, "--expressions", "0"));
+        int queries = Integer.parseInt(option(names, "--queries", "0"));
+        String rootNames = option(names, "--only", ".*");
+        Dice dice = new Random(Long.parseLong(option(names, "--seed", "0")))::nextInt;
+        if (isRegression ? directory.isEmpty() : names.isEmpty() && expressions + queries == 0) {
+            System.err.println("Expected scripts, a number of statements to generate, or --regress with a directory.");
             System.exit(2);
         }
         SequencedMap<Path, List<ScriptStep>> scripts = isRegression
                 ? suites(Path.of(directory, "sql"), names.isEmpty() ? SUITES : names)
                 : read(names.stream().map(Path::of).toList());
+        if (expressions > 0) {
+            var generator = new ExpressionGenerator(rootNames);
+            scripts.put(
+                    Path.of("expressions"),
+                    Stream.generate(() -> new ScriptStep(generator.query(dice)))
+                            .limit(expressions)
+                            .toList());
+        }
+        if (queries > 0) {
+            scripts.put(Path.of("queries"), queries(dice, queries));
+        }
         boolean hasDifferences;
         try (var pair = new EnginePair();
                 RegressionScore score = isRegression && names.isEmpty() ? new RegressionScore() : null) {
@@ -67,6 +78,25 @@ public final class CompareScripts {
             hasDifferences = run.total.containsKey(Agreement.DIFFERENT);
         }
         System.exit(hasDifferences ? 1 : 0);
+    }
+
+    /** Removes an option from the arguments, and returns its value. */
+    private static String option(List<String> arguments, String name, String fallback) {
+        int at = arguments.indexOf(name);
+        if (at < 0 || at + 1 == arguments.size()) {
+            return fallback;
+        }
+        arguments.remove(at);
+        return arguments.remove(at);
+    }
+
+    private static List<ScriptStep> queries(Dice dice, int count) {
+        var statements = new ArrayList<>(QueryGenerator.SETUP);
+        for (int i = 0; i < count; i++) {
+            var generator = new QueryGenerator(dice);
+            statements.addAll(dice.oneIn(8) ? generator.change() : List.of(generator.query()));
+        }
+        return statements.stream().map(ScriptStep::new).toList();
     }
 
     private static SequencedMap<Path, List<ScriptStep>> read(List<Path> files) throws IOException {
@@ -121,7 +151,7 @@ public final class CompareScripts {
 
     private void printUnsupported() {
         unsupported.entrySet().stream()
-                .sorted(Comparator.comparing(entry -> -entry.getValue().size()))
+                .sorted(Comparator.comparingInt(entry -> -entry.getValue().size()))
                 .forEach(entry -> System.out.printf(
                         "%5d %s (%s)%n",
                         entry.getValue().size(),

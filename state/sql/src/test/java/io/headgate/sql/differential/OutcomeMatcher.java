@@ -104,7 +104,7 @@ final class OutcomeMatcher {
     }
 
     /**
-     * Takes the rows with ties broken in opposite directions. Wherever those have produced the same rows so far, a group
+     * Takes the rows with ties broken in opposite directions. Wherever both have had the same rows so far, a group
      * of ties has ended, and the actual rows so far must be those too. Ties that a limit cuts through are not checked.
      */
     private static boolean agreesBetweenTies(List<String> ascending, List<String> descending, List<String> actual) {

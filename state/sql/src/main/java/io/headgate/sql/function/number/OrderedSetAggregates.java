@@ -3,11 +3,14 @@ package io.headgate.sql.function.number;
 import static io.headgate.sql.type.Types.ANY;
 import static io.headgate.sql.type.Types.ANYELEMENT;
 import static io.headgate.sql.type.Types.FLOAT8;
+import static io.headgate.sql.type.Types.INTERVAL;
 
 import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.datetime.IntervalValue;
+import io.headgate.sql.value.datetime.Intervals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,6 +44,11 @@ final class OrderedSetAggregates {
                 "percentile_cont",
                 FLOAT8,
                 continuous((low, high, fraction) -> (Double) low + fraction * ((Double) high - (Double) low)));
+        percentile(
+                table,
+                "percentile_cont",
+                INTERVAL,
+                continuous((low, high, fraction) -> between((IntervalValue) low, (IntervalValue) high, fraction)));
         table.function("rank", ANY)
                 .orderedSet(
                         (call, rows, order) -> 1L + before(call, rows, order).size());
@@ -101,6 +109,10 @@ final class OrderedSetAggregates {
                     ? values.get(low)
                     : interpolation.between(values.get(low), values.get(low + 1), position - low);
         };
+    }
+
+    private static IntervalValue between(IntervalValue low, IntervalValue high, double fraction) {
+        return Intervals.add(Intervals.multiply(Intervals.subtract(high, low), fraction), low);
     }
 
     private static double checkFraction(double fraction) {
