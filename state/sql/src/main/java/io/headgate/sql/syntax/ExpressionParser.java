@@ -169,7 +169,12 @@ final class ExpressionParser {
 
     private List<SqlExpression> operands(SqlExpression first, Precedence level) {
         var operands = new ArrayList<SqlExpression>();
-        operands.add(first);
+        // PostgreSQL merges "(a AND b) AND c" into one node, which shows when it prints the expression.
+        switch (first) {
+            case SqlExpression.And and when level == Precedence.AND -> operands.addAll(and.operands());
+            case SqlExpression.Or or when level == Precedence.OR -> operands.addAll(or.operands());
+            default -> operands.add(first);
+        }
         while (nextLevel() == level) {
             in.next();
             operands.add(above(level));
