@@ -48,6 +48,11 @@ final class FloatArithmetic {
         return result;
     }
 
+    /** Converts as PostgreSQL does on x86-64 in the few places where it does not check the range. */
+    static int truncateUnchecked(double value) {
+        return value < 0x1p31 ? (int) value : Integer.MIN_VALUE;
+    }
+
     static double power(double base, double exponent) {
         if (Double.isNaN(base) || Double.isNaN(exponent)) {
             return base == 1 || exponent == 0 ? 1 : Double.NaN;

@@ -18,7 +18,7 @@ final class Histogram {
         if (value < from || value >= to) {
             return value < from ? 0 : beyond(count);
         }
-        return (int) (count * (value - from) / (to - from) + 1);
+        return FloatArithmetic.truncateUnchecked(count * (value - from) / (to - from) + 1);
     }
 
     static int bucket(NumericValue value, NumericValue from, NumericValue to, int count) {

@@ -66,10 +66,15 @@ final class NumberFormatFunctions {
         if (template.has(Symbol.EXPONENT) && range == IntegerRange.INT4) {
             return formatFloat((double) value, FLOAT8_DIGITS, template);
         }
-        if (template.has(Symbol.SHIFT) && !template.has(Symbol.ROMAN)) {
-            range.check(IntegerFunctions.multiply(value, range.round(Math.pow(10, template.shiftDigits()))));
+        if (!template.has(Symbol.SHIFT) || template.has(Symbol.ROMAN)) {
+            return formatNumeric(NumericValue.of(value), template);
         }
-        return formatNumeric(NumericValue.of(value), template);
+        double factor = Math.pow(10, template.shiftDigits());
+        // PostgreSQL 15 lets an integer wrap around, and checks only a bigint.
+        long shifted = range == IntegerRange.INT4
+                ? (int) (value * FloatArithmetic.truncateUnchecked(factor))
+                : IntegerFunctions.multiply(value, range.round(factor));
+        return NumberPrinter.print(template, Long.toString(shifted), 0);
     }
 
     private static String formatFloat(double value, int reliableDigits, NumberTemplate template) {

@@ -183,8 +183,11 @@ final class NumberPrinter {
                 out.append(sign());
                 hasSign = true;
             }
+        } else if (template.has(Symbol.BRACKETS)) {
+            out.append(isNegative ? '<' : ' ');
+            hasSign = true;
         } else {
-            writeOrBlank(isNegative, template.has(Symbol.BRACKETS) ? '<' : '-');
+            writeOrBlank(isNegative, '-');
             hasSign = true;
         }
     }

@@ -98,7 +98,7 @@ final class NumberScanner {
         }
         if (sign == ' ' && integerDigits + fractionDigits > 0) {
             if (isRead && template.has(Symbol.ANCHORED_SIGN)) {
-                at += takeSign(1, "+-") ? 2 : 0;
+                at += takeSign(1, "+-") ? 1 : 0;
             } else if (!isRead && (template.has(Symbol.PLUS) || template.has(Symbol.MINUS))) {
                 takeSign(0, "+-");
             }

@@ -183,7 +183,7 @@ final class NumericCodec implements ValueCodec<NumericValue> {
         }
         if (value.isFinite()) {
             BigDecimal rounded = value.decimal().setScale(scale(modifier), RoundingMode.HALF_UP);
-            if (rounded.precision() <= precision(modifier)) {
+            if (rounded.signum() == 0 || rounded.precision() <= precision(modifier)) {
                 return NumericValue.of(rounded);
             }
         }
