@@ -1,5 +1,6 @@
 package io.headgate.sql.catalog;
 
+import io.headgate.sql.syntax.Identifiers;
 import java.util.List;
 import java.util.Optional;
 
@@ -43,6 +44,6 @@ public sealed interface CatalogRelation
 
     /** Returns the schema and name in SQL syntax. */
     default String qualifiedName() {
-        return schema() + "." + name();
+        return Identifiers.quote(schema()) + "." + Identifiers.quote(name());
     }
 }

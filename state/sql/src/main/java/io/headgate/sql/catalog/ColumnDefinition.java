@@ -35,6 +35,10 @@ public record ColumnDefinition(
         return new ColumnDefinition(number, name, type, modifier, false, null, Identity.NONE, 0, null, null);
     }
 
+    public boolean isLegacyJson() {
+        return LegacyJson.is(type);
+    }
+
     public ColumnDefinition withName(String name) {
         return new ColumnDefinition(
                 number, name, type, modifier, isNotNull, defaultSql, identity, identitySequence, generatedSql, missing);

@@ -13,6 +13,11 @@ public final class ObjectIds {
 
     private ObjectIds() {}
 
+    /** Returns the oid of the object with a number, which is negative for a temporary object. */
+    public static int of(int number) {
+        return number < 0 ? FIRST_TEMPORARY - number * BLOCK : FIRST + number * BLOCK;
+    }
+
     /** Returns the oid of the row type of a table or view. */
     public static int rowType(int relation) {
         return relation + 1;

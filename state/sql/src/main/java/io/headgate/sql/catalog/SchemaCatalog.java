@@ -1,6 +1,7 @@
 package io.headgate.sql.catalog;
 
 import io.headgate.sql.error.SqlException;
+import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import java.util.ArrayList;
@@ -151,7 +152,7 @@ public final class SchemaCatalog {
 
     /** Returns the name in SQL syntax, qualified if the search path does not find it. */
     public String displayName(CatalogRelation relation) {
-        return isVisible(relation) ? relation.name() : relation.qualifiedName();
+        return isVisible(relation) ? Identifiers.quote(relation.name()) : relation.qualifiedName();
     }
 
     /** Returns the enum types. */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A view. The names in {@code columns} replace those of the query.
  *
- * @param columns empty for a view in format 1 whose query cannot be bound
+ * @param columns empty, or of type {@code unknown}, for a view from format 1 whose query cannot be bound
  * @param parameters {@code reloptions}, each as {@code name=value}, such as {@code check_option=local}
  */
 public record ViewDefinition(

@@ -99,6 +99,11 @@ public final class DataType {
         return new DataType(Types.RECORD.definition, ContainerCodecs.row(fields), null, fields, List.of());
     }
 
+    /** Returns a type that {@link #isSame is the same} as this one, but has another codec. */
+    public DataType withCodec(ValueCodec<?> otherCodec) {
+        return new DataType(definition, otherCodec, element, fields, labels);
+    }
+
     public Definition definition() {
         return definition;
     }

@@ -1,0 +1,44 @@
+package io.headgate.sql.storage.format;
+
+import io.headgate.sql.error.SqlException;
+import io.headgate.store.Bytes;
+
+/**
+ * Work that remains after a change of the catalog, and takes several commits. It is in the store, under the storage id
+ * that it concerns, so any node can continue it.
+ */
+public sealed interface SchemaJob {
+    /**
+     * The build of an index while others write its table.
+     *
+     * @param table the table's storage id
+     * @param after the key of the last row that is in the index; empty at first
+     */
+    record Build(int table, Bytes after) implements SchemaJob {}
+
+    /** The removal of rows or index entries that the catalog does not refer to. */
+    record Clear(boolean isIndex) implements SchemaJob {}
+
+    default Bytes encode() {
+        var out = new ByteSink();
+        switch (this) {
+            case Build(var table, var after) -> {
+                out.int8(1);
+                out.int32(table);
+                out.bytes(after.toArray());
+            }
+            case Clear(var isIndex) -> out.int8(isIndex ? 2 : 3);
+        }
+        return out.toBytes();
+    }
+
+    static SchemaJob decode(Bytes bytes) {
+        ByteSource in = new ByteSource().reset(bytes);
+        int kind = in.int8();
+        return switch (kind) {
+            case 1 -> new Build(in.int32(), Bytes.wrap(in.bytes(in.remaining())));
+            case 2, 3 -> new Clear(kind == 2);
+            default -> throw SqlException.unsupported("a schema job of a later release");
+        };
+    }
+}
