@@ -41,6 +41,21 @@ public final class SqlLimits {
     /** Attempts to run a statement outside a transaction block that conflicts with others. */
     public static final int STATEMENT_ATTEMPTS = 20;
 
+    /** Bytes that a transaction keeps to return to savepoints: it may change one row again and again. */
+    public static final int MAX_UNDO_BYTES = 48 << 20;
+
+    /** Foreign key and unique checks that wait for the end of a statement or transaction, each in the heap. */
+    public static final int MAX_PENDING_CHECKS = 200_000;
+
+    /** Keys of a dropped table or index that its transaction deletes itself. A schema job deletes more. */
+    public static final int MAX_KEYS_DROPPED_AT_ONCE = 50;
+
+    /** The temporary tables of all sessions may take one byte in so many of the heap. */
+    public static final int HEAP_PER_TEMPORARY_BYTE = 8;
+
+    /** Keys of an index or a foreign key, as in PostgreSQL. */
+    public static final int MAX_INDEX_KEYS = 32;
+
     /** Duration of a statement. */
     public static final int MAX_STATEMENT_MILLIS = 300_000;
 

@@ -1,0 +1,93 @@
+package io.headgate.sql.storage;
+
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.storage.format.StoredKind;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.value.ValueCodec;
+import io.headgate.sql.value.ValueContext;
+import io.headgate.sql.value.number.NumericValue;
+import io.headgate.sql.value.text.CodePoints;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the values of a foreign key between the types of its referencing and its referenced columns. */
+final class ReferenceValues {
+    private ReferenceValues() {}
+
+    static boolean isSame(DataType type, @Nullable Object a, @Nullable Object b) {
+        return (a == null || b == null)
+                ? (a == null && b == null)
+                : type.codec().compare(a, b) == 0;
+    }
+
+    /** Returns the values of some columns of a row. */
+    static List<@Nullable Object> project(TableDefinition table, List<Integer> columns, @Nullable Object[] row) {
+        var values = new ArrayList<@Nullable Object>(columns.size());
+        columns.forEach(number -> values.add(row[table.position(number)]));
+        return values;
+    }
+
+    /** Returns the equal values of other columns' types, or null if there are none. */
+    static @Nullable List<@Nullable Object> equalValues(
+            List<@Nullable Object> values,
+            TableDefinition from,
+            List<Integer> fromColumns,
+            TableDefinition to,
+            List<Integer> toColumns,
+            ValueContext context) {
+        var converted = new ArrayList<@Nullable Object>(values.size());
+        for (int i = 0; i < values.size(); i++) {
+            DataType source = from.column(fromColumns.get(i)).type();
+            DataType target = to.column(toColumns.get(i)).type();
+            Object value = Objects.requireNonNull(values.get(i));
+            Object equal = source.isSame(target) ? value : equalValue(value, source, target, context);
+            if (equal == null) {
+                return null;
+            }
+            converted.add(equal);
+        }
+        return converted;
+    }
+
+    private static @Nullable Object equalValue(Object value, DataType source, DataType target, ValueContext context) {
+        try {
+            Object converted = convert(value, source, target, context);
+            return isSame(source, value, convert(converted, target, source, context)) ? converted : null;
+        } catch (SqlException _) {
+            // The value is outside the other type's range.
+            return null;
+        }
+    }
+
+    /** Converts a value as an assignment to a column does. */
+    static @Nullable Object assign(
+            @Nullable Object value, DataType source, ColumnDefinition target, ValueContext context) {
+        if (value == null) {
+            return null;
+        }
+        Object converted = source.isSame(target.type()) ? value : convert(value, source, target.type(), context);
+        return target.modifier() == ValueCodec.NO_MODIFIER
+                ? converted
+                : target.type().codec().applyModifier(converted, target.modifier(), false);
+    }
+
+    private static Object convert(Object value, DataType source, DataType target, ValueContext context) {
+        if (value instanceof String text && target.category() == 'S') {
+            return source.isSame(Types.BPCHAR) ? CodePoints.withoutPadding(text) : text;
+        }
+        if (source.category() == 'N' && target.category() == 'N') {
+            if (value instanceof Float number && target.isSame(Types.FLOAT8)) {
+                return number.doubleValue();
+            }
+            if (value instanceof NumericValue number && StoredKind.of(target).isInteger()) {
+                return target.codec().parse(Long.toString(number.toInt8()), context);
+            }
+        }
+        return target.codec().parse(source.codec().format(value, context), context);
+    }
+}

@@ -1,0 +1,27 @@
+package io.headgate.sql.storage;
+
+import io.headgate.sql.spi.SqlEnvironment;
+
+/**
+ * Generates the keys of rows without a primary key, so that later rows have greater ones as far as the nodes' clocks
+ * agree. A number has 42 bits of milliseconds, which last until 2109, and 22 random bits. In a millisecond it counts
+ * up, so the rows of a statement keep their order. Two sessions may generate the same number.
+ */
+final class RowNumbers {
+    private static final int RANDOM_BITS = 22;
+
+    private final SqlEnvironment environment;
+    private long last;
+
+    RowNumbers(SqlEnvironment environment) {
+        this.environment = environment;
+    }
+
+    long next() {
+        long first = environment.wallMillis() << RANDOM_BITS;
+        last = Long.compareUnsigned(first, last) > 0
+                ? first | environment.random().nextLong() >>> (Long.SIZE - RANDOM_BITS)
+                : last + 1;
+        return last;
+    }
+}

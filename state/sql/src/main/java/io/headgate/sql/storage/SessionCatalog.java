@@ -1,0 +1,221 @@
+package io.headgate.sql.storage;
+
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.RelationIndex;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.SequenceDefinition;
+import io.headgate.sql.catalog.StoredCatalog;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.storage.format.CatalogCodec;
+import io.headgate.sql.storage.format.StorageId;
+import io.headgate.sql.storage.transaction.TransactionKeys;
+import io.headgate.sql.syntax.tree.SchemaStatement;
+import io.headgate.store.Bytes;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The definitions that a session sees: those at its revision, its uncommitted changes, and its temporary objects. */
+final class SessionCatalog {
+    private final SqlStorage storage;
+
+    private SqlStorage.CatalogVersion version = SqlStorage.CatalogVersion.ABSENT;
+
+    /** The catalog of {@link #version}, completed if that is in format 1. */
+    private StoredCatalog base = StoredCatalog.INITIAL;
+
+    private boolean needsUpgrade;
+    private @Nullable Supplier<SqlException> failure;
+    private StoredCatalog committedTemporary = StoredCatalog.EMPTY;
+    private State state = new State(null, StoredCatalog.EMPTY);
+
+    /** The storage and sequences that the running command has replaced or removed, though it may still read them. */
+    private final Set<StorageId> orphans = new LinkedHashSet<>();
+
+    private boolean isChangedByCommand;
+
+    /** Never reset by a rollback to a savepoint, so the state of a sequence is not taken for another's. */
+    private int nextId;
+
+    private int nextTemporaryId = 1;
+    private int formatToWrite;
+    private @Nullable View view;
+
+    /** The definitions at a savepoint. {@code changed} is null while the stored ones are unchanged. */
+    record State(@Nullable StoredCatalog changed, StoredCatalog temporary) {}
+
+    private record View(SchemaCatalog catalog, RelationIndex virtual, List<String> searchPath) {}
+
+    SessionCatalog(SqlStorage storage) {
+        this.storage = storage;
+    }
+
+    void begin(SqlStorage.CatalogVersion read) {
+        if (failure != null) {
+            failure = null;
+            view = null;
+        }
+        if (!read.catalog().equals(version.catalog())) {
+            base = read.catalog();
+            needsUpgrade = read.format() == 1 && !base.relations().isEmpty();
+        }
+        version = read;
+        nextId = base.nextId();
+    }
+
+    void beginUnreadable(Supplier<SqlException> error) {
+        begin(SqlStorage.CatalogVersion.ABSENT);
+        failure = error;
+        view = null;
+    }
+
+    StoredCatalog stored() {
+        return state.changed() == null ? base : state.changed();
+    }
+
+    SchemaCatalog view(RelationIndex virtual, List<String> searchPath, UnaryOperator<SchemaCatalog> upgrade) {
+        if (needsUpgrade) {
+            // The upgrade may ask for the view itself.
+            needsUpgrade = false;
+            try {
+                base = upgrade.apply(new SchemaCatalog(
+                                base, StoredCatalog.EMPTY, virtual, List.of(SchemaCatalog.PUBLIC), null))
+                        .stored();
+            } catch (SqlException cancelled) {
+                needsUpgrade = true;
+                throw cancelled;
+            }
+        }
+        View last = view;
+        if (last == null
+                || !last.catalog().stored().equals(stored())
+                || !last.catalog().temporary().equals(state.temporary())
+                || !last.virtual().equals(virtual)
+                || !last.searchPath().equals(searchPath)) {
+            last = new View(
+                    new SchemaCatalog(stored(), state.temporary(), virtual, searchPath, failure), virtual, searchPath);
+            view = last;
+        }
+        return last.catalog();
+    }
+
+    int newId(boolean isTemporary) {
+        return isTemporary ? -nextTemporaryId++ : nextId++;
+    }
+
+    /** Returns whether {@link #newId} gave out a number in this transaction. */
+    boolean isCreatedHere(int number) {
+        return number >= base.nextId() && number < nextId;
+    }
+
+    int formatToWrite() {
+        if (formatToWrite == 0) {
+            formatToWrite = version.format() == 1 && !storage.mayWriteFormat2() ? 1 : CatalogCodec.FORMAT;
+        }
+        return formatToWrite;
+    }
+
+    void change(StoredCatalog stored, StoredCatalog temporary) {
+        StoredCatalog changed = state.changed();
+        if (!stored.equals(stored())) {
+            orphans.addAll(storageOf(stored()));
+            changed = stored;
+        }
+        StoredCatalog newTemporary = state.temporary();
+        if (!temporary.equals(newTemporary)) {
+            orphans.addAll(storageOf(newTemporary));
+            newTemporary = temporary.nextId() == nextTemporaryId ? temporary : temporary.withNextId(nextTemporaryId);
+        }
+        state = new State(changed, newTemporary);
+        isChangedByCommand = true;
+    }
+
+    private static List<StorageId> storageOf(StoredCatalog catalog) {
+        return catalog.all(TableDefinition.class).stream()
+                .flatMap(table -> StorageId.allOf(table).stream())
+                .toList();
+    }
+
+    /** Drops the storage that the command has left without a definition, and checks that the result can be stored. */
+    void finishChange(TransactionKeys keys) {
+        if (!isChangedByCommand) {
+            return;
+        }
+        isChangedByCommand = false;
+        if (isStoredChanged() && formatToWrite() == 1) {
+            Bytes _ = encode();
+        }
+        storageOf(stored()).forEach(orphans::remove);
+        storageOf(state.temporary()).forEach(orphans::remove);
+        orphans.forEach(keys::drop);
+        orphans.clear();
+    }
+
+    boolean isStoredChanged() {
+        return state.changed() != null;
+    }
+
+    boolean isChanged() {
+        return isStoredChanged() || !state.temporary().equals(committedTemporary);
+    }
+
+    Bytes encode() {
+        return CatalogCodec.encode(stored().withNextId(nextId), formatToWrite());
+    }
+
+    StoredCatalog base() {
+        return base;
+    }
+
+    State state() {
+        return state;
+    }
+
+    void restore(State earlier) {
+        state = earlier;
+        orphans.clear();
+        isChangedByCommand = false;
+    }
+
+    /** Keeps the temporary objects of a committed transaction, after their {@code ON COMMIT} actions. */
+    void committed(TransactionKeys keys) {
+        StoredCatalog temporary = state.temporary();
+        var dropped = new HashSet<Integer>();
+        for (CatalogRelation relation : temporary.relations()) {
+            if (relation instanceof TableDefinition table) {
+                SchemaStatement.OnCommit action = table.options().onCommit();
+                if (action == SchemaStatement.OnCommit.DELETE_ROWS || action == SchemaStatement.OnCommit.DROP) {
+                    StorageId.allOf(table).forEach(keys::dropTemporary);
+                }
+                if (action == SchemaStatement.OnCommit.DROP) {
+                    dropped.add(table.oid());
+                }
+            }
+        }
+        committedTemporary = dropped.isEmpty() ? temporary : without(temporary, dropped);
+    }
+
+    private static StoredCatalog without(StoredCatalog catalog, Set<Integer> tables) {
+        return catalog.withRelations(catalog.relations().stream()
+                .filter(relation -> !tables.contains(
+                        relation instanceof SequenceDefinition sequence ? sequence.ownerTable() : relation.oid()))
+                .map(relation -> relation instanceof TableDefinition table
+                        ? table.withForeignKeys(table.foreignKeys().stream()
+                                .filter(key -> !tables.contains(key.parent()))
+                                .toList())
+                        : relation)
+                .toList());
+    }
+
+    void end() {
+        if (isChanged() || isChangedByCommand) {
+            restore(new State(null, committedTemporary));
+        }
+        formatToWrite = 0;
+    }
+}

@@ -1,0 +1,15 @@
+package io.headgate.sql.storage.transaction;
+
+import java.util.function.Supplier;
+
+/** The calls from the storage layer back to the session on whose thread it runs. */
+public interface SessionHooks {
+    /** Throws if the statement was cancelled or has timed out. */
+    void checkCancelled();
+
+    /** Throws if the session must not change stored data. Not called for temporary tables. */
+    void checkMayWrite();
+
+    /** Runs work that waits for the store's commits, during which other statements may have the processor. */
+    <T> T whileWaiting(Supplier<T> work);
+}

@@ -1,0 +1,130 @@
+package io.headgate.sql.storage.transaction;
+
+import io.headgate.sql.storage.format.StorageId;
+import io.headgate.sql.storage.format.StoreKeys;
+import io.headgate.store.Bytes;
+import io.headgate.store.CommitOutcome;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Limits;
+import io.headgate.store.Refusal;
+import io.headgate.store.RefusedException;
+import io.headgate.store.Transaction;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The storage that one transaction writes in steps of its own. Confined to the session's thread. */
+public final class StagedStorage {
+    /** The keys of a step: about ten milliseconds of a member's time. */
+    private static final int STEP_KEYS = Limits.MAX_COMMIT_WRITES / 2;
+
+    private static final int STEP_BYTES = Limits.MAX_REQUEST_BYTES / 2;
+
+    private final StorageClaims claims;
+    private final StoreSnapshot snapshot;
+    private final SessionHooks hooks;
+    private final Map<Integer, StorageId> storages = new TreeMap<>();
+
+    /** The greatest key that each storage has had. Input in key order needs no reads to check uniqueness. */
+    private final Map<Integer, Bytes> greatest = new HashMap<>();
+
+    private final TreeMap<Bytes, @Nullable Bytes> unsent = new TreeMap<>();
+    private long unsentBytes;
+    private int stepKeys = STEP_KEYS;
+    private long revision;
+
+    StagedStorage(StorageClaims claims, StoreSnapshot snapshot, SessionHooks hooks) {
+        this.claims = claims;
+        this.snapshot = snapshot;
+        this.hooks = hooks;
+        revision = snapshot.revision();
+    }
+
+    /** Returns a new, empty storage. */
+    public StorageId create(boolean isIndex) {
+        StorageId storage = hooks.whileWaiting(() -> StoreErrors.translating(() -> claims.claim(isIndex)));
+        storages.put(storage.number(), storage);
+        snapshot.dependOn(KeyRange.of(StoreKeys.job(storage.number())));
+        return storage;
+    }
+
+    boolean contains(int number) {
+        return storages.containsKey(number);
+    }
+
+    Collection<StorageId> all() {
+        return storages.values();
+    }
+
+    /** Returns a revision that has all steps so far. */
+    long revision() {
+        return revision;
+    }
+
+    public boolean hasKey(Bytes key) {
+        Bytes last = greatest.get(StoreKeys.storageNumber(key));
+        if (last == null || key.compareTo(last) > 0) {
+            return false;
+        }
+        return unsent.containsKey(key)
+                ? unsent.get(key) != null
+                : !snapshot.read(revision, KeyRange.of(key), 0, false).isEmpty();
+    }
+
+    /** Writes a key, or deletes it if the value is null. Scans see that after {@link #flush}. */
+    public void put(Bytes key, @Nullable Bytes value) {
+        long size = PendingWrites.size(key, value);
+        if (unsent.size() >= STEP_KEYS || unsentBytes + size > STEP_BYTES) {
+            flush();
+        }
+        unsent.put(key, value);
+        unsentBytes += size;
+        greatest.merge(StoreKeys.storageNumber(key), key, (a, b) -> a.compareTo(b) > 0 ? a : b);
+    }
+
+    public void flush() {
+        while (!unsent.isEmpty()) {
+            hooks.checkCancelled();
+            Map<Bytes, @Nullable Bytes> step = unsent.size() <= stepKeys
+                    ? unsent
+                    : unsent.headMap(
+                            unsent.keySet().stream().skip(stepKeys).findFirst().orElseThrow());
+            if (hooks.whileWaiting(() -> StoreErrors.translating(() -> send(step)))) {
+                step.clear();
+            }
+        }
+        unsentBytes = 0;
+    }
+
+    /** Commits a step, and returns false if it must be tried again. */
+    private boolean send(Map<Bytes, @Nullable Bytes> step) {
+        Transaction transaction = claims.beginStep(
+                step.keySet().stream().map(StoreKeys::storageNumber).distinct().toList());
+        StoreSnapshot.write(transaction, step);
+        try {
+            // Each step rewrites its claims, so an attempt with an unknown outcome cannot be applied after a later one.
+            if (StoreErrors.commit(transaction) instanceof CommitOutcome.Committed(var committed)) {
+                revision = committed;
+                return true;
+            }
+        } catch (RefusedException refused) {
+            // etcd allows far fewer operations per transaction.
+            if (!(refused.refusal() instanceof Refusal.TooLarge) || step.size() == 1) {
+                throw refused;
+            }
+            stepKeys = step.size() / 2;
+        }
+        return false;
+    }
+
+    void discardUnsent() {
+        unsent.clear();
+        unsentBytes = 0;
+    }
+
+    void release() {
+        claims.release(all());
+    }
+}
