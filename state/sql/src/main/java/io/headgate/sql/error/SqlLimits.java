@@ -14,6 +14,24 @@ public final class SqlLimits {
     /** Columns of a table, as in PostgreSQL. */
     public static final int MAX_COLUMNS = 1_600;
 
+    /** Parameters of a statement: the protocol counts them in 16 bits. */
+    public static final int MAX_PARAMETERS = 65_535;
+
+    /** Arguments of a function, as in PostgreSQL. */
+    public static final int MAX_ARGUMENTS = 100;
+
+    /** Entries of a select list or row constructor, as in PostgreSQL. */
+    public static final int MAX_RESULT_COLUMNS = 1_664;
+
+    /** Grouping sets of a query, as in PostgreSQL. */
+    public static final int MAX_GROUPING_SETS = 4_096;
+
+    /** Tables, subqueries and functions in one {@code FROM} clause: each adds a level to the plan. */
+    public static final int MAX_FROM_ITEMS = 200;
+
+    /** Expressions and columns of a statement after views and {@code *} are expanded: the heap of its plan. */
+    public static final int MAX_BOUND_NODES = 2 << 20;
+
     /** Bytes of an identifier, as in PostgreSQL. Longer ones are truncated. */
     public static final int MAX_NAME_BYTES = 63;
 

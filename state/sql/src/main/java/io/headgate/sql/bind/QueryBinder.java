@@ -1,0 +1,147 @@
+package io.headgate.sql.bind;
+
+import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.LogicalPlan;
+import io.headgate.sql.logical.PlanVariable;
+import io.headgate.sql.syntax.tree.SqlExpression;
+import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Binds a query or data-modifying statement in a new query level. */
+final class QueryBinder {
+    private final QueryLevel level;
+    private final boolean leavesLiteralsUntyped;
+    private final RowLocks inheritedLocks;
+
+    private QueryBinder(QueryLevel level, boolean leavesLiteralsUntyped, RowLocks inheritedLocks) {
+        this.level = level;
+        this.leavesLiteralsUntyped = leavesLiteralsUntyped;
+        this.inheritedLocks = inheritedLocks;
+    }
+
+    static BoundQuery typed(SqlQuery query, QueryLevel level) {
+        return typed(query, level, RowLocks.NONE);
+    }
+
+    /** Binds a subquery or view to which a locking clause of the enclosing query may apply. */
+    static BoundQuery typed(SqlQuery query, QueryLevel level, RowLocks inheritedLocks) {
+        return new QueryBinder(level, /* leavesLiteralsUntyped= */ false, inheritedLocks).bind(query);
+    }
+
+    /** Binds a query whose consumer decides the types of the literals and parameters in its select list. */
+    static BoundQuery untyped(SqlQuery query, QueryLevel level) {
+        return new QueryBinder(level, /* leavesLiteralsUntyped= */ true, RowLocks.NONE).bind(query);
+    }
+
+    static boolean writes(SqlQuery query) {
+        return query instanceof SqlQuery.Insert || query instanceof SqlQuery.Update || query instanceof SqlQuery.Delete;
+    }
+
+    static boolean returnsRows(SqlQuery query) {
+        return switch (query) {
+            case SqlQuery.Select _, SqlQuery.Values _, SqlQuery.SetOperation _ -> true;
+            case SqlQuery.Insert insert -> !insert.returning().isEmpty();
+            case SqlQuery.Update update -> !update.returning().isEmpty();
+            case SqlQuery.Delete delete -> !delete.returning().isEmpty();
+        };
+    }
+
+    private BoundQuery bind(SqlQuery query) {
+        return level.statement().nested(() -> {
+            level.commonTables().declare(query.with());
+            return level.commonTables().around(body(query));
+        });
+    }
+
+    private BoundQuery body(SqlQuery query) {
+        return switch (query) {
+            case SqlQuery.Select select ->
+                new SelectBinder(level, select, inheritedLocks.and(select.tail().locking()))
+                        .bind(leavesLiteralsUntyped);
+            case SqlQuery.Values values -> values(values);
+            case SqlQuery.SetOperation operation -> {
+                inheritedLocks.and(operation.tail().locking()).reject("UNION, INTERSECT or EXCEPT");
+                yield withTail(
+                        new SetOperationBinder(level).bind(operation.first(), operation.branches()),
+                        operation.tail(),
+                        level);
+            }
+            case SqlQuery.Insert insert -> new InsertBinder(level, insert).bind();
+            case SqlQuery.Update update -> new ModificationBinder(level, update.table()).update(update);
+            case SqlQuery.Delete delete -> new ModificationBinder(level, delete.table()).delete(delete);
+        };
+    }
+
+    private BoundQuery values(SqlQuery.Values values) {
+        RowLocks.NONE.and(values.tail().locking()).reject("VALUES");
+        var rows = new ArrayList<List<Expr>>();
+        for (List<SqlExpression> row : values.rows()) {
+            rows.add(new ArrayList<>(level.in(Clause.VALUES, () -> new ConstructorBinder(level).list(row))));
+            checkSameLength(rows.getFirst(), rows.getLast(), row.getFirst().position());
+        }
+        var outputs = new ArrayList<PlanVariable>();
+        for (int i = 0; i < rows.getFirst().size(); i++) {
+            int column = i;
+            try {
+                List<Expr> unified = level.casts()
+                        .unify(rows.stream().map(row -> row.get(column)).toList(), "VALUES");
+                for (int row = 0; row < rows.size(); row++) {
+                    rows.get(row).set(column, unified.get(row));
+                }
+                outputs.add(new PlanVariable(
+                        "column" + (column + 1), Casts.typeOf(unified), Casts.commonModifier(unified)));
+            } catch (SqlException e) {
+                throw e.at(values.rows().getLast().getFirst().position());
+            }
+        }
+        BoundQuery query = BoundQuery.of(
+                new LogicalPlan.Values(outputs, rows),
+                outputs.stream().map(PlanVariable::name).toList(),
+                outputs);
+        if (values.tail().equals(SqlQuery.Tail.NONE)) {
+            return query;
+        }
+        SelectList list = selectAll(query, level);
+        var tail = new QueryTail(level, list, values.tail());
+        tail.bindLimit();
+        if (level.aggregation().hasCalls() || level.windows().hasCalls()) {
+            throw SqlException.unsupported("an aggregate or window function in the ORDER BY of VALUES");
+        }
+        return tail.finish(query.plan(), UnaryOperator.identity());
+    }
+
+    static void checkSameLength(List<?> firstRow, List<?> row, int position) {
+        if (row.size() != firstRow.size()) {
+            throw new SqlException(SqlState.SYNTAX_ERROR, "VALUES lists must all be the same length").at(position);
+        }
+    }
+
+    /** Applies the clauses that follow a set operation. */
+    static BoundQuery withTail(BoundQuery query, SqlQuery.Tail clauses, QueryLevel level) {
+        if (clauses.equals(SqlQuery.Tail.NONE)) {
+            return query;
+        }
+        SelectList list = selectAll(query, level);
+        var tail = new QueryTail(level, list, clauses);
+        if (list.entries().size() > query.outputs().size()) {
+            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "invalid UNION/INTERSECT/EXCEPT ORDER BY clause")
+                    .withDetail("Only result columns can be used, not expressions.")
+                    .at(list.entries().getLast().position());
+        }
+        level.scope().replace(List.of());
+        tail.bindLimit();
+        return tail.finish(query.plan(), UnaryOperator.identity());
+    }
+
+    private static SelectList selectAll(BoundQuery query, QueryLevel level) {
+        level.scope().add(FromEntry.ofQuery(level, query, null));
+        var list = new SelectList(level);
+        query.outputs().forEach(output -> list.add(output, 0));
+        return list;
+    }
+}

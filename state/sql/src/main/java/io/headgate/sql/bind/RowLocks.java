@@ -1,0 +1,52 @@
+package io.headgate.sql.bind;
+
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.syntax.tree.QualifiedName;
+import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The locking clauses that apply to a query: its own, and those of the queries in whose {@code FROM} it is. */
+record RowLocks(List<SqlQuery.Locking> clauses) {
+    static final RowLocks NONE = new RowLocks(List.of());
+
+    RowLocks and(List<SqlQuery.Locking> others) {
+        return others.isEmpty()
+                ? this
+                : new RowLocks(Stream.concat(clauses.stream(), others.stream()).toList());
+    }
+
+    /** Returns the locks on an item of {@code FROM}, which apply to all tables inside it. */
+    RowLocks on(String name) {
+        return new RowLocks(clauses.stream()
+                .filter(clause -> clause.tables().isEmpty()
+                        || clause.tables().stream()
+                                .anyMatch(table -> table.name().equals(name)))
+                .map(clause -> new SqlQuery.Locking(clause.strength(), List.of(), clause.waitPolicy()))
+                .toList());
+    }
+
+    boolean isEmpty() {
+        return clauses.isEmpty();
+    }
+
+    boolean isExclusive() {
+        return clauses.stream().anyMatch(clause -> clause.strength().compareTo(SqlQuery.LockStrength.SHARE) > 0);
+    }
+
+    /** Returns the names after {@code OF}. */
+    List<QualifiedName> namedTables() {
+        return clauses.stream().flatMap(clause -> clause.tables().stream()).toList();
+    }
+
+    /** Fails if there is any lock. */
+    void reject(String construct) {
+        if (!isEmpty()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "FOR " + clauses.getFirst().strength().name().replace('_', ' ') + " is not allowed with "
+                            + construct);
+        }
+    }
+}
