@@ -1,0 +1,113 @@
+package io.headgate.sql.plan;
+
+import io.headgate.sql.execute.runtime.Memo;
+import io.headgate.sql.execute.runtime.OuterBinding;
+import io.headgate.sql.logical.PlanVariable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slots of the outer variables at one place in a plan. Every place that binds a variable has its own slot: with
+ * batches, a join and an operator above it are at different rows at the same moment.
+ */
+final class PlanScope {
+    private final PathFinder finder;
+    private final @Nullable PlanScope parent;
+    private final PlanScope root;
+    private final Map<PlanVariable, Integer> slots = new HashMap<>();
+    private final boolean isRepeated;
+    private boolean isInCommonTable;
+
+    /** Used in the root only. */
+    private int slotCount;
+
+    /** A nested scope, and the copying of a row's columns to its slots. */
+    record Nested(PlanScope scope, OuterBinding binding) {}
+
+    private PlanScope(PathFinder finder, @Nullable PlanScope parent, boolean isRepeated) {
+        this.finder = finder;
+        this.parent = parent;
+        this.isRepeated = isRepeated;
+        root = parent == null ? this : parent.root;
+        isInCommonTable = parent != null && parent.isInCommonTable;
+    }
+
+    static PlanScope root(PathFinder finder) {
+        return new PlanScope(finder, null, /* isRepeated= */ false);
+    }
+
+    PathFinder finder() {
+        return finder;
+    }
+
+    /** Returns whether operators in this scope may be opened more than once. */
+    boolean isRepeated() {
+        return isRepeated;
+    }
+
+    /** Returns the scope for the definition of a common table expression, whose changes the command tag omits. */
+    PlanScope inCommonTable() {
+        var nested = new PlanScope(finder, this, isRepeated);
+        nested.isInCommonTable = true;
+        return nested;
+    }
+
+    boolean isInCommonTable() {
+        return isInCommonTable;
+    }
+
+    int slotCount() {
+        return root.slotCount;
+    }
+
+    /** Returns a nested scope with a new slot for a variable. */
+    PlanScope with(PlanVariable variable) {
+        var nested = new PlanScope(finder, this, isRepeated);
+        nested.slots.put(variable, root.slotCount++);
+        return nested;
+    }
+
+    /** Returns the scope of something that runs for each row, and uses some variables that may be in that row. */
+    Nested forEachRow(RowLayout row, Collection<PlanVariable> used) {
+        var nested = new PlanScope(finder, this, /* isRepeated= */ true);
+        int firstSlot = root.slotCount;
+        List<PlanVariable> bound = used.stream().filter(row::has).toList();
+        bound.forEach(variable -> nested.slots.put(variable, root.slotCount++));
+        return new Nested(
+                nested, new OuterBinding(bound.stream().mapToInt(row::position).toArray(), firstSlot));
+    }
+
+    int slot(PlanVariable variable) {
+        for (PlanScope scope = this; scope != null; scope = scope.parent) {
+            Integer slot = scope.slots.get(variable);
+            if (slot != null) {
+                return slot;
+            }
+        }
+        throw new IllegalStateException("variable " + variable + " is not defined");
+    }
+
+    private boolean has(PlanVariable variable) {
+        return slots.containsKey(variable) || (parent != null && parent.has(variable));
+    }
+
+    /** Returns a memo for a result that depends on those of some variables that are outer ones here. */
+    Memo memo(Collection<PlanVariable> variables) {
+        return new Memo(
+                root.slotCount++,
+                variables.stream().filter(this::has).mapToInt(this::slot).toArray());
+    }
+
+    /** Returns a memo for a result that may depend on any outer variable. */
+    Memo memoOfAllVariables() {
+        var all = new ArrayList<PlanVariable>();
+        for (PlanScope scope = this; scope != null; scope = scope.parent) {
+            all.addAll(scope.slots.keySet());
+        }
+        return memo(all);
+    }
+}
