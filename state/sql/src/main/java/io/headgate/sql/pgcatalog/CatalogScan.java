@@ -1,0 +1,62 @@
+package io.headgate.sql.pgcatalog;
+
+import java.util.stream.Stream;
+
+/** One scan of a catalog relation: the objects to describe, and the rows so far. Confined to the session's thread. */
+final class CatalogScan {
+    private final ComputedRelation relation;
+    private final FunctionContext context;
+    private final List<ColumnBounds> bounds;
+    private final List<@Nullable Object[]> rows = new ArrayList<>();
+
+    CatalogScan(ComputedRelation relation, FunctionContext context, List<ColumnBounds> bounds) {
+        this.relation = relation;
+        this.context = context;
+        this.bounds = bounds;
+    }
+
+    CatalogSnapshot snapshot() {
+        return CatalogSnapshot.of(context);
+    }
+
+    SchemaCatalog catalog() {
+        return snapshot().catalog();
+    }
+
+    DefinitionPrinter printer() {
+        return new DefinitionPrinter(context, /* isPretty= */ false);
+    }
+
+    /** Returns the relations of a kind, without those that the query excludes by oid or by name. */
+    <T extends CatalogRelation> List<T> relations(Class<T> kind) {
+        return catalog().relations().stream().filter(kind::isInstance).filter(this::isWanted).map(kind::cast).toList();
+    }
+
+    /** Returns the tables and views of all kinds. */
+    List<CatalogRelation> tablesAndViews() {
+        return relations(CatalogRelation.class).stream().filter(each -> "rv".indexOf(RelationRows.kind(each)) >= 0).toList();
+    }
+
+    /** Appends a row, and returns it to be filled. */
+    CatalogRow add() {
+        context.checkCancelled();
+        @Nullable Object[] values = relation.emptyRow();
+        rows.add(values);
+        return new CatalogRow(relation, values);
+    }
+
+    List<@Nullable Object[]> rows() {
+        return rows;
+    }
+
+    private boolean isWanted(CatalogRelation candidate) {
+        for (ColumnBounds bound : bounds) {
+            Object value = bound.lowest();
+            boolean isEquality = value != null && value.equals(bound.highest()) && relation.searchableColumns().contains(bound.column());
+            if (isEquality && ((value instanceof Long oid && oid != candidate.oid()) || (value instanceof String name && !name.equals(candidate.name())))) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,85 @@
+package io.headgate.sql.pgcatalog;
+
+import java.util.function.Consumer;
+
+/** A relation of {@code pg_catalog} or {@code information_schema} whose rows are computed in each scan. Immutable. */
+final class ComputedRelation implements VirtualTable {
+    /** The columns that identify the relation which a row describes. Clients nearly always filter on one. */
+    private static final Map<String, Set<String>> SEARCHABLE = Map.of(
+            "pg_class", Set.of("oid", "relname"),
+            "pg_attribute", Set.of("attrelid"),
+            "pg_constraint", Set.of("conrelid"),
+            "pg_index", Set.of("indrelid"),
+            "pg_indexes", Set.of("tablename"),
+            "pg_views", Set.of("viewname"),
+            "columns", Set.of("table_name"));
+
+    private final int oid;
+    private final String schema;
+    private final String name;
+    private final boolean isView;
+    private final List<ColumnDefinition> columns;
+    private final Consumer<CatalogScan> source;
+    private final Map<String, Integer> positions = new HashMap<>();
+    private final @Nullable Object[] emptyRow;
+
+    ComputedRelation(int oid, String schema, String name, boolean isView, List<ColumnDefinition> columns, Consumer<CatalogScan> source) {
+        this.oid = oid;
+        this.schema = schema;
+        this.name = name;
+        this.isView = isView;
+        this.columns = List.copyOf(columns);
+        this.source = source;
+        emptyRow = new Object[columns.size()];
+        for (int i = 0; i < emptyRow.length; i++) {
+            ColumnDefinition column = columns.get(i);
+            positions.put(column.name(), i);
+            emptyRow[i] = column.isNotNull() ? CatalogRow.zero(column.type()) : null;
+        }
+    }
+
+    @Override
+    public int oid() {
+        return oid;
+    }
+
+    @Override
+    public String schema() {
+        return schema;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public List<ColumnDefinition> columns() {
+        return columns;
+    }
+
+    @Override
+    public Set<String> searchableColumns() {
+        return SEARCHABLE.getOrDefault(name, Set.of());
+    }
+
+    @Override
+    public Iterator<@Nullable Object[]> rows(FunctionContext context, List<ColumnBounds> bounds) {
+        var scan = new CatalogScan(this, context, bounds);
+        source.accept(scan);
+        return scan.rows().iterator();
+    }
+
+    /** Returns whether PostgreSQL has this relation as a view. */
+    boolean isView() {
+        return isView;
+    }
+
+    int positionOf(String column) {
+        return Objects.requireNonNull(positions.get(column), column);
+    }
+
+    @Nullable Object[] emptyRow() {
+        return emptyRow.clone();
+    }
+}
