@@ -1,5 +1,17 @@
 package io.headgate.sql.pgcatalog;
 
+import java.util.Collections;
+import java.util.stream.Collectors;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.IndexKey;
+import java.util.stream.IntStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import io.headgate.sql.type.Types;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

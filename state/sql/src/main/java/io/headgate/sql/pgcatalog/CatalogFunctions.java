@@ -1,5 +1,33 @@
 package io.headgate.sql.pgcatalog;
 
+import java.util.ArrayList;
+import io.headgate.sql.type.ArrayValue;
+import java.util.Arrays;
+import io.headgate.sql.catalog.CatalogRelation;
+import java.util.Collections;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.deparse.ExprLiterals;
+import io.headgate.sql.function.FunctionArguments;
+import io.headgate.sql.function.FunctionBody;
+import io.headgate.sql.function.FunctionSignature;
+import io.headgate.sql.function.FunctionTableBuilder;
+import io.headgate.sql.syntax.Identifiers;
+import io.headgate.sql.catalog.IndexDefinition;
+import java.util.stream.IntStream;
+import io.headgate.sql.syntax.KeywordCategory;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.value.ObjectNames;
+import java.util.Optional;
+import io.headgate.sql.type.RowValue;
+import io.headgate.sql.catalog.SchemaCatalog;
+import java.util.Set;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.catalog.ViewDefinition;
 import java.util.function.BiFunction;
 
 /** The functions that describe the objects of the catalog. They return null for an oid of no such object. */

@@ -1,5 +1,8 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.ViewDefinition;
+
 /** The object ids that PostgreSQL fixes, and those of objects that exist only in these catalogs. */
 final class CatalogOids {
     static final int OWNER = 10;

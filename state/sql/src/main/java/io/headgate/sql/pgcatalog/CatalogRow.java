@@ -1,5 +1,12 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.type.ArrayValue;
+import io.headgate.sql.type.DataType;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.headgate.sql.type.Types;
+
 /** A row of a catalog relation that is being filled. Unset columns are null, or zero if they cannot be null. */
 final class CatalogRow {
     private final ComputedRelation relation;

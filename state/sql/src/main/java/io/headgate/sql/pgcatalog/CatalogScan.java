@@ -1,5 +1,12 @@
 package io.headgate.sql.pgcatalog;
 
+import java.util.ArrayList;
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.ColumnBounds;
+import io.headgate.sql.function.FunctionContext;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.headgate.sql.catalog.SchemaCatalog;
 import java.util.stream.Stream;
 
 /** One scan of a catalog relation: the objects to describe, and the rows so far. Confined to the session's thread. */

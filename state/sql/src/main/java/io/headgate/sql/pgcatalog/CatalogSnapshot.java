@@ -1,5 +1,25 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.CatalogRelation;
+import java.util.stream.Collectors;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.function.FunctionSignature;
+import io.headgate.sql.function.FunctionTable;
+import io.headgate.sql.syntax.Identifiers;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.value.ObjectNames;
+import java.util.Optional;
+import io.headgate.sql.syntax.tree.QualifiedName;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.SchemaDefinition;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.syntax.SqlParser;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.syntax.tree.TypeName;
+import io.headgate.sql.value.ValueContext;
 import java.util.stream.Stream;
 
 /**

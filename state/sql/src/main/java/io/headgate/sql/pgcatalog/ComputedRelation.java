@@ -1,5 +1,16 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.ColumnBounds;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.function.FunctionContext;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Set;
+import io.headgate.sql.catalog.VirtualTable;
 import java.util.function.Consumer;
 
 /** A relation of {@code pg_catalog} or {@code information_schema} whose rows are computed in each scan. Immutable. */

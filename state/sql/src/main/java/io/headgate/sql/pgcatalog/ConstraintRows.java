@@ -1,5 +1,11 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.Deferral;
+import io.headgate.sql.catalog.ForeignKeyConstraint;
+import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.syntax.tree.TableElement;
+
 /** The rows of {@code pg_constraint}. */
 final class ConstraintRows {
     private ConstraintRows() {}

@@ -1,5 +1,13 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.CommentTarget;
+import io.headgate.sql.catalog.ObjectIds;
+import java.util.Optional;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.SchemaDefinition;
+import java.util.TreeSet;
+import io.headgate.sql.catalog.VirtualTable;
+
 /** The rows of the catalogs that describe the database as a whole: its schemas, roles and comments. */
 final class DatabaseRows {
     private static final int UTF8 = 6;

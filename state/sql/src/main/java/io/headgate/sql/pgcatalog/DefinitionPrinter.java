@@ -1,5 +1,30 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.CheckConstraint;
+import java.util.stream.Collectors;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.catalog.Deferral;
+import io.headgate.sql.logical.Expr;
+import io.headgate.sql.deparse.ExprLiterals;
+import io.headgate.sql.deparse.ExprPrinter;
+import io.headgate.sql.catalog.ForeignKeyConstraint;
+import io.headgate.sql.function.FunctionContext;
+import io.headgate.sql.syntax.Identifiers;
+import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.IndexKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.syntax.SqlParser;
+import java.util.stream.Stream;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.syntax.tree.TableElement;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.value.ValueCodec;
+import io.headgate.sql.catalog.ViewDefinition;
 import java.util.function.Supplier;
 
 /** Prints the definitions of objects as PostgreSQL does, for the session's search path. */

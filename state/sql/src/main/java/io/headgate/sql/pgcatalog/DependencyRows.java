@@ -1,5 +1,20 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.CatalogRelation;
+import java.util.Collection;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.catalog.IndexDefinition;
+import org.jspecify.annotations.Nullable;
+import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.SequenceDefinition;
+import java.util.Set;
+import io.headgate.sql.catalog.TableDefinition;
+import java.util.TreeSet;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.catalog.ViewDefinition;
+
 /** The rows of {@code pg_depend}, by which pg_dump orders a dump and clients find the sequence of a column. */
 final class DependencyRows {
     private static final char NORMAL = 'n';

@@ -1,5 +1,17 @@
 package io.headgate.sql.pgcatalog;
 
+import java.util.ArrayList;
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.CheckConstraint;
+import io.headgate.sql.catalog.Deferral;
+import io.headgate.sql.catalog.ForeignKeyConstraint;
+import io.headgate.sql.catalog.IndexDefinition;
+import java.util.List;
+import io.headgate.sql.catalog.ObjectIds;
+import java.util.Optional;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.TableDefinition;
+
 /** A constraint of any kind, as the catalogs list it. */
 sealed interface ListedConstraint {
     TableDefinition table();

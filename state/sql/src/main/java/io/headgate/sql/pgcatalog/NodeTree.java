@@ -1,5 +1,6 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.error.SqlException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

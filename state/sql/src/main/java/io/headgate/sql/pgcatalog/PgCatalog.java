@@ -1,5 +1,17 @@
 package io.headgate.sql.pgcatalog;
 
+import java.util.ArrayList;
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.FactTable;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.value.ValueCodec;
+import io.headgate.sql.catalog.ViewDefinition;
 import static java.util.Map.entry;
 
 import java.util.function.Consumer;

@@ -1,5 +1,21 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.type.ArrayValue;
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.function.FunctionArguments;
+import io.headgate.sql.function.FunctionTableBuilder;
+import io.headgate.sql.syntax.Identifiers;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import io.headgate.sql.value.ObjectNames;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import java.util.stream.Stream;
+import io.headgate.sql.type.Types;
+
 /** The functions that report privileges. A user may read everything, and either change everything or nothing. */
 final class PrivilegeFunctions {
     private static final Set<String> READING = Set.of("select", "usage", "connect", "execute", "member");

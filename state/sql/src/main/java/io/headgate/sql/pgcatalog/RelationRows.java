@@ -1,5 +1,27 @@
 package io.headgate.sql.pgcatalog;
 
+import java.util.ArrayList;
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.type.DataType;
+import java.util.HashSet;
+import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.IndexKey;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.SequenceDefinition;
+import io.headgate.sql.syntax.SqlParser;
+import java.util.stream.Stream;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.TableStatistics;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.value.ValueCodec;
+import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.catalog.VirtualTable;
+
 /** The rows of the catalogs that describe relations and their columns. */
 final class RelationRows {
     private static final int DESCENDING = 1;

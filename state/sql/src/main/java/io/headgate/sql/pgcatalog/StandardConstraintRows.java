@@ -1,5 +1,12 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.Deferral;
+import io.headgate.sql.catalog.ForeignKeyConstraint;
+import io.headgate.sql.catalog.IndexDefinition;
+import java.util.List;
+import io.headgate.sql.catalog.TableDefinition;
+
 /** The rows of the views in {@code information_schema} that describe constraints. */
 final class StandardConstraintRows {
     private StandardConstraintRows() {}

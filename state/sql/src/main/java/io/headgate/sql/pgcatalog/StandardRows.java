@@ -1,5 +1,18 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.type.DataType;
+import java.util.Locale;
+import java.util.Map;
+import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.SchemaDefinition;
+import io.headgate.sql.catalog.SequenceDefinition;
+import java.util.stream.Stream;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
+
 /** The rows of the views in {@code information_schema} that describe schemas, relations and columns. */
 final class StandardRows {
     /** The modifiers of character and numeric types include the size of PostgreSQL's length word. */

@@ -1,5 +1,13 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.function.CastSignature;
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.EnumValue;
+import io.headgate.sql.syntax.Identifiers;
+import java.util.Map;
+import io.headgate.sql.type.Types;
+
 /** The rows of the catalogs that describe types, and the functions, operators and casts on them. */
 final class TypeRows {
     /** The oids of {@code enum_in} and its relatives. */

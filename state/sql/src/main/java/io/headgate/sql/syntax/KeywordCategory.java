@@ -1,5 +1,7 @@
 package io.headgate.sql.syntax;
 
+import java.util.List;
+import java.util.stream.Stream;
 import java.util.Set;
 
 /** The places in which a word can be a name without quotes. */
