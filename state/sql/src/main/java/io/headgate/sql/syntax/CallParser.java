@@ -46,8 +46,9 @@ final class CallParser {
     /** Parses {@code f(x)} with its clauses, {@code date '...'} or {@code timestamptz(3) '...'}. */
     static SqlExpression callOrTypedLiteral(TokenCursor in) {
         QualifiedName name = name(in);
-        FunctionCall call = in.at("(") ? arguments(in, name) : FunctionCall.of(name, List.of());
-        if (!in.at(Kind.STRING)) {
+        boolean isCall = in.at("(");
+FunctionCall call = isCall ? arguments(in, name) : FunctionCall.of(name, List.of());
+if (!in.at(Kind.STRING) || (isCall && call.arguments().isEmpty())) {
             return clauses(in, call);
         }
         int position = in.position();

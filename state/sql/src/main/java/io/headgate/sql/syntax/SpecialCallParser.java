@@ -93,8 +93,11 @@ final class SpecialCallParser {
     }
 
     private static SqlExpression field(TokenCursor in) {
+if (!in.at(SqlToken.Kind.STRING) && !in.atIdentifier(KeywordCategory.UNRESERVED)) {
+throw in.syntaxError();
+}
         int position = in.position();
-        return new SqlExpression.StringLiteral(in.at(SqlToken.Kind.STRING) ? in.string() : in.name(), position);
+        return new SqlExpression.StringLiteral(in.next().text(), position);
     }
 
     /** Parses the arguments of a function that can also be called with commas. */

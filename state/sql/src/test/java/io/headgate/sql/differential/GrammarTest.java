@@ -1,8 +1,16 @@
 package io.headgate.sql.differential;
 
+import java.util.ArrayList;
+import java.util.List;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.syntax.SqlLexer;
+import io.headgate.sql.syntax.SqlParser;
+import io.headgate.sql.syntax.SqlToken;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.Random;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

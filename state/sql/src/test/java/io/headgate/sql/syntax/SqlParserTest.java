@@ -1,5 +1,14 @@
 package io.headgate.sql.syntax;
 
+import java.util.List;
+import io.headgate.sql.syntax.tree.SchemaStatement;
+import io.headgate.sql.syntax.tree.SourceExpression;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.syntax.tree.SqlExpression;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.syntax.tree.SqlQuery;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.syntax.tree.TableElement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
