@@ -16,6 +16,11 @@ public non-sealed interface VirtualTable extends CatalogRelation {
         return Set.of();
     }
 
+    /** Returns the comment on a column by its number, or on the table for 0; empty if there is none. */
+    default String comment(int column) {
+        return "";
+    }
+
     /** Returns rows with all columns. They may include rows outside the bounds. */
     Iterator<@Nullable Object[]> rows(FunctionContext context, List<ColumnBounds> bounds);
 }

@@ -1,38 +1,43 @@
 package io.headgate.sql.pgcatalog;
 
-import java.util.ArrayList;
-import io.headgate.sql.type.ArrayValue;
-import java.util.Arrays;
 import io.headgate.sql.catalog.CatalogRelation;
-import java.util.Collections;
-import io.headgate.sql.type.DataType;
+import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.deparse.ExprLiterals;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.syntax.Identifiers;
-import io.headgate.sql.catalog.IndexDefinition;
-import java.util.stream.IntStream;
 import io.headgate.sql.syntax.KeywordCategory;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.headgate.sql.catalog.ObjectIds;
-import io.headgate.sql.value.ObjectNames;
-import java.util.Optional;
+import io.headgate.sql.type.ArrayValue;
+import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.RowValue;
-import io.headgate.sql.catalog.SchemaCatalog;
-import java.util.Set;
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlState;
-import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.type.Types;
-import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.value.ObjectNames;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The functions that describe the objects of the catalog. They return null for an oid of no such object. */
 public final class CatalogFunctions {
-    private static final Set<SqlState> NOT_FOUND = Set.of(SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_OBJECT, SqlState.UNDEFINED_FUNCTION, SqlState.AMBIGUOUS_FUNCTION, SqlState.INVALID_SCHEMA_NAME);
+    private static final Set<SqlState> NOT_FOUND = Set.of(
+            SqlState.UNDEFINED_TABLE,
+            SqlState.UNDEFINED_OBJECT,
+            SqlState.UNDEFINED_FUNCTION,
+            SqlState.AMBIGUOUS_FUNCTION,
+            SqlState.INVALID_SCHEMA_NAME);
 
     private CatalogFunctions() {}
 
@@ -52,36 +57,78 @@ public final class CatalogFunctions {
         }
     }
 
-    private static void byOid(FunctionTableBuilder table, String name, BiFunction<CatalogSnapshot, Long, Optional<?>> body) {
-        define(table, name, arguments -> body.apply(snapshot(arguments), arguments.int8(0)).orElse(null));
+    private static void byOid(
+            FunctionTableBuilder table, String name, BiFunction<CatalogSnapshot, Long, Optional<?>> body) {
+        define(
+                table,
+                name,
+                arguments -> body.apply(snapshot(arguments), arguments.int8(0)).orElse(null));
     }
 
     private static void definitions(FunctionTableBuilder table) {
         define(table, "format_type", CatalogFunctions::formatType);
-        define(table, "pg_get_expr", arguments -> printer(arguments).expression(NodeTree.parse(arguments.text(0))).orElse(null));
-        define(table, "pg_get_constraintdef", arguments -> ListedConstraint.find(arguments.int8(0), snapshot(arguments).catalog()).map(printer(arguments)::constraint).orElse(null));
-        define(table, "pg_get_viewdef", arguments -> relation(arguments) instanceof ViewDefinition view ? printer(arguments).view(view) : null);
+        define(
+                table,
+                "pg_get_expr",
+                arguments -> printer(arguments)
+                        .expression(NodeTree.parse(arguments.text(0)))
+                        .orElse(null));
+        define(
+                table,
+                "pg_get_constraintdef",
+                arguments -> ListedConstraint.find(
+                                arguments.int8(0), snapshot(arguments).catalog())
+                        .map(printer(arguments)::constraint)
+                        .orElse(null));
+        define(
+                table,
+                "pg_get_viewdef",
+                arguments -> relation(arguments) instanceof ViewDefinition view
+                        ? printer(arguments).view(view)
+                        : null);
         define(table, "pg_get_indexdef", arguments -> {
             if (!(relation(arguments) instanceof IndexDefinition index)) {
                 return null;
             }
-            return arguments.size() == 1 || arguments.int4(1) == 0 ? printer(arguments).index(index) : printer(arguments).indexColumn(index, arguments.int4(1));
+            return arguments.size() == 1 || arguments.int4(1) == 0
+                    ? printer(arguments).index(index)
+                    : printer(arguments).indexColumn(index, arguments.int4(1));
         });
-        byOid(table, "pg_get_function_result", (snapshot, oid) -> snapshot.function(oid).map(function -> (function.returnsSet() ? "SETOF " : "") + function.result()));
+        byOid(
+                table,
+                "pg_get_function_result",
+                (snapshot, oid) -> snapshot.function(oid)
+                        .map(function -> (function.returnsSet() ? "SETOF " : "") + function.result()));
         for (String name : List.of("pg_get_function_arguments", "pg_get_function_identity_arguments")) {
             byOid(table, name, (snapshot, oid) -> snapshot.function(oid).map(CatalogFunctions::parameters));
         }
     }
 
     private static void names(FunctionTableBuilder table) {
-        byOid(table, "pg_get_userbyid", (snapshot, oid) -> snapshot.roleName(oid).or(() -> Optional.of("unknown (OID=" + oid + ")")));
-        byOid(table, "pg_table_is_visible", (snapshot, oid) -> snapshot.relation(oid).map(snapshot.catalog()::isVisible));
+        byOid(
+                table,
+                "pg_get_userbyid",
+                (snapshot, oid) -> snapshot.roleName(oid).or(() -> Optional.of("unknown (OID=" + oid + ")")));
+        byOid(
+                table,
+                "pg_table_is_visible",
+                (snapshot, oid) -> snapshot.relation(oid).map(snapshot.catalog()::isVisible));
         byOid(table, "pg_type_is_visible", (snapshot, oid) -> snapshot.type(oid).map(snapshot::isVisible));
         for (String kind : List.of("function", "operator", "collation", "opclass", "opfamily")) {
             // These objects exist only in pg_catalog.
-            define(table, "pg_" + kind + "_is_visible", arguments -> arguments.int8(0) > 0 && arguments.int8(0) < ObjectIds.FIRST ? true : null);
+            define(
+                    table,
+                    "pg_" + kind + "_is_visible",
+                    arguments -> (arguments.int8(0) > 0 && arguments.int8(0) < ObjectIds.FIRST) ? true : null);
         }
-        define(table, "pg_my_temp_schema", arguments -> snapshot(arguments).catalog().schema(SchemaCatalog.TEMPORARY).map(schema -> (long) schema.oid()).orElse(0L));
+        define(
+                table,
+                "pg_my_temp_schema",
+                arguments -> snapshot(arguments)
+                        .catalog()
+                        .schema(SchemaCatalog.TEMPORARY)
+                        .map(schema -> (long) schema.oid())
+                        .orElse(0L));
         define(table, "pg_is_other_temp_schema", _ -> false);
         lookUp(table, "to_regclass", ObjectNames.Kind.RELATION);
         lookUp(table, "to_regtype", ObjectNames.Kind.TYPE);
@@ -93,15 +140,43 @@ public final class CatalogFunctions {
 
     /** Clients call these on every row of a catalog, whether or not the feature is in use. */
     private static void missingFeatures(FunctionTableBuilder table) {
-        for (String name : List.of("pg_get_triggerdef", "pg_get_partkeydef", "pg_get_partition_constraintdef", "pg_get_statisticsobjdef", "pg_get_statisticsobjdef_columns", "pg_get_statisticsobjdef_expressions", "pg_get_function_sqlbody", "pg_get_replica_identity_index", "pg_partition_root", "pg_conversion_is_visible", "pg_statistics_obj_is_visible", "pg_ts_config_is_visible", "pg_ts_dict_is_visible", "pg_ts_parser_is_visible", "pg_ts_template_is_visible", "shobj_description")) {
+        for (String name : List.of(
+                "pg_get_triggerdef",
+                "pg_get_partkeydef",
+                "pg_get_partition_constraintdef",
+                "pg_get_statisticsobjdef",
+                "pg_get_statisticsobjdef_columns",
+                "pg_get_statisticsobjdef_expressions",
+                "pg_get_function_sqlbody",
+                "pg_get_replica_identity_index",
+                "pg_partition_root",
+                "pg_conversion_is_visible",
+                "pg_statistics_obj_is_visible",
+                "pg_ts_config_is_visible",
+                "pg_ts_dict_is_visible",
+                "pg_ts_parser_is_visible",
+                "pg_ts_template_is_visible",
+                "shobj_description")) {
             define(table, name, _ -> null);
         }
         // The store does not account for space by table.
-        for (String name : List.of("pg_table_size", "pg_indexes_size", "pg_relation_size", "pg_total_relation_size", "pg_database_size", "pg_tablespace_size")) {
+        for (String name : List.of(
+                "pg_table_size",
+                "pg_indexes_size",
+                "pg_relation_size",
+                "pg_total_relation_size",
+                "pg_database_size",
+                "pg_tablespace_size")) {
             define(table, name, _ -> 0L);
         }
         define(table, "pg_tablespace_location", _ -> "");
-        byOid(table, "pg_relation_is_publishable", (snapshot, oid) -> snapshot.relation(oid).map(relation -> relation instanceof TableDefinition stored && !stored.isTemporary() && !stored.options().isUnlogged()));
+        byOid(
+                table,
+                "pg_relation_is_publishable",
+                (snapshot, oid) -> snapshot.relation(oid)
+                        .map(relation -> relation instanceof TableDefinition stored
+                                && !stored.isTemporary()
+                                && !stored.options().isUnlogged()));
         table.function("pg_partition_ancestors", Types.REGCLASS).setReturning(_ -> Collections.emptyIterator());
         define(table, "pg_get_ruledef", _ -> {
             throw SqlException.unsupported("pg_get_ruledef");
@@ -109,27 +184,50 @@ public final class CatalogFunctions {
     }
 
     private static void comments(FunctionTableBuilder table) {
-        define(table, "col_description", arguments -> relation(arguments) == null ? null : DatabaseRows.comment(snapshot(arguments), arguments.int8(0), arguments.int4(1)).orElse(null));
+        define(
+                table,
+                "col_description",
+                arguments -> relation(arguments) == null
+                        ? null
+                        : DatabaseRows.comment(snapshot(arguments), arguments.int8(0), arguments.int4(1))
+                                .orElse(null));
         define(table, "obj_description", arguments -> {
             CatalogSnapshot snapshot = snapshot(arguments);
             long oid = arguments.int8(0);
-            boolean isInCatalog = arguments.size() == 1 || snapshot.relation(DatabaseRows.catalogOf(snapshot, oid)).filter(catalog -> catalog.name().equals(arguments.text(1))).isPresent();
+            boolean isInCatalog = arguments.size() == 1
+                    || snapshot.relation(DatabaseRows.catalogOf(snapshot, oid))
+                            .filter(catalog -> catalog.name().equals(arguments.text(1)))
+                            .isPresent();
             return isInCatalog ? DatabaseRows.comment(snapshot, oid, 0).orElse(null) : null;
         });
     }
 
     private static void rows(FunctionTableBuilder table) {
-        table.function("pg_options_to_table", Types.TEXT.array()).setReturning(arguments -> arguments.get(0, ArrayValue.class).elements().stream()
-                .map(option -> row(arguments, Arrays.copyOf(String.valueOf(option).split("=", 2), 2, Object[].class))).iterator());
+        table.function("pg_options_to_table", Types.TEXT.array())
+                .setReturning(arguments -> arguments.get(0, ArrayValue.class).elements().stream()
+                        .map(option -> row(
+                                arguments, Arrays.copyOf(String.valueOf(option).split("=", 2), 2, Object[].class)))
+                        .iterator());
         table.function("_pg_expandarray", Types.ANYARRAY).setReturning(arguments -> {
             ArrayValue array = arguments.get(0, ArrayValue.class);
-            return IntStream.range(0, array.size()).mapToObj(i -> row(arguments, array.get(i), i + 1)).iterator();
+            return IntStream.range(0, array.size())
+                    .mapToObj(i -> row(arguments, array.get(i), i + 1))
+                    .iterator();
         });
-        table.function("pg_get_keywords").setReturning(arguments -> KeywordCategory.keywords().stream().map(word -> {
-            KeywordCategory category = KeywordCategory.of(word);
-            boolean isBare = KeywordCategory.isBareLabel(word);
-            return row(arguments, word, category.name().substring(0, 1), isBare, description(category), isBare ? "can be bare label" : "requires AS");
-        }).iterator());
+        table.function("pg_get_keywords")
+                .setReturning(arguments -> KeywordCategory.keywords().stream()
+                        .map(word -> {
+                            KeywordCategory category = KeywordCategory.of(word);
+                            boolean isBare = KeywordCategory.isBareLabel(word);
+                            return row(
+                                    arguments,
+                                    word,
+                                    category.name().substring(0, 1),
+                                    isBare,
+                                    description(category),
+                                    isBare ? "can be bare label" : "requires AS");
+                        })
+                        .iterator());
     }
 
     private static String description(KeywordCategory category) {
@@ -160,7 +258,9 @@ public final class CatalogFunctions {
         }
         CatalogSnapshot snapshot = snapshot(arguments);
         return snapshot.type(arguments.int8(0))
-                .map(type -> arguments.isNull(1) ? snapshot.displayName(type) : ExprLiterals.typeName(type, arguments.int4(1), arguments.context()))
+                .map(type -> arguments.isNull(1)
+                        ? snapshot.displayName(type)
+                        : ExprLiterals.typeName(type, arguments.int4(1), arguments.context()))
                 .orElse(arguments.int8(0) == 0 ? "-" : "???");
     }
 
@@ -168,10 +268,14 @@ public final class CatalogFunctions {
         var items = new ArrayList<String>();
         List<String> names = function.parameterNames();
         for (int i = 0; i < function.parameters().size(); i++) {
-            boolean isVariadic = function.variadic() != null && i == function.parameters().size() - 1;
-            items.add((isVariadic ? "VARIADIC " : "") + (i < names.size() ? Identifiers.quote(names.get(i)) + " " : "") + function.parameters().get(i));
+            boolean isVariadic =
+                    function.variadic() != null && i == function.parameters().size() - 1;
+            items.add((isVariadic ? "VARIADIC " : "")
+                    + (i < names.size() ? Identifiers.quote(names.get(i)) + " " : "")
+                    + function.parameters().get(i));
         }
-        function.outputs().forEach(output -> items.add("OUT " + Identifiers.quote(output.name()) + " " + output.type()));
+        function.outputs()
+                .forEach(output -> items.add("OUT " + Identifiers.quote(output.name()) + " " + output.type()));
         return String.join(", ", items);
     }
 
@@ -181,7 +285,9 @@ public final class CatalogFunctions {
 
     /** Returns the relation that the first argument gives by oid or by name. */
     private static @Nullable CatalogRelation relation(FunctionArguments arguments) {
-        return arguments.value(0) instanceof String name ? snapshot(arguments).relation(name) : snapshot(arguments).relation(arguments.int8(0)).orElse(null);
+        return arguments.value(0) instanceof String name
+                ? snapshot(arguments).relation(name)
+                : snapshot(arguments).relation(arguments.int8(0)).orElse(null);
     }
 
     /** Returns a printer that is pretty if the last argument says so. */

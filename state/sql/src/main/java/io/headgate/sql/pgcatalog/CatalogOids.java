@@ -16,7 +16,7 @@ final class CatalogOids {
 
     static final int FIRST_CAST = 10_000;
 
-/** The extension that contains the system tables, which makes pg_dump leave them out. */
+    /** The extension that contains the system tables, which makes pg_dump leave them out. */
     static final int EXTENSION = 13_003;
 
     static final int PG_TYPE = 1247;

@@ -2,10 +2,10 @@ package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import io.headgate.sql.type.Types;
 
 /** A row of a catalog relation that is being filled. Unset columns are null, or zero if they cannot be null. */
 final class CatalogRow {
@@ -20,7 +20,9 @@ final class CatalogRow {
     /** Sets a column. Numbers, characters and lists are converted to the column's type. */
     CatalogRow set(String column, @Nullable Object value) {
         int position = relation.positionOf(column);
-        values[position] = value == null ? null : convert(value, relation.columns().get(position).type());
+        values[position] = value == null
+                ? null
+                : convert(value, relation.columns().get(position).type());
         return this;
     }
 
@@ -31,7 +33,9 @@ final class CatalogRow {
 
     /** Sets the three columns of {@code information_schema} that name an object, such as {@code table_schema}. */
     CatalogRow name(String prefix, String schema, String name) {
-        return set(prefix + "_catalog", PgCatalog.DATABASE).set(prefix + "_schema", schema).set(prefix + "_name", name);
+        return set(prefix + "_catalog", PgCatalog.DATABASE)
+                .set(prefix + "_schema", schema)
+                .set(prefix + "_name", name);
     }
 
     /** Sets the columns that a row of a resource has. */
@@ -55,7 +59,11 @@ final class CatalogRow {
     private static Object convert(Object value, DataType type) {
         if (value instanceof List<?> list) {
             boolean isVector = type == Types.INT2VECTOR || type == Types.OIDVECTOR;
-            return ArrayValue.of(List.of(new ArrayValue.Dimension(isVector ? 0 : 1, list.size())), list.stream().map(element -> convert(element, type.element())).toArray());
+            return ArrayValue.of(
+                    List.of(new ArrayValue.Dimension(isVector ? 0 : 1, list.size())),
+                    list.stream()
+                            .map(element -> convert(element, type.element()))
+                            .toArray());
         }
         if (type == Types.BOOL) {
             return value.equals(true) || value.equals("t");

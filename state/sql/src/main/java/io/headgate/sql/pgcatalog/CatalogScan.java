@@ -1,13 +1,12 @@
 package io.headgate.sql.pgcatalog;
 
-import java.util.ArrayList;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnBounds;
+import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.function.FunctionContext;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.headgate.sql.catalog.SchemaCatalog;
-import java.util.stream.Stream;
 
 /** One scan of a catalog relation: the objects to describe, and the rows so far. Confined to the session's thread. */
 final class CatalogScan {
@@ -36,12 +35,18 @@ final class CatalogScan {
 
     /** Returns the relations of a kind, without those that the query excludes by oid or by name. */
     <T extends CatalogRelation> List<T> relations(Class<T> kind) {
-        return catalog().relations().stream().filter(kind::isInstance).filter(this::isWanted).map(kind::cast).toList();
+        return catalog().relations().stream()
+                .filter(kind::isInstance)
+                .filter(this::isWanted)
+                .map(kind::cast)
+                .toList();
     }
 
     /** Returns the tables and views of all kinds. */
     List<CatalogRelation> tablesAndViews() {
-        return relations(CatalogRelation.class).stream().filter(each -> "rv".indexOf(RelationRows.kind(each)) >= 0).toList();
+        return relations(CatalogRelation.class).stream()
+                .filter(each -> "rv".indexOf(RelationRows.kind(each)) >= 0)
+                .toList();
     }
 
     /** Appends a row, and returns it to be filled. */
@@ -59,8 +64,12 @@ final class CatalogScan {
     private boolean isWanted(CatalogRelation candidate) {
         for (ColumnBounds bound : bounds) {
             Object value = bound.lowest();
-            boolean isEquality = value != null && value.equals(bound.highest()) && relation.searchableColumns().contains(bound.column());
-            if (isEquality && ((value instanceof Long oid && oid != candidate.oid()) || (value instanceof String name && !name.equals(candidate.name())))) {
+            boolean isEquality = value != null
+                    && value.equals(bound.highest())
+                    && relation.searchableColumns().contains(bound.column());
+            if (isEquality
+                    && ((value instanceof Long oid && oid != candidate.oid())
+                            || (value instanceof String name && !name.equals(candidate.name())))) {
                 return false;
             }
         }

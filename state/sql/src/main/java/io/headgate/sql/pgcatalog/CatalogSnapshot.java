@@ -1,26 +1,26 @@
 package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.catalog.CatalogRelation;
-import java.util.stream.Collectors;
-import io.headgate.sql.type.DataType;
-import io.headgate.sql.function.FunctionSignature;
-import io.headgate.sql.function.FunctionTable;
-import io.headgate.sql.syntax.Identifiers;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.headgate.sql.catalog.ObjectIds;
-import io.headgate.sql.value.ObjectNames;
-import java.util.Optional;
-import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SchemaDefinition;
 import io.headgate.sql.error.SqlException;
-import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.function.FunctionSignature;
+import io.headgate.sql.function.FunctionTable;
+import io.headgate.sql.syntax.Identifiers;
+import io.headgate.sql.syntax.SqlParser;
+import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.TypeName;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.ValueContext;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that a statement sees, and the user that it runs as. Resolves the names of {@code regclass} and its
@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  *
  * @param mayWrite whether the user has more privileges than to read
  */
-public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, String user, boolean mayWrite) implements ObjectNames {
+public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, String user, boolean mayWrite)
+        implements ObjectNames {
     static final String DATABASE_OWNER = "pg_database_owner";
 
     static CatalogSnapshot of(ValueContext context) {
@@ -54,10 +55,17 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
             case TYPE -> type(oid).map(this::displayName);
             case SCHEMA -> schema(oid).map(schema -> Identifiers.quote(schema.name()));
             case ROLE -> roleName(oid).map(Identifiers::quote);
-            case FUNCTION -> function(oid)
-                    .map(function -> (functions.functions(function.name()).size() > 1 ? SchemaCatalog.SYSTEM + "." : "") + Identifiers.quote(function.name()))
-                    .or(() -> Optional.ofNullable(CatalogFacts.SUPPORT_FUNCTIONS.get((int) oid)));
-            case FUNCTION_WITH_PARAMETERS -> function(oid).map(function -> function.parameters().stream().map(DataType::toString).collect(Collectors.joining(",", Identifiers.quote(function.name()) + "(", ")")));
+            case FUNCTION ->
+                function(oid)
+                        .map(function ->
+                                (functions.functions(function.name()).size() > 1 ? SchemaCatalog.SYSTEM + "." : "")
+                                        + Identifiers.quote(function.name()))
+                        .or(() -> Optional.ofNullable(CatalogFacts.SUPPORT_FUNCTIONS.get((int) oid)));
+            case FUNCTION_WITH_PARAMETERS ->
+                function(oid)
+                        .map(function -> function.parameters().stream()
+                                .map(DataType::toString)
+                                .collect(Collectors.joining(",", Identifiers.quote(function.name()) + "(", ")")));
         };
     }
 
@@ -74,11 +82,16 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
     }
 
     Optional<FunctionSignature> function(long oid) {
-        return functions.allFunctions().filter(function -> function.oid() == oid).findFirst();
+        return functions
+                .allFunctions()
+                .filter(function -> function.oid() == oid)
+                .findFirst();
     }
 
     Optional<String> roleName(long oid) {
-        return oid == CatalogOids.OWNER ? Optional.of(user) : Optional.of(DATABASE_OWNER).filter(_ -> oid == CatalogOids.DATABASE_OWNER);
+        return oid == CatalogOids.OWNER
+                ? Optional.of(user)
+                : Optional.of(DATABASE_OWNER).filter(_ -> oid == CatalogOids.DATABASE_OWNER);
     }
 
     int roleOid(String name) {
@@ -89,17 +102,22 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
     }
 
     int schemaOid(String name) {
-        return catalog.schema(name).orElseThrow(() -> missing(SqlState.INVALID_SCHEMA_NAME, "schema", name)).oid();
+        return catalog.schema(name)
+                .orElseThrow(() -> missing(SqlState.INVALID_SCHEMA_NAME, "schema", name))
+                .oid();
     }
 
     CatalogRelation relation(String text) {
         QualifiedName name = Identifiers.qualifiedName(text);
-        return catalog.relation(schemaOf(name), name.name()).orElseThrow(() -> missing(SqlState.UNDEFINED_TABLE, "relation", name.toString()));
+        return catalog.relation(schemaOf(name), name.name())
+                .orElseThrow(() -> missing(SqlState.UNDEFINED_TABLE, "relation", name.toString()));
     }
 
     /** Returns a relation's name in SQL syntax, qualified if the search path does not find it. */
     String displayName(CatalogRelation relation) {
-        return catalog.isVisible(relation) ? Identifiers.quote(relation.name()) : qualified(relation.schema(), relation.name());
+        return catalog.isVisible(relation)
+                ? Identifiers.quote(relation.name())
+                : qualified(relation.schema(), relation.name());
     }
 
     String displayName(DataType type) {
@@ -109,7 +127,9 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
         if (type.isArray()) {
             return displayName(type.element()) + "[]";
         }
-        return isVisible(type) ? Identifiers.quote(type.name()) : qualified(type.definition().schema(), type.name());
+        return isVisible(type)
+                ? Identifiers.quote(type.name())
+                : qualified(type.definition().schema(), type.name());
     }
 
     boolean isVisible(DataType type) {
@@ -125,7 +145,9 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
     }
 
     private DataType type(TypeName name) {
-        DataType type = catalog.type(schemaOf(name.name()), name.name().name()).orElseThrow(() -> missing(SqlState.UNDEFINED_OBJECT, "type", name.name().toString()));
+        DataType type = catalog.type(schemaOf(name.name()), name.name().name())
+                .orElseThrow(() ->
+                        missing(SqlState.UNDEFINED_OBJECT, "type", name.name().toString()));
         return name.array() ? type.array() : type;
     }
 
@@ -133,7 +155,10 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
         QualifiedName name = Identifiers.qualifiedName(text);
         List<Integer> found = Stream.concat(
                         overloads(name).stream().map(FunctionSignature::oid),
-                        CatalogFacts.SUPPORT_FUNCTIONS.entrySet().stream().filter(entry -> isSystem(name) && entry.getValue().equals(name.name())).map(Map.Entry::getKey))
+                        CatalogFacts.SUPPORT_FUNCTIONS.entrySet().stream()
+                                .filter(entry ->
+                                        isSystem(name) && entry.getValue().equals(name.name()))
+                                .map(Map.Entry::getKey))
                 .toList();
         if (found.size() > 1) {
             throw new SqlException(SqlState.AMBIGUOUS_FUNCTION, "more than one function named \"" + text + "\"");
@@ -146,7 +171,9 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
         if (open < 0 || !text.stripTrailing().endsWith(")")) {
             throw SqlException.invalidInput("regprocedure", text);
         }
-        List<DataType> parameters = SqlParser.typeNames(text.substring(open + 1, text.lastIndexOf(')'))).stream().map(this::type).toList();
+        List<DataType> parameters = SqlParser.typeNames(text.substring(open + 1, text.lastIndexOf(')'))).stream()
+                .map(this::type)
+                .toList();
         return overloads(Identifiers.qualifiedName(text.substring(0, open))).stream()
                 .filter(function -> function.parameters().equals(parameters))
                 .findFirst()

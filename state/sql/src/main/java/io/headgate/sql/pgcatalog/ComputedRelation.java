@@ -2,16 +2,16 @@ package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.catalog.ColumnBounds;
 import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.VirtualTable;
 import io.headgate.sql.function.FunctionContext;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Set;
-import io.headgate.sql.catalog.VirtualTable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A relation of {@code pg_catalog} or {@code information_schema} whose rows are computed in each scan. Immutable. */
 final class ComputedRelation implements VirtualTable {
@@ -34,7 +34,13 @@ final class ComputedRelation implements VirtualTable {
     private final Map<String, Integer> positions = new HashMap<>();
     private final @Nullable Object[] emptyRow;
 
-    ComputedRelation(int oid, String schema, String name, boolean isView, List<ColumnDefinition> columns, Consumer<CatalogScan> source) {
+    ComputedRelation(
+            int oid,
+            String schema,
+            String name,
+            boolean isView,
+            List<ColumnDefinition> columns,
+            Consumer<CatalogScan> source) {
         this.oid = oid;
         this.schema = schema;
         this.name = name;
@@ -90,7 +96,8 @@ final class ComputedRelation implements VirtualTable {
         return Objects.requireNonNull(positions.get(column), column);
     }
 
-    @Nullable Object[] emptyRow() {
+    @Nullable
+    Object[] emptyRow() {
         return emptyRow.clone();
     }
 }

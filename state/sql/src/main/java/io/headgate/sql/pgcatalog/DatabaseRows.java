@@ -2,11 +2,11 @@ package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.catalog.CommentTarget;
 import io.headgate.sql.catalog.ObjectIds;
-import java.util.Optional;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SchemaDefinition;
-import java.util.TreeSet;
 import io.headgate.sql.catalog.VirtualTable;
+import java.util.Optional;
+import java.util.TreeSet;
 
 /** The rows of the catalogs that describe the database as a whole: its schemas, roles and comments. */
 final class DatabaseRows {
@@ -15,9 +15,17 @@ final class DatabaseRows {
     private DatabaseRows() {}
 
     static void databases(CatalogScan scan) {
-        scan.add().set("oid", CatalogOids.DATABASE).set("datname", PgCatalog.DATABASE).set("datdba", CatalogOids.OWNER).set("encoding", UTF8)
-                .set("datlocprovider", 'c').set("datallowconn", true).set("datconnlimit", -1).set("dattablespace", CatalogOids.DEFAULT_TABLESPACE)
-                .set("datcollate", "C").set("datctype", "C");
+        scan.add()
+                .set("oid", CatalogOids.DATABASE)
+                .set("datname", PgCatalog.DATABASE)
+                .set("datdba", CatalogOids.OWNER)
+                .set("encoding", UTF8)
+                .set("datlocprovider", 'c')
+                .set("datallowconn", true)
+                .set("datconnlimit", -1)
+                .set("dattablespace", CatalogOids.DEFAULT_TABLESPACE)
+                .set("datcollate", "C")
+                .set("datctype", "C");
     }
 
     static void namespaces(CatalogScan scan) {
@@ -32,17 +40,30 @@ final class DatabaseRows {
     }
 
     static void extensions(CatalogScan scan) {
-        scan.add().set("oid", CatalogOids.EXTENSION).set("extname", SchemaCatalog.HEADGATE).set("extowner", CatalogOids.OWNER).set("extnamespace", CatalogOids.SYSTEM_SCHEMA).set("extversion", "1.0");
+        scan.add()
+                .set("oid", CatalogOids.EXTENSION)
+                .set("extname", SchemaCatalog.HEADGATE)
+                .set("extowner", CatalogOids.OWNER)
+                .set("extnamespace", CatalogOids.SYSTEM_SCHEMA)
+                .set("extversion", "1.0");
     }
 
     static void roles(CatalogScan scan) {
-        role(scan, CatalogOids.OWNER, scan.snapshot().user(), scan.snapshot().mayWrite()).set("rolcanlogin", true);
-        role(scan, CatalogOids.DATABASE_OWNER, CatalogSnapshot.DATABASE_OWNER, false).set("rolcanlogin", false);
+        role(scan, CatalogOids.OWNER, scan.snapshot().user(), scan.snapshot().mayWrite())
+                .set("rolcanlogin", true);
+        role(scan, CatalogOids.DATABASE_OWNER, CatalogSnapshot.DATABASE_OWNER, false)
+                .set("rolcanlogin", false);
     }
 
     static void users(CatalogScan scan) {
         boolean isSuperuser = scan.snapshot().mayWrite();
-        scan.add().set("usename", scan.snapshot().user()).set("usesysid", CatalogOids.OWNER).set("usecreatedb", false).set("usesuper", isSuperuser).set("userepl", false).set("usebypassrls", false);
+        scan.add()
+                .set("usename", scan.snapshot().user())
+                .set("usesysid", CatalogOids.OWNER)
+                .set("usecreatedb", false)
+                .set("usesuper", isSuperuser)
+                .set("userepl", false)
+                .set("usebypassrls", false);
     }
 
     static void descriptions(CatalogScan scan) {
@@ -50,20 +71,34 @@ final class DatabaseRows {
         var targets = new TreeSet<>(catalog.comments().keySet());
         catalog.schemas().forEach(schema -> targets.add(new CommentTarget(schema.oid(), 0)));
         for (VirtualTable table : scan.relations(VirtualTable.class)) {
-            for (int column = 0; table.schema().equals(SchemaCatalog.HEADGATE) && column <= table.columns().size(); column++) {
+            for (int column = 0;
+                    table.schema().equals(SchemaCatalog.HEADGATE)
+                            && column <= table.columns().size();
+                    column++) {
                 targets.add(new CommentTarget(table.oid(), column));
             }
         }
         for (CommentTarget target : targets) {
-            comment(scan.snapshot(), target.oid(), target.column()).ifPresent(text -> scan.add().set("objoid", target.oid()).set("classoid", catalogOf(scan.snapshot(), target.oid())).set("objsubid", target.column()).set("description", text));
+            comment(scan.snapshot(), target.oid(), target.column())
+                    .ifPresent(text -> scan.add()
+                            .set("objoid", target.oid())
+                            .set("classoid", catalogOf(scan.snapshot(), target.oid()))
+                            .set("objsubid", target.column())
+                            .set("description", text));
         }
     }
 
     static Optional<String> comment(CatalogSnapshot snapshot, long oid, int column) {
         if (snapshot.relation(oid).orElse(null) instanceof VirtualTable table) {
-            return column < 0 || column > table.columns().size() ? Optional.empty() : Optional.of(table.comment(column)).filter(text -> !text.isEmpty());
+            return column < 0 || column > table.columns().size()
+                    ? Optional.empty()
+                    : Optional.of(table.comment(column)).filter(text -> !text.isEmpty());
         }
-        return snapshot.catalog().comment((int) oid, column).or(() -> snapshot.schema(oid).filter(schema -> column == 0 && isInitialPublic(schema)).map(_ -> "standard public schema"));
+        return snapshot.catalog()
+                .comment((int) oid, column)
+                .or(() -> snapshot.schema(oid)
+                        .filter(schema -> column == 0 && isInitialPublic(schema))
+                        .map(_ -> "standard public schema"));
     }
 
     /** Returns the oid of the catalog that lists an object with a comment. No two such objects share an oid. */
@@ -82,6 +117,15 @@ final class DatabaseRows {
     }
 
     private static CatalogRow role(CatalogScan scan, int oid, String name, boolean isSuperuser) {
-        return scan.add().set("oid", oid).set("rolname", name).set("rolsuper", isSuperuser).set("rolinherit", true).set("rolcreaterole", false).set("rolcreatedb", false).set("rolreplication", false).set("rolbypassrls", false).set("rolconnlimit", -1);
+        return scan.add()
+                .set("oid", oid)
+                .set("rolname", name)
+                .set("rolsuper", isSuperuser)
+                .set("rolinherit", true)
+                .set("rolcreaterole", false)
+                .set("rolcreatedb", false)
+                .set("rolreplication", false)
+                .set("rolbypassrls", false)
+                .set("rolconnlimit", -1);
     }
 }

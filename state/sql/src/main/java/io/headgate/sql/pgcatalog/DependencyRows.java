@@ -1,19 +1,21 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.bind.StoredSql;
+import io.headgate.sql.bind.TableExpressionKind;
 import io.headgate.sql.catalog.CatalogRelation;
-import java.util.Collection;
 import io.headgate.sql.catalog.ColumnDefinition;
-import io.headgate.sql.type.DataType;
 import io.headgate.sql.catalog.IndexDefinition;
-import org.jspecify.annotations.Nullable;
 import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
-import java.util.Set;
 import io.headgate.sql.catalog.TableDefinition;
-import java.util.TreeSet;
-import io.headgate.sql.type.Types;
 import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
+import java.util.Collection;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The rows of {@code pg_depend}, by which pg_dump orders a dump and clients find the sequence of a column. */
 final class DependencyRows {
@@ -37,7 +39,10 @@ final class DependencyRows {
 
     static void dependencies(CatalogScan scan) {
         var rows = new DependencyRows(scan);
-        rows.add(rows.schema(SchemaCatalog.HEADGATE), new Address(CatalogOids.PG_EXTENSION, CatalogOids.EXTENSION), EXTENSION);
+        rows.add(
+                rows.schema(SchemaCatalog.HEADGATE),
+                new Address(CatalogOids.PG_EXTENSION, CatalogOids.EXTENSION),
+                EXTENSION);
         scan.catalog().enums().forEach(rows::enumType);
         scan.relations(CatalogRelation.class).forEach(rows::relation);
         ListedConstraint.of(scan).forEach(rows::constraint);
@@ -72,7 +77,10 @@ final class DependencyRows {
             }
         }
         if (relation instanceof SequenceDefinition sequence && sequence.ownerTable() != 0) {
-            add(self, column(sequence.ownerTable(), sequence.ownerColumn()), StandardRows.isIdentity(sequence, scan.catalog()) ? INTERNAL : AUTOMATIC);
+            add(
+                    self,
+                    column(sequence.ownerTable(), sequence.ownerColumn()),
+                    StandardRows.isIdentity(sequence, scan.catalog()) ? INTERNAL : AUTOMATIC);
         } else if (relation instanceof ViewDefinition view) {
             var rule = new Address(CatalogOids.PG_REWRITE, CatalogOids.rule(view));
             add(rule, self, INTERNAL);
@@ -93,15 +101,20 @@ final class DependencyRows {
         var self = new Address(CatalogOids.PG_CONSTRAINT, constraint.oid());
         TableDefinition table = constraint.table();
         switch (constraint) {
-            case ListedConstraint.Key key -> onColumns(self, table.oid(), key.index().columnNumbers(), AUTOMATIC);
+            case ListedConstraint.Key key ->
+                onColumns(self, table.oid(), key.index().columnNumbers(), AUTOMATIC);
             case ListedConstraint.Check check -> {
                 onColumns(self, table.oid(), scan.printer().checkedColumns(check), AUTOMATIC);
-                scan.printer().analyze(check.check().sql(), table, TableExpressionKind.CHECK, Types.BOOL).ifPresent(sql -> uses(self, sql, table));
+                scan.printer()
+                        .analyze(check.check().sql(), table, TableExpressionKind.CHECK, Types.BOOL)
+                        .ifPresent(sql -> uses(self, sql, table));
             }
             case ListedConstraint.Foreign foreign -> {
                 onColumns(self, table.oid(), foreign.key().columns(), AUTOMATIC);
                 onColumns(self, foreign.parent().oid(), foreign.key().parentColumns(), NORMAL);
-                foreign.key().parentIndex(foreign.parent()).ifPresent(index -> add(self, column(index.oid(), 0), NORMAL));
+                foreign.key()
+                        .parentIndex(foreign.parent())
+                        .ifPresent(index -> add(self, column(index.oid(), 0), NORMAL));
             }
         }
     }
@@ -111,7 +124,9 @@ final class DependencyRows {
         ColumnDefinition column = each.column();
         add(self, column(each.table().oid(), column.number()), column.generatedSql() == null ? AUTOMATIC : INTERNAL);
         if (column.defaultSql() != null) {
-            scan.printer().analyze(column.defaultSql(), each.table(), TableExpressionKind.DEFAULT, column.type()).ifPresent(sql -> uses(self, sql, each.table()));
+            scan.printer()
+                    .analyze(column.defaultSql(), each.table(), TableExpressionKind.DEFAULT, column.type())
+                    .ifPresent(sql -> uses(self, sql, each.table()));
         }
     }
 
@@ -140,8 +155,14 @@ final class DependencyRows {
     }
 
     private void add(Address user, Address used, char kind) {
-        scan.add().set("classid", user.catalog()).set("objid", user.oid()).set("objsubid", user.column())
-                .set("refclassid", used.catalog()).set("refobjid", used.oid()).set("refobjsubid", used.column()).set("deptype", kind);
+        scan.add()
+                .set("classid", user.catalog())
+                .set("objid", user.oid())
+                .set("objsubid", user.column())
+                .set("refclassid", used.catalog())
+                .set("refobjid", used.oid())
+                .set("refobjsubid", used.column())
+                .set("deptype", kind);
     }
 
     private Address schema(String name) {

@@ -1,16 +1,16 @@
 package io.headgate.sql.pgcatalog;
 
-import java.util.ArrayList;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.CheckConstraint;
 import io.headgate.sql.catalog.Deferral;
 import io.headgate.sql.catalog.ForeignKeyConstraint;
 import io.headgate.sql.catalog.IndexDefinition;
-import java.util.List;
 import io.headgate.sql.catalog.ObjectIds;
-import java.util.Optional;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.TableDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** A constraint of any kind, as the catalogs list it. */
 sealed interface ListedConstraint {
@@ -57,7 +57,8 @@ sealed interface ListedConstraint {
         }
     }
 
-    record Foreign(TableDefinition table, ForeignKeyConstraint key, TableDefinition parent) implements ListedConstraint {
+    record Foreign(TableDefinition table, ForeignKeyConstraint key, TableDefinition parent)
+            implements ListedConstraint {
         @Override
         public int oid() {
             return key.oid();
@@ -80,7 +81,9 @@ sealed interface ListedConstraint {
         for (CatalogRelation relation : relations) {
             if (relation instanceof TableDefinition table) {
                 table.checks().forEach(check -> all.add(new Check(table, check)));
-                table.indexes().stream().filter(IndexDefinition::isConstraint).forEach(index -> all.add(new Key(table, index)));
+                table.indexes().stream()
+                        .filter(IndexDefinition::isConstraint)
+                        .forEach(index -> all.add(new Key(table, index)));
                 table.foreignKeys().forEach(key -> all.add(new Foreign(table, key, catalog.table(key.parent()))));
             }
         }
@@ -92,6 +95,8 @@ sealed interface ListedConstraint {
     }
 
     static Optional<ListedConstraint> find(long oid, SchemaCatalog catalog) {
-        return of(catalog.relations(), catalog).stream().filter(constraint -> constraint.oid() == oid).findFirst();
+        return of(catalog.relations(), catalog).stream()
+                .filter(constraint -> constraint.oid() == oid)
+                .findFirst();
     }
 }

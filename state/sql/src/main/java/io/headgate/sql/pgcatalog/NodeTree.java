@@ -11,17 +11,25 @@ import java.util.regex.Pattern;
  * @param member the number of a column or the oid of a check constraint, otherwise 0
  */
 record NodeTree(Kind kind, int relation, int member) {
-    private static final Pattern TEXT = Pattern.compile("\\{(DEFAULT|CHECK|KEYS|PREDICATE|QUERY) (\\d{1,10}) (\\d{1,10})}");
+    private static final Pattern TEXT =
+            Pattern.compile("\\{(DEFAULT|CHECK|KEYS|PREDICATE|QUERY) (\\d{1,10}) (\\d{1,10})}");
 
     /** The places in which expressions are stored. */
-    enum Kind { DEFAULT, CHECK, KEYS, PREDICATE, QUERY }
+    enum Kind {
+        DEFAULT,
+        CHECK,
+        KEYS,
+        PREDICATE,
+        QUERY
+    }
 
     static NodeTree parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
             throw SqlException.unsupported("input of type pg_node_tree");
         }
-        return new NodeTree(Kind.valueOf(parts.group(1)), (int) Long.parseLong(parts.group(2)), (int) Long.parseLong(parts.group(3)));
+        return new NodeTree(Kind.valueOf(parts.group(1)), (int) Long.parseLong(parts.group(2)), (int)
+                Long.parseLong(parts.group(3)));
     }
 
     @Override

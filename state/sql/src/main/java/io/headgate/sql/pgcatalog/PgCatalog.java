@@ -1,19 +1,19 @@
 package io.headgate.sql.pgcatalog;
 
-import java.util.ArrayList;
+import static java.util.Map.entry;
+
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
 import io.headgate.sql.value.FactTable;
+import io.headgate.sql.value.ValueCodec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.type.Types;
-import io.headgate.sql.value.ValueCodec;
-import io.headgate.sql.catalog.ViewDefinition;
-import static java.util.Map.entry;
-
 import java.util.function.Consumer;
 
 /** The relations of {@code pg_catalog} and {@code information_schema}, and the source of each one's rows. */
@@ -59,7 +59,8 @@ public final class PgCatalog {
             entry("constraint_column_usage", StandardConstraintRows::usedColumns),
             entry("constraint_table_usage", StandardConstraintRows::usedTables));
 
-    private static final Set<String> CONSTANT = names("pg_am pg_collation pg_language pg_opclass pg_opfamily pg_range pg_tablespace");
+    private static final Set<String> CONSTANT =
+            names("pg_am pg_collation pg_language pg_opclass pg_opfamily pg_range pg_tablespace");
 
     /** The views whose rows come from functions. */
     private static final Map<String, String> QUERIES = Map.of(
@@ -98,7 +99,9 @@ public final class PgCatalog {
 
     /** Returns all relations. Their oids are below 14,000. */
     public static List<CatalogRelation> relations() {
-        return FactTable.rows(PgCatalog.class, "relations.tsv").stream().map(PgCatalog::relation).toList();
+        return FactTable.rows(PgCatalog.class, "relations.tsv").stream()
+                .map(PgCatalog::relation)
+                .toList();
     }
 
     private static CatalogRelation relation(String[] row) {
@@ -109,10 +112,13 @@ public final class PgCatalog {
             String[] parts = column.split(":", -1);
             // The row types of the catalogs themselves are not listed.
             DataType type = Types.byOid(Integer.parseInt(parts[1])).orElse(Types.RECORD);
-            columns.add(ColumnDefinition.of(columns.size() + 1, parts[0], type, ValueCodec.NO_MODIFIER).withNotNull(parts.length > 2));
+            columns.add(ColumnDefinition.of(columns.size() + 1, parts[0], type, ValueCodec.NO_MODIFIER)
+                    .withNotNull(parts.length > 2));
         }
         String query = QUERIES.get(name);
-        return query == null ? new ComputedRelation(oid, row[1], name, row[3].equals("v"), columns, source(row[1], name)) : new ViewDefinition(oid, row[1], name, columns, query, List.of());
+        return query == null
+                ? new ComputedRelation(oid, row[1], name, row[3].equals("v"), columns, source(row[1], name))
+                : new ViewDefinition(oid, row[1], name, columns, query, List.of());
     }
 
     private static Consumer<CatalogScan> source(String schema, String name) {

@@ -1,20 +1,20 @@
 package io.headgate.sql.pgcatalog;
 
-import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.syntax.Identifiers;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import io.headgate.sql.type.ArrayValue;
+import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ObjectNames;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlState;
 import java.util.stream.Stream;
-import io.headgate.sql.type.Types;
+import org.jspecify.annotations.Nullable;
 
 /** The functions that report privileges. A user may read everything, and either change everything or nothing. */
 final class PrivilegeFunctions {
@@ -24,7 +24,11 @@ final class PrivilegeFunctions {
     private PrivilegeFunctions() {}
 
     static void register(FunctionTableBuilder table) {
-        privilege(table, "has_table_privilege", ObjectNames.Kind.RELATION, COLUMN_PRIVILEGES + " delete truncate trigger");
+        privilege(
+                table,
+                "has_table_privilege",
+                ObjectNames.Kind.RELATION,
+                COLUMN_PRIVILEGES + " delete truncate trigger");
         privilege(table, "has_any_column_privilege", ObjectNames.Kind.RELATION, COLUMN_PRIVILEGES);
         privilege(table, "has_sequence_privilege", ObjectNames.Kind.RELATION, "usage select update");
         privilege(table, "has_schema_privilege", ObjectNames.Kind.SCHEMA, "create usage");
@@ -44,16 +48,23 @@ final class PrivilegeFunctions {
         CatalogFunctions.define(table, function, arguments -> {
             boolean isGranted = isGranted(arguments, known, 2);
             CatalogSnapshot snapshot = CatalogSnapshot.of(arguments.context());
-            return snapshot.name(kind, oid(snapshot, kind, arguments.value(arguments.size() - 2))).isPresent() ? isGranted : null;
+            return snapshot.name(kind, oid(snapshot, kind, arguments.value(arguments.size() - 2)))
+                            .isPresent()
+                    ? isGranted
+                    : null;
         });
     }
 
     private static @Nullable Object onColumn(FunctionArguments arguments) {
         boolean isGranted = isGranted(arguments, COLUMN_PRIVILEGES, 3);
         CatalogSnapshot snapshot = CatalogSnapshot.of(arguments.context());
-        Optional<CatalogRelation> relation = snapshot.relation(oid(snapshot, ObjectNames.Kind.RELATION, arguments.value(arguments.size() - 3)));
+        Optional<CatalogRelation> relation =
+                snapshot.relation(oid(snapshot, ObjectNames.Kind.RELATION, arguments.value(arguments.size() - 3)));
         Object column = arguments.value(arguments.size() - 2);
-        boolean exists = relation.stream().flatMap(found -> found.columns().stream()).anyMatch(each -> each.name().equals(column) || (column instanceof Short number && number == each.number()));
+        boolean exists = relation.stream()
+                .flatMap(found -> found.columns().stream())
+                .anyMatch(each ->
+                        each.name().equals(column) || (column instanceof Short number && number == each.number()));
         if (!exists && relation.isPresent() && column instanceof String name) {
             throw CatalogSnapshot.missing(SqlState.UNDEFINED_COLUMN, "column", name);
         }
@@ -66,20 +77,23 @@ final class PrivilegeFunctions {
         if (database instanceof String name && !name.equals(PgCatalog.DATABASE)) {
             throw CatalogSnapshot.missing(SqlState.INVALID_CATALOG_NAME, "database", name);
         }
-        return database instanceof Long oid && oid != CatalogOids.DATABASE ? null : isGranted;
+        return (database instanceof Long oid && oid != CatalogOids.DATABASE) ? null : isGranted;
     }
 
     /** Returns whether the user has any of the privileges in the last argument. A user may precede the others. */
     private static boolean isGranted(FunctionArguments arguments, String known, int countWithoutUser) {
         CatalogSnapshot snapshot = CatalogSnapshot.of(arguments.context());
-        if (arguments.size() > countWithoutUser && !snapshot.user().equals(arguments.value(0)) && !Long.valueOf(CatalogOids.OWNER).equals(arguments.value(0))) {
+        if (arguments.size() > countWithoutUser
+                && !snapshot.user().equals(arguments.value(0))
+                && !Long.valueOf(CatalogOids.OWNER).equals(arguments.value(0))) {
             throw SqlException.unsupported("a query for the privileges of another role");
         }
         boolean isGranted = snapshot.mayWrite();
         for (String item : arguments.text(arguments.size() - 1).split(",", -1)) {
             String privilege = Identifiers.fold(item.strip()).replaceFirst(" with (grant|admin) option$", "");
             if (!List.of(known.split(" ", -1)).contains(privilege)) {
-                throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "unrecognized privilege type: \"" + item.strip() + "\"");
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE, "unrecognized privilege type: \"" + item.strip() + "\"");
             }
             isGranted |= READING.contains(privilege);
         }
@@ -100,7 +114,9 @@ final class PrivilegeFunctions {
     /** Returns the ACL that an object has while none is stored. pg_dump compares the stored one with it. */
     private static Object defaultAcl(FunctionArguments arguments) {
         String kind = arguments.text(0);
-        String owner = CatalogSnapshot.of(arguments.context()).name(ObjectNames.Kind.ROLE, arguments.int8(1)).orElse(Long.toString(arguments.int8(1)));
+        String owner = CatalogSnapshot.of(arguments.context())
+                .name(ObjectNames.Kind.ROLE, arguments.int8(1))
+                .orElse(Long.toString(arguments.int8(1)));
         String ofOwner = switch (kind) {
             case "c" -> "";
             case "r" -> "arwdDxt";
@@ -112,9 +128,14 @@ final class PrivilegeFunctions {
             case "t" -> "C";
             case "p" -> "sA";
             case "l", "T", "F", "S" -> "U";
-            default -> throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "unrecognized object type abbreviation: " + kind);
+            default ->
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE, "unrecognized object type abbreviation: " + kind);
         };
         String ofPublic = kind.equals("d") ? "Tc" : Set.of("f", "l", "T").contains(kind) ? ofOwner : "";
-        return ArrayValue.of(Stream.of("=" + ofPublic, owner + "=" + ofOwner).filter(item -> !item.endsWith("=")).map(item -> item + "/" + owner).toList());
+        return ArrayValue.of(Stream.of("=" + ofPublic, owner + "=" + ofOwner)
+                .filter(item -> !item.endsWith("="))
+                .map(item -> item + "/" + owner)
+                .toList());
     }
 }

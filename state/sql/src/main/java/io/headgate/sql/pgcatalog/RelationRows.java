@@ -1,26 +1,27 @@
 package io.headgate.sql.pgcatalog;
 
-import java.util.ArrayList;
+import io.headgate.sql.bind.Binder;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
-import io.headgate.sql.type.DataType;
-import java.util.HashSet;
 import io.headgate.sql.catalog.IndexDefinition;
 import io.headgate.sql.catalog.IndexKey;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
-import io.headgate.sql.syntax.SqlParser;
-import java.util.stream.Stream;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.TableStatistics;
-import io.headgate.sql.type.Types;
-import io.headgate.sql.value.ValueCodec;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.catalog.VirtualTable;
+import io.headgate.sql.syntax.SqlParser;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.value.ValueCodec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The rows of the catalogs that describe relations and their columns. */
 final class RelationRows {
@@ -44,7 +45,8 @@ final class RelationRows {
     }
 
     static boolean hasRowType(CatalogRelation relation) {
-        return relation.oid() >= ObjectIds.FIRST && (relation instanceof TableDefinition || relation instanceof ViewDefinition);
+        return relation.oid() >= ObjectIds.FIRST
+                && (relation instanceof TableDefinition || relation instanceof ViewDefinition);
     }
 
     static void classes(CatalogScan scan) {
@@ -52,25 +54,44 @@ final class RelationRows {
         for (CatalogRelation relation : scan.relations(CatalogRelation.class)) {
             char kind = kind(relation);
             CatalogRow row = scan.add()
-                    .set("oid", relation.oid()).set("relname", relation.name())
+                    .set("oid", relation.oid())
+                    .set("relname", relation.name())
                     .set("relnamespace", scan.snapshot().schemaOid(relation.schema()))
                     .set("reltype", hasRowType(relation) ? ObjectIds.rowType(relation.oid()) : 0)
-                    .set("relowner", CatalogOids.OWNER).set("relam", kind == 'r' ? CatalogOids.HEAP : 0)
-                    .set("relfilenode", kind == 'v' ? 0 : relation.oid()).set("reltuples", -1)
-                    .set("relpersistence", persistence(relation, catalog)).set("relkind", kind)
-                    .set("relnatts", relation.columns().size()).set("relhasrules", kind == 'v')
-                    .set("relispopulated", true).set("relreplident", kind == 'r' ? 'd' : 'n');
+                    .set("relowner", CatalogOids.OWNER)
+                    .set("relam", kind == 'r' ? CatalogOids.HEAP : 0)
+                    .set("relfilenode", kind == 'v' ? 0 : relation.oid())
+                    .set("reltuples", -1)
+                    .set("relpersistence", persistence(relation, catalog))
+                    .set("relkind", kind)
+                    .set("relnatts", relation.columns().size())
+                    .set("relhasrules", kind == 'v')
+                    .set("relispopulated", true)
+                    .set("relreplident", kind == 'r' ? 'd' : 'n');
             switch (relation) {
-                case TableDefinition table -> row.set("relnatts", table.nextColumn() - 1)
-                        .set("reltuples", catalog.statistics(table).map(TableStatistics::rows).orElse(-1L))
-                        .set("relhasindex", !table.indexes().isEmpty()).set("relchecks", table.checks().size())
-                        .set("relhastriggers", hasTriggers(table, catalog))
-                        .set("reloptions", nullIfEmpty(table.options().parameters()));
-                case IndexDefinition index -> row.set("relam", CatalogFacts.accessMethod(index)).set("reltuples", 0)
-                        .set("relnatts", index.keys().size() + index.included().size())
-                        .set("reloptions", nullIfEmpty(index.options().parameters()));
+                case TableDefinition table ->
+                    row.set("relnatts", table.nextColumn() - 1)
+                            .set(
+                                    "reltuples",
+                                    catalog.statistics(table)
+                                            .map(TableStatistics::rows)
+                                            .orElse(-1L))
+                            .set("relhasindex", !table.indexes().isEmpty())
+                            .set("relchecks", table.checks().size())
+                            .set("relhastriggers", hasTriggers(table, catalog))
+                            .set("reloptions", nullIfEmpty(table.options().parameters()));
+                case IndexDefinition index ->
+                    row.set("relam", CatalogFacts.accessMethod(index))
+                            .set("reltuples", 0)
+                            .set(
+                                    "relnatts",
+                                    index.keys().size() + index.included().size())
+                            .set("reloptions", nullIfEmpty(index.options().parameters()));
                 case ViewDefinition view -> row.set("reloptions", nullIfEmpty(view.parameters()));
-                case SequenceDefinition _ -> row.set("relnatts", columns(relation, catalog).size()).set("reltuples", 1).set("relpages", 1);
+                case SequenceDefinition _ ->
+                    row.set("relnatts", columns(relation, catalog).size())
+                            .set("reltuples", 1)
+                            .set("relpages", 1);
                 case VirtualTable _ -> {}
             }
         }
@@ -106,7 +127,11 @@ final class RelationRows {
         for (ColumnDefault each : columnDefaults(scan)) {
             int table = each.table().oid();
             int number = each.column().number();
-            scan.add().set("oid", each.oid()).set("adrelid", table).set("adnum", number).set("adbin", new NodeTree(NodeTree.Kind.DEFAULT, table, number));
+            scan.add()
+                    .set("oid", each.oid())
+                    .set("adrelid", table)
+                    .set("adnum", number)
+                    .set("adbin", new NodeTree(NodeTree.Kind.DEFAULT, table, number));
         }
     }
 
@@ -119,16 +144,28 @@ final class RelationRows {
     static void sequences(CatalogScan scan) {
         for (SequenceDefinition sequence : scan.relations(SequenceDefinition.class)) {
             SequenceDefinition.Options options = sequence.options();
-            scan.add().set("seqrelid", sequence.oid()).set("seqtypid", options.type().oid()).set("seqstart", options.start())
-                    .set("seqincrement", options.increment()).set("seqmax", options.max()).set("seqmin", options.min())
-                    .set("seqcache", options.cache()).set("seqcycle", options.isCycling());
+            scan.add()
+                    .set("seqrelid", sequence.oid())
+                    .set("seqtypid", options.type().oid())
+                    .set("seqstart", options.start())
+                    .set("seqincrement", options.increment())
+                    .set("seqmax", options.max())
+                    .set("seqmin", options.min())
+                    .set("seqcache", options.cache())
+                    .set("seqcycle", options.isCycling());
         }
     }
 
     static void rules(CatalogScan scan) {
         for (ViewDefinition view : scan.relations(ViewDefinition.class)) {
-            scan.add().set("oid", CatalogOids.rule(view)).set("rulename", "_RETURN").set("ev_class", view.oid())
-                    .set("ev_type", '1').set("ev_enabled", 'O').set("is_instead", true).set("ev_qual", "<>")
+            scan.add()
+                    .set("oid", CatalogOids.rule(view))
+                    .set("rulename", "_RETURN")
+                    .set("ev_class", view.oid())
+                    .set("ev_type", '1')
+                    .set("ev_enabled", 'O')
+                    .set("is_instead", true)
+                    .set("ev_qual", "<>")
                     .set("ev_action", new NodeTree(NodeTree.Kind.QUERY, view.oid(), 0));
         }
     }
@@ -136,10 +173,19 @@ final class RelationRows {
     static void tableNames(CatalogScan scan) {
         for (CatalogRelation relation : scan.tablesAndViews()) {
             if (kind(relation) == 'r') {
-                scan.add().set("schemaname", relation.schema()).set("tablename", relation.name()).set("tableowner", scan.snapshot().user())
-                        .set("hasindexes", relation instanceof TableDefinition table && !table.indexes().isEmpty())
-                        .set("hastriggers", relation instanceof TableDefinition table && hasTriggers(table, scan.catalog()))
-                        .set("hasrules", false).set("rowsecurity", false);
+                scan.add()
+                        .set("schemaname", relation.schema())
+                        .set("tablename", relation.name())
+                        .set("tableowner", scan.snapshot().user())
+                        .set(
+                                "hasindexes",
+                                relation instanceof TableDefinition table
+                                        && !table.indexes().isEmpty())
+                        .set(
+                                "hastriggers",
+                                relation instanceof TableDefinition table && hasTriggers(table, scan.catalog()))
+                        .set("hasrules", false)
+                        .set("rowsecurity", false);
             }
         }
     }
@@ -147,8 +193,15 @@ final class RelationRows {
     static void viewNames(CatalogScan scan) {
         for (CatalogRelation relation : scan.tablesAndViews()) {
             if (kind(relation) == 'v') {
-                scan.add().set("schemaname", relation.schema()).set("viewname", relation.name()).set("viewowner", scan.snapshot().user())
-                        .set("definition", relation instanceof ViewDefinition view ? scan.printer().view(view) : null);
+                scan.add()
+                        .set("schemaname", relation.schema())
+                        .set("viewname", relation.name())
+                        .set("viewowner", scan.snapshot().user())
+                        .set(
+                                "definition",
+                                relation instanceof ViewDefinition view
+                                        ? scan.printer().view(view)
+                                        : null);
             }
         }
     }
@@ -156,23 +209,54 @@ final class RelationRows {
     static void indexNames(CatalogScan scan) {
         for (TableDefinition table : scan.relations(TableDefinition.class)) {
             for (IndexDefinition index : table.indexes()) {
-                scan.add().set("schemaname", table.schema()).set("tablename", table.name()).set("indexname", index.name()).set("indexdef", scan.printer().index(index));
+                scan.add()
+                        .set("schemaname", table.schema())
+                        .set("tablename", table.name())
+                        .set("indexname", index.name())
+                        .set("indexdef", scan.printer().index(index));
             }
         }
     }
 
     private static void index(CatalogScan scan, IndexDefinition index) {
         List<IndexKey> keys = index.keys();
-        List<Integer> columns = Stream.concat(index.columnNumbers().stream(), index.included().stream()).toList();
-        scan.add().set("indexrelid", index.oid()).set("indrelid", index.table()).set("indnatts", columns.size()).set("indnkeyatts", keys.size())
-                .set("indisunique", index.isUnique()).set("indnullsnotdistinct", index.nullsNotDistinct()).set("indisprimary", index.isPrimary())
-                .set("indimmediate", !index.deferral().isDeferrable()).set("indisvalid", index.isReady()).set("indisready", true).set("indislive", true)
+        List<Integer> columns = Stream.concat(index.columnNumbers().stream(), index.included().stream())
+                .toList();
+        scan.add()
+                .set("indexrelid", index.oid())
+                .set("indrelid", index.table())
+                .set("indnatts", columns.size())
+                .set("indnkeyatts", keys.size())
+                .set("indisunique", index.isUnique())
+                .set("indnullsnotdistinct", index.nullsNotDistinct())
+                .set("indisprimary", index.isPrimary())
+                .set("indimmediate", !index.deferral().isDeferrable())
+                .set("indisvalid", index.isReady())
+                .set("indisready", true)
+                .set("indislive", true)
                 .set("indkey", columns)
-                .set("indcollation", keys.stream().map(key -> CatalogFacts.collation(key.type())).toList())
-                .set("indclass", keys.stream().map(key -> CatalogFacts.operatorClass(index, key).map(row -> CatalogFacts.number(row, "oid")).orElse(0)).toList())
-                .set("indoption", keys.stream().map(key -> (key.isDescending() ? DESCENDING : 0) | (key.nullsFirst() ? NULLS_FIRST : 0)).toList())
+                .set(
+                        "indcollation",
+                        keys.stream()
+                                .map(key -> CatalogFacts.collation(key.type()))
+                                .toList())
+                .set(
+                        "indclass",
+                        keys.stream()
+                                .map(key -> CatalogFacts.operatorClass(index, key)
+                                        .map(row -> CatalogFacts.number(row, "oid"))
+                                        .orElse(0))
+                                .toList())
+                .set(
+                        "indoption",
+                        keys.stream()
+                                .map(key ->
+                                        (key.isDescending() ? DESCENDING : 0) | (key.nullsFirst() ? NULLS_FIRST : 0))
+                                .toList())
                 .set("indexprs", columns.contains(0) ? new NodeTree(NodeTree.Kind.KEYS, index.oid(), 0) : null)
-                .set("indpred", index.predicateSql() == null ? null : new NodeTree(NodeTree.Kind.PREDICATE, index.oid(), 0));
+                .set(
+                        "indpred",
+                        index.predicateSql() == null ? null : new NodeTree(NodeTree.Kind.PREDICATE, index.oid(), 0));
     }
 
     private static void attribute(CatalogScan scan, CatalogRelation relation, ColumnDefinition column) {
@@ -183,29 +267,55 @@ final class RelationRows {
             case BY_DEFAULT -> "d";
             case ALWAYS -> "a";
         };
-        scan.add().set("attrelid", relation.oid()).set("attname", column.name()).set("atttypid", type.oid()).set("attstattarget", -1)
-                .set("attlen", type.definition().length()).set("attnum", column.number())
-                .set("attndims", type.isArray() && relation instanceof TableDefinition ? 1 : 0).set("attcacheoff", -1).set("atttypmod", column.modifier())
-                .set("attbyval", facts.get("typbyval")).set("attalign", facts.get("typalign")).set("attstorage", facts.get("typstorage"))
-                .set("attnotnull", column.isNotNull()).set("atthasdef", hasDefault(column)).set("attidentity", identity)
-                .set("attgenerated", column.generatedSql() == null ? "" : "s").set("attislocal", true).set("attcollation", facts.get("typcollation"));
+        scan.add()
+                .set("attrelid", relation.oid())
+                .set("attname", column.name())
+                .set("atttypid", type.oid())
+                .set("attstattarget", -1)
+                .set("attlen", type.definition().length())
+                .set("attnum", column.number())
+                .set("attndims", type.isArray() && relation instanceof TableDefinition ? 1 : 0)
+                .set("attcacheoff", -1)
+                .set("atttypmod", column.modifier())
+                .set("attbyval", facts.get("typbyval"))
+                .set("attalign", facts.get("typalign"))
+                .set("attstorage", facts.get("typstorage"))
+                .set("attnotnull", column.isNotNull())
+                .set("atthasdef", hasDefault(column))
+                .set("attidentity", identity)
+                .set("attgenerated", column.generatedSql() == null ? "" : "s")
+                .set("attislocal", true)
+                .set("attcollation", facts.get("typcollation"));
     }
 
     /** Adds the placeholders of dropped columns: pg_dump requires the numbers of a table to have no gaps. */
     private static void droppedAttributes(CatalogScan scan, CatalogRelation relation, int first, int end) {
         for (int number = first; number < end; number++) {
-            scan.add().set("attrelid", relation.oid()).set("attname", "........pg.dropped." + number + "........").set("attnum", number)
-                    .set("attlen", -1).set("attcacheoff", -1).set("atttypmod", -1).set("attalign", 'i').set("attstorage", 'p').set("attisdropped", true).set("attislocal", true);
+            scan.add()
+                    .set("attrelid", relation.oid())
+                    .set("attname", "........pg.dropped." + number + "........")
+                    .set("attnum", number)
+                    .set("attlen", -1)
+                    .set("attcacheoff", -1)
+                    .set("atttypmod", -1)
+                    .set("attalign", 'i')
+                    .set("attstorage", 'p')
+                    .set("attisdropped", true)
+                    .set("attislocal", true);
         }
     }
 
     private static List<ColumnDefinition> columns(CatalogRelation relation, SchemaCatalog catalog) {
         return switch (relation) {
             case IndexDefinition index -> indexColumns(index, catalog.table(index.table()));
-            case SequenceDefinition _ -> List.of(
-                    ColumnDefinition.of(1, "last_value", Types.INT8, ValueCodec.NO_MODIFIER).withNotNull(true),
-                    ColumnDefinition.of(2, "log_cnt", Types.INT8, ValueCodec.NO_MODIFIER).withNotNull(true),
-                    ColumnDefinition.of(3, "is_called", Types.BOOL, ValueCodec.NO_MODIFIER).withNotNull(true));
+            case SequenceDefinition _ ->
+                List.of(
+                        ColumnDefinition.of(1, "last_value", Types.INT8, ValueCodec.NO_MODIFIER)
+                                .withNotNull(true),
+                        ColumnDefinition.of(2, "log_cnt", Types.INT8, ValueCodec.NO_MODIFIER)
+                                .withNotNull(true),
+                        ColumnDefinition.of(3, "is_called", Types.BOOL, ValueCodec.NO_MODIFIER)
+                                .withNotNull(true));
             case TableDefinition _, ViewDefinition _, VirtualTable _ -> relation.columns();
         };
     }
@@ -213,21 +323,32 @@ final class RelationRows {
     private static List<ColumnDefinition> indexColumns(IndexDefinition index, TableDefinition table) {
         var columns = new ArrayList<ColumnDefinition>();
         var names = new HashSet<String>();
-        for (IndexKey key : Stream.concat(index.keys().stream(), index.included().stream().map(table::column).map(IndexKey::of)).toList()) {
+        for (IndexKey key : Stream.concat(
+                        index.keys().stream(),
+                        index.included().stream().map(table::column).map(IndexKey::of))
+                .toList()) {
             String sql = key.expressionSql();
-            String base = sql == null ? table.column(key.column()).name() : Binder.columnName(SqlParser.expression(sql)).replace("?column?", "expr");
+            String base = sql == null
+                    ? table.column(key.column()).name()
+                    : Binder.columnName(SqlParser.expression(sql)).replace("?column?", "expr");
             String name = base;
             for (int suffix = 1; !names.add(name); suffix++) {
                 name = base + suffix;
             }
-            columns.add(ColumnDefinition.of(columns.size() + 1, name, key.type(), sql == null ? table.column(key.column()).modifier() : ValueCodec.NO_MODIFIER));
+            columns.add(ColumnDefinition.of(
+                    columns.size() + 1,
+                    name,
+                    key.type(),
+                    sql == null ? table.column(key.column()).modifier() : ValueCodec.NO_MODIFIER));
         }
         return columns;
     }
 
     private static char persistence(CatalogRelation relation, SchemaCatalog catalog) {
         CatalogRelation owner = relation instanceof IndexDefinition index ? catalog.table(index.table()) : relation;
-        return relation.isTemporary() ? 't' : owner instanceof TableDefinition table && table.options().isUnlogged() ? 'u' : 'p';
+        return relation.isTemporary()
+                ? 't'
+                : owner instanceof TableDefinition table && table.options().isUnlogged() ? 'u' : 'p';
     }
 
     /** PostgreSQL enforces foreign keys with triggers, and psql lists the keys only of a table that has triggers. */

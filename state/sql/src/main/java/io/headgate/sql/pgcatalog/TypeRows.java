@@ -1,19 +1,20 @@
 package io.headgate.sql.pgcatalog;
 
-import io.headgate.sql.function.CastSignature;
 import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.function.CastSignature;
+import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.EnumValue;
-import io.headgate.sql.syntax.Identifiers;
-import java.util.Map;
 import io.headgate.sql.type.Types;
+import java.util.Map;
 
 /** The rows of the catalogs that describe types, and the functions, operators and casts on them. */
 final class TypeRows {
     /** The oids of {@code enum_in} and its relatives. */
-private static final Map<String, String> ENUM_FUNCTIONS = Map.of("typinput", "3506", "typoutput", "3507", "typreceive", "3532", "typsend", "3533");
+    private static final Map<String, String> ENUM_FUNCTIONS =
+            Map.of("typinput", "3506", "typoutput", "3507", "typreceive", "3532", "typsend", "3533");
 
-private TypeRows() {}
+    private TypeRows() {}
 
     static void types(CatalogScan scan) {
         Types.all().forEach(type -> type(scan, type));
@@ -34,7 +35,11 @@ private TypeRows() {}
         long oid = CatalogOids.FIRST_LABEL;
         for (DataType type : scan.catalog().enums()) {
             for (EnumValue label : type.labels()) {
-                scan.add().set("oid", oid++).set("enumtypid", type.oid()).set("enumsortorder", label.order()).set("enumlabel", label.label());
+                scan.add()
+                        .set("oid", oid++)
+                        .set("enumtypid", type.oid())
+                        .set("enumsortorder", label.order())
+                        .set("enumlabel", label.label());
             }
         }
     }
@@ -47,11 +52,21 @@ private TypeRows() {}
                 case AGGREGATE, ORDERED_SET, HYPOTHETICAL_SET -> 'a';
                 case WINDOW -> 'w';
             };
-            function(scan, function.oid(), function.name()).set("prokind", kind)
-                    .set("provariadic", function.variadic() == null ? 0 : function.variadic().oid())
-                    .set("proisstrict", function.isStrict()).set("proretset", function.returnsSet()).set("provolatile", letter(function.volatility()))
-                    .set("pronargs", function.parameters().size()).set("prorettype", function.result().oid())
-                    .set("proargtypes", function.parameters().stream().map(DataType::oid).toList())
+            function(scan, function.oid(), function.name())
+                    .set("prokind", kind)
+                    .set(
+                            "provariadic",
+                            function.variadic() == null
+                                    ? 0
+                                    : function.variadic().oid())
+                    .set("proisstrict", function.isStrict())
+                    .set("proretset", function.returnsSet())
+                    .set("provolatile", letter(function.volatility()))
+                    .set("pronargs", function.parameters().size())
+                    .set("prorettype", function.result().oid())
+                    .set(
+                            "proargtypes",
+                            function.parameters().stream().map(DataType::oid).toList())
                     .set("proargnames", RelationRows.nullIfEmpty(function.parameterNames()));
         });
     }
@@ -59,9 +74,16 @@ private TypeRows() {}
     static void operators(CatalogScan scan) {
         scan.snapshot().functions().allOperators().forEach(operator -> {
             boolean isInfix = operator.operands().size() == 2;
-            scan.add().set("oid", operator.oid()).set("oprname", operator.name()).set("oprnamespace", CatalogOids.SYSTEM_SCHEMA).set("oprowner", CatalogOids.OWNER)
-                    .set("oprkind", isInfix ? 'b' : 'l').set("oprleft", isInfix ? operator.operands().getFirst().oid() : 0).set("oprright", operator.operands().getLast().oid())
-                    .set("oprresult", operator.function().result().oid()).set("oprcode", operator.function().oid());
+            scan.add()
+                    .set("oid", operator.oid())
+                    .set("oprname", operator.name())
+                    .set("oprnamespace", CatalogOids.SYSTEM_SCHEMA)
+                    .set("oprowner", CatalogOids.OWNER)
+                    .set("oprkind", isInfix ? 'b' : 'l')
+                    .set("oprleft", isInfix ? operator.operands().getFirst().oid() : 0)
+                    .set("oprright", operator.operands().getLast().oid())
+                    .set("oprresult", operator.function().result().oid())
+                    .set("oprcode", operator.function().oid());
         });
     }
 
@@ -73,25 +95,48 @@ private TypeRows() {}
                 case RELABEL -> 'b';
                 case TEXT_FORMAT -> 'i';
             };
-            scan.add().set("oid", oid++).set("castsource", cast.source().oid()).set("casttarget", cast.target().oid())
-                    .set("castfunc", cast.function() == null ? 0 : cast.function().oid()).set("castcontext", letter(cast.context())).set("castmethod", method);
+            scan.add()
+                    .set("oid", oid++)
+                    .set("castsource", cast.source().oid())
+                    .set("casttarget", cast.target().oid())
+                    .set(
+                            "castfunc",
+                            cast.function() == null ? 0 : cast.function().oid())
+                    .set("castcontext", letter(cast.context()))
+                    .set("castmethod", method);
         }
     }
 
     private static CatalogRow type(CatalogScan scan, DataType type) {
         DataType.Definition definition = type.definition();
-        CatalogRow row = scan.add().setAll(CatalogFacts.type(type)).set("oid", type.oid()).set("typname", Identifiers.truncate(type.name()))
-                .set("typnamespace", scan.snapshot().schemaOid(definition.schema())).set("typowner", CatalogOids.OWNER)
-                .set("typlen", definition.length()).set("typtype", definition.kind()).set("typcategory", definition.category())
-                .set("typispreferred", definition.isPreferred()).set("typisdefined", true).set("typarray", definition.arrayOid()).set("typtypmod", -1);
+        CatalogRow row = scan.add()
+                .setAll(CatalogFacts.type(type))
+                .set("oid", type.oid())
+                .set("typname", Identifiers.truncate(type.name()))
+                .set("typnamespace", scan.snapshot().schemaOid(definition.schema()))
+                .set("typowner", CatalogOids.OWNER)
+                .set("typlen", definition.length())
+                .set("typtype", definition.kind())
+                .set("typcategory", definition.category())
+                .set("typispreferred", definition.isPreferred())
+                .set("typisdefined", true)
+                .set("typarray", definition.arrayOid())
+                .set("typtypmod", -1);
         return type.isArray() ? row.set("typelem", type.element().oid()) : row;
     }
 
-    
-
     private static CatalogRow function(CatalogScan scan, int oid, String name) {
-        return scan.add().set("oid", oid).set("proname", name).set("pronamespace", CatalogOids.SYSTEM_SCHEMA).set("proowner", CatalogOids.OWNER)
-                .set("prolang", CatalogOids.INTERNAL_LANGUAGE).set("procost", 1).set("prokind", 'f').set("provolatile", 'i').set("proparallel", 's').set("prosrc", name);
+        return scan.add()
+                .set("oid", oid)
+                .set("proname", name)
+                .set("pronamespace", CatalogOids.SYSTEM_SCHEMA)
+                .set("proowner", CatalogOids.OWNER)
+                .set("prolang", CatalogOids.INTERNAL_LANGUAGE)
+                .set("procost", 1)
+                .set("prokind", 'f')
+                .set("provolatile", 'i')
+                .set("proparallel", 's')
+                .set("prosrc", name);
     }
 
     private static char letter(Enum<?> constant) {

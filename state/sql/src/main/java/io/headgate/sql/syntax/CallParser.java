@@ -47,8 +47,8 @@ final class CallParser {
     static SqlExpression callOrTypedLiteral(TokenCursor in) {
         QualifiedName name = name(in);
         boolean isCall = in.at("(");
-FunctionCall call = isCall ? arguments(in, name) : FunctionCall.of(name, List.of());
-if (!in.at(Kind.STRING) || (isCall && call.arguments().isEmpty())) {
+        FunctionCall call = isCall ? arguments(in, name) : FunctionCall.of(name, List.of());
+        if (!in.at(Kind.STRING) || (isCall && call.arguments().isEmpty())) {
             return clauses(in, call);
         }
         int position = in.position();

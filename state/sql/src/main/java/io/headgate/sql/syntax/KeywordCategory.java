@@ -1,8 +1,8 @@
 package io.headgate.sql.syntax;
 
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The places in which a word can be a name without quotes. */
 public enum KeywordCategory {
@@ -72,11 +72,14 @@ public enum KeywordCategory {
     }
 
     /** Returns all of PostgreSQL's keywords in alphabetical order. */
-public static List<String> keywords() {
-return Stream.of(UNRESERVED_WORDS, COLUMN_NAMES, TYPE_OR_FUNCTION_NAMES, RESERVED_WORDS).flatMap(Set::stream).sorted().toList();
-}
+    public static List<String> keywords() {
+        return Stream.of(UNRESERVED_WORDS, COLUMN_NAMES, TYPE_OR_FUNCTION_NAMES, RESERVED_WORDS)
+                .flatMap(Set::stream)
+                .sorted()
+                .toList();
+    }
 
-/** Returns whether a word can label a column without {@code AS}. */
+    /** Returns whether a word can label a column without {@code AS}. */
     public static boolean isBareLabel(String word) {
         return !LABELS_AFTER_AS.contains(word);
     }

@@ -15,15 +15,16 @@ final class OperandParser {
     static SqlExpression operand(TokenCursor in) {
         int position = in.position();
         in.enterOperand();
-SqlExpression operand = switch (in.peek().kind()) {
+        SqlExpression operand = switch (in.peek().kind()) {
             case NUMBER -> new SqlExpression.NumberLiteral(in.next().text(), position);
             case STRING -> new SqlExpression.StringLiteral(in.next().text(), position);
             case BIT_STRING -> new SqlExpression.BitLiteral(in.next().text(), position);
             case PARAMETER -> indirection(parameter(in.next()), steps(in));
             case WORD, QUOTED_IDENTIFIER -> startingWithWord(in, position);
-            case OPERATOR, PUNCTUATION, END -> parenthesized(in, position); };
-in.leaveOperand();
-return operand;
+            case OPERATOR, PUNCTUATION, END -> parenthesized(in, position);
+        };
+        in.leaveOperand();
+        return operand;
     }
 
     /** Consumes any subscripts and field selections. */

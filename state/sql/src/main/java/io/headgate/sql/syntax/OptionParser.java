@@ -34,7 +34,9 @@ final class OptionParser {
     static List<StatementOption> utilityOptions(TokenCursor in) {
         return in.parenthesizedList(_ -> {
             int position = in.position();
-            String name = in.accept("analyze") || in.accept("analyse") ? "analyze" : in.at("null") ? in.label() : in.unreservedWord();
+            String name = in.accept("analyze") || in.accept("analyse")
+                    ? "analyze"
+                    : in.at("null") ? in.label() : in.unreservedWord();
             if (in.at("(")) {
                 return new StatementOption(name, null, in.parenthesizedList(TokenCursor::optionValue), position);
             }

@@ -93,9 +93,9 @@ final class SpecialCallParser {
     }
 
     private static SqlExpression field(TokenCursor in) {
-if (!in.at(SqlToken.Kind.STRING) && !in.atIdentifier(KeywordCategory.UNRESERVED)) {
-throw in.syntaxError();
-}
+        if (!in.at(SqlToken.Kind.STRING) && !in.atIdentifier(KeywordCategory.UNRESERVED)) {
+            throw in.syntaxError();
+        }
         int position = in.position();
         return new SqlExpression.StringLiteral(in.next().text(), position);
     }

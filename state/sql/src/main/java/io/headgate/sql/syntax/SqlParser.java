@@ -51,11 +51,11 @@ public final class SqlParser {
     }
 
     /** Returns the types in a list with commas, which may be empty. */
-public static List<TypeName> typeNames(String text) {
-return whole(text, in -> in.at(SqlToken.Kind.END) ? List.of() : in.list(TypeParser::type));
-}
+    public static List<TypeName> typeNames(String text) {
+        return whole(text, in -> in.at(SqlToken.Kind.END) ? List.of() : in.list(TypeParser::type));
+    }
 
-private static <T> T whole(String text, Function<TokenCursor, T> parser) {
+    private static <T> T whole(String text, Function<TokenCursor, T> parser) {
         var in = new TokenCursor(text);
         T result = parser.apply(in);
         if (!in.at(SqlToken.Kind.END)) {

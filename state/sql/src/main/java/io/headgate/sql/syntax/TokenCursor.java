@@ -23,7 +23,7 @@ final class TokenCursor {
     private final BitSet queryParentheses = new BitSet();
     private int index;
     private int depth;
-private int operandDepth;
+    private int operandDepth;
 
     /** The height of the tallest tree parsed since the last {@link #enter}. */
     private int height;
@@ -302,17 +302,17 @@ private int operandDepth;
     }
 
     /** Starts an operand. One inside another, as in {@code CASE} or a subscript, costs as much stack as parentheses. */
-void enterOperand() {
-if (operandDepth++ > SqlLimits.MAX_DEPTH) {
-throw tooDeep(SqlLimits.MAX_DEPTH);
-}
-}
+    void enterOperand() {
+        if (operandDepth++ > SqlLimits.MAX_DEPTH) {
+            throw tooDeep(SqlLimits.MAX_DEPTH);
+        }
+    }
 
-void leaveOperand() {
-operandDepth--;
-}
+    void leaveOperand() {
+        operandDepth--;
+    }
 
-/** Starts a subtree, and returns the argument for {@link #leave}. */
+    /** Starts a subtree, and returns the argument for {@link #leave}. */
     int enter() {
         if (++depth > SqlLimits.MAX_TREE_HEIGHT) {
             throw tooDeep(SqlLimits.MAX_TREE_HEIGHT);

@@ -1,18 +1,18 @@
 package io.headgate.sql.differential;
 
-import java.util.ArrayList;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.syntax.SqlLexer;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.syntax.SqlToken;
-import java.util.stream.Stream;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
-import java.util.Random;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 @Tag("system-sql")
 @Tag("exhaustive")
 class GrammarTest {
-    private static final Path DIRECTORY = Path.of(System.getProperty("headgate.scripts", "src/test/resources/io/headgate/sql/differential"));
+    private static final Path DIRECTORY =
+            Path.of(System.getProperty("headgate.scripts", "src/test/resources/io/headgate/sql/differential"));
     private static final int VARIANTS = 6;
 
     private final Random random = new Random(1);
@@ -34,7 +35,9 @@ class GrammarTest {
     void bothParsersAcceptTheSameStatements() throws IOException {
         try (var postgres = new PostgresSocket("postgres");
                 Stream<Path> files = Files.list(DIRECTORY)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".sql")).sorted().toList()) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".sql"))
+                    .sorted()
+                    .toList()) {
                 for (ScriptStep step : PsqlScript.read(file)) {
                     for (String sql : variants(step.sql())) {
                         compare(postgres, sql);
@@ -42,7 +45,9 @@ class GrammarTest {
                 }
             }
         }
-        assertThat(differences).withFailMessage(() -> String.join("\n", differences)).isEmpty();
+        assertThat(differences)
+                .withFailMessage(() -> String.join("\n", differences))
+                .isEmpty();
     }
 
     private void compare(PostgresSocket postgres, String sql) {

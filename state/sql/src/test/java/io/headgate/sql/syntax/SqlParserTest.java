@@ -1,17 +1,17 @@
 package io.headgate.sql.syntax;
 
-import java.util.List;
-import io.headgate.sql.syntax.tree.SchemaStatement;
-import io.headgate.sql.syntax.tree.SourceExpression;
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.syntax.tree.SqlExpression;
-import io.headgate.sql.error.SqlLimits;
-import io.headgate.sql.syntax.tree.SqlQuery;
-import io.headgate.sql.error.SqlState;
-import io.headgate.sql.syntax.tree.TableElement;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.syntax.tree.SchemaStatement;
+import io.headgate.sql.syntax.tree.SourceExpression;
+import io.headgate.sql.syntax.tree.SqlExpression;
+import io.headgate.sql.syntax.tree.SqlQuery;
+import io.headgate.sql.syntax.tree.TableElement;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,19 +38,25 @@ final class SqlParserTest {
 
     @Test
     void chainsInsideChainsAddUp() {
-        assertFails("SELECT " + "(".repeat(10) + "1" + (" + 1".repeat(500) + ")").repeat(10), SqlState.STATEMENT_TOO_COMPLEX);
+        assertFails(
+                "SELECT " + "(".repeat(10) + "1" + (" + 1".repeat(500) + ")").repeat(10),
+                SqlState.STATEMENT_TOO_COMPLEX);
     }
 
     @Test
     void longListsAreFlat() {
-        assertThat(((SqlExpression.Or) SqlParser.expression("a = 1" + " OR a = 1".repeat(5_000))).operands()).hasSize(5_001);
-        assertThat(((SqlQuery.SetOperation) SqlParser.query("SELECT 1" + " UNION ALL SELECT 1".repeat(5_000))).branches()).hasSize(5_000);
+        assertThat(((SqlExpression.Or) SqlParser.expression("a = 1" + " OR a = 1".repeat(5_000))).operands())
+                .hasSize(5_001);
+        assertThat(((SqlQuery.SetOperation) SqlParser.query("SELECT 1" + " UNION ALL SELECT 1".repeat(5_000)))
+                        .branches())
+                .hasSize(5_000);
     }
 
     @Test
     void parenthesesUpToTheLimitNeedNoBacktracking() {
         int depth = SqlLimits.MAX_DEPTH;
-        assertThat(SqlParser.expression("(".repeat(depth) + "SELECT 1" + ") + 1".repeat(depth))).isInstanceOf(SqlExpression.Operator.class);
+        assertThat(SqlParser.expression("(".repeat(depth) + "SELECT 1" + ") + 1".repeat(depth)))
+                .isInstanceOf(SqlExpression.Operator.class);
     }
 
     @ParameterizedTest
@@ -69,13 +75,19 @@ final class SqlParserTest {
     void statementsAndStoredExpressionsKeepTheirText() {
         String script = "; SELECT ';' -- one\n;; CREATE TABLE t (a int DEFAULT 1 /* two */ + 2 NOT NULL) ";
         List<ScriptStatement> statements = SqlParser.statements(script);
-        assertThat(statements).map(each -> script.substring(each.start(), each.end())).containsExactly("SELECT ';'", "CREATE TABLE t (a int DEFAULT 1 /* two */ + 2 NOT NULL)");
+        assertThat(statements)
+                .map(each -> script.substring(each.start(), each.end()))
+                .containsExactly("SELECT ';'", "CREATE TABLE t (a int DEFAULT 1 /* two */ + 2 NOT NULL)");
         var table = (SchemaStatement.CreateTable) statements.getLast().statement();
-        assertThat(((TableElement.Column) table.elements().getFirst()).defaultValue()).extracting(SourceExpression::text).isEqualTo("1 /* two */ + 2");
+        assertThat(((TableElement.Column) table.elements().getFirst()).defaultValue())
+                .extracting(SourceExpression::text)
+                .isEqualTo("1 /* two */ + 2");
     }
 
     private static SqlException assertFails(String sql, SqlState state) {
-        SqlException failure = assertThatExceptionOfType(SqlException.class).isThrownBy(() -> SqlParser.statements(sql)).actual();
+        SqlException failure = assertThatExceptionOfType(SqlException.class)
+                .isThrownBy(() -> SqlParser.statements(sql))
+                .actual();
         assertThat(failure.state()).isEqualTo(state);
         return failure;
     }
