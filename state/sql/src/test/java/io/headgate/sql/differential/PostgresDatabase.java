@@ -1,5 +1,6 @@
 package io.headgate.sql.differential;
 
+import io.headgate.testkit.PostgresPeer;
 import java.io.IOException;
 import java.util.UUID;
 

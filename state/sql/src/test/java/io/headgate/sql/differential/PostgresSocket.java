@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.headgate.sql.differential.StatementOutcome.Failure;
 import io.headgate.sql.differential.StatementOutcome.ResultColumn;
 import io.headgate.sql.differential.StatementOutcome.Success;
+import io.headgate.testkit.PostgresPeer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

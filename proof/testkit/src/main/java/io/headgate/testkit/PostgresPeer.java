@@ -1,7 +1,5 @@
-package io.headgate.sql.differential;
+package io.headgate.testkit;
 
-import io.headgate.testkit.Counterparts;
-import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The PostgreSQL 15 that all tests of one JVM share. It listens on the loopback interface. */
-final class PostgresPeer {
+public final class PostgresPeer {
     /** The location of Debian's package. */
     private static final Path PROGRAMS = Path.of("/usr/lib/postgresql/15/bin");
 
@@ -34,7 +32,7 @@ final class PostgresPeer {
     }
 
     /** Returns the server's port. Skips the test if {@code verify} has found that PostgreSQL is not installed. */
-    static synchronized int port() throws IOException {
+    public static synchronized int port() throws IOException {
         Integer given = Integer.getInteger("headgate.postgres.port");
         if (given != null) {
             return given;
