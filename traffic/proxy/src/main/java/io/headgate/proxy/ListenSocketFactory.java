@@ -32,7 +32,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,20 +85,21 @@ final class ListenSocketFactory {
             return;
         }
         try {
-            BindRetry.patiently(() -> probe(listener)).close();
+            BindRetry.patiently(() -> listener instanceof UdpListener
+                            ? new DatagramSocket(listener.bind())
+                            : probeTcp(listener.bind()))
+                    .close();
         } catch (IOException e) {
             throw cannotBind(listener, listener.bind(), e);
         }
     }
 
-    private static Closeable probe(Listener listener) throws IOException {
-        if (listener instanceof UdpListener) {
-            return new DatagramSocket(listener.bind());
-        }
-        ServerSocket probe = new ServerSocket();
+    /** Binds a TCP address without listening: a client that connected to the probe would be reset when it closes. */
+    static Closeable probeTcp(InetSocketAddress address) throws IOException {
+        var probe = new Socket();
         try {
             probe.setReuseAddress(true);
-            probe.bind(listener.bind());
+            probe.bind(address);
             return probe;
         } catch (IOException e) {
             probe.close();

@@ -1,0 +1,36 @@
+package io.headgate.proxy;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
+import org.junit.jupiter.api.Test;
+
+final class ListenSocketFactoryTest {
+    private final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+
+    @Test
+    void aClientCannotConnectToTheProbeOfAPort() throws IOException {
+        try (var _ = ListenSocketFactory.probeTcp(address)) {
+            assertThatThrownBy(() -> new Socket(address.getAddress(), address.getPort()).close())
+                    .isInstanceOf(ConnectException.class);
+        }
+    }
+
+    @Test
+    void theProbeFindsAListenerThatWouldShareItsPort() throws IOException {
+        try (var other = new ServerSocket()) {
+            other.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+            other.bind(address);
+            assertThatThrownBy(() -> ListenSocketFactory.probeTcp(address).close())
+                    .isInstanceOf(BindException.class);
+        }
+    }
+}
