@@ -153,9 +153,9 @@ final class PatternParser {
             return literal(first);
         }
         if (in.accept("[:<:]]")) {
-            return Anchor.WORD_START;
+return wordEdge(Anchor.WORD_START);
         }
-        return in.accept("[:>:]]") ? Anchor.WORD_END : new OneOf(new BracketParser(in, options, groupCount).parse());
+        return in.accept("[:>:]]") ? wordEdge(Anchor.WORD_END) : new OneOf(new BracketParser(in, options, groupCount).parse());
     }
 
     private PatternNode basicEscape() {
@@ -166,14 +166,18 @@ final class PatternParser {
             return group();
         }
         if (in.sees("<") || in.sees(">")) {
-            Anchor anchor = in.next() == '<' ? Anchor.WORD_START : Anchor.WORD_END;
-            skipIgnored();
-            if (in.sees("*")) {
-                throw misplacedQuantifier();
-            }
-            return anchor;
+return wordEdge(in.next() == '<' ? Anchor.WORD_START : Anchor.WORD_END);
         }
         return in.seesDigit() && !in.sees("0") ? backReference(in.next() - '0') : escapedLiteral();
+    }
+
+    /** Rejects a following asterisk, which a basic expression would take for an ordinary character. */
+    private Anchor wordEdge(Anchor anchor) {
+        skipIgnored();
+        if (in.sees("*")) {
+            throw misplacedQuantifier();
+        }
+        return anchor;
     }
 
     private PatternNode advancedEscape() {

@@ -1,4 +1,4 @@
-package io.headgate.sql.value.regex;
+package io.headgate.sql.differential;
 
 import java.util.List;
 import java.util.random.RandomGenerator;
