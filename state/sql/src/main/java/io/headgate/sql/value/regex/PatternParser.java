@@ -153,9 +153,11 @@ final class PatternParser {
             return literal(first);
         }
         if (in.accept("[:<:]]")) {
-return wordEdge(Anchor.WORD_START);
+            return wordEdge(Anchor.WORD_START);
         }
-        return in.accept("[:>:]]") ? wordEdge(Anchor.WORD_END) : new OneOf(new BracketParser(in, options, groupCount).parse());
+        return in.accept("[:>:]]")
+                ? wordEdge(Anchor.WORD_END)
+                : new OneOf(new BracketParser(in, options, groupCount).parse());
     }
 
     private PatternNode basicEscape() {
@@ -166,7 +168,7 @@ return wordEdge(Anchor.WORD_START);
             return group();
         }
         if (in.sees("<") || in.sees(">")) {
-return wordEdge(in.next() == '<' ? Anchor.WORD_START : Anchor.WORD_END);
+            return wordEdge(in.next() == '<' ? Anchor.WORD_START : Anchor.WORD_END);
         }
         return in.seesDigit() && !in.sees("0") ? backReference(in.next() - '0') : escapedLiteral();
     }

@@ -1,14 +1,14 @@
 package io.headgate.sql.value.regex;
 
-import io.headgate.sql.value.ObjectNames;
-import io.headgate.sql.value.SessionSetting;
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlLimits;
-import io.headgate.sql.error.SqlState;
-import io.headgate.sql.value.ValueContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.value.ObjectNames;
+import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.ValueContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,7 +49,9 @@ class SqlRegexTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"(a|a*b)*", "((a*)*)*c|(a)", "(a+?)*", "(a*)(a*)(a*)$", "((?=a*$)(?<!b.*)a)*", "(a|aa|a*b){0,3}"})
+    @ValueSource(
+            strings = {"(a|a*b)*", "((a*)*)*c|(a)", "(a+?)*", "(a*)(a*)(a*)$", "((?=a*$)(?<!b.*)a)*", "(a|aa|a*b){0,3}"
+            })
     void matchingWithoutBackReferencesReadsTheTextAFewTimes(String pattern) {
         SqlRegexMatcher matcher = compile(pattern).matcher("a".repeat(LENGTH), new Budget(20 * LENGTH));
         assertThat(matcher.find(0)).isTrue();
@@ -65,7 +67,8 @@ class SqlRegexTest {
     @Test
     void nestingIsLimited() {
         int depth = SqlLimits.MAX_DEPTH;
-        SqlRegexMatcher matcher = compile("(".repeat(depth) + "a" + "|b)".repeat(depth)).matcher("a", new Budget(100_000));
+        SqlRegexMatcher matcher =
+                compile("(".repeat(depth) + "a" + "|b)".repeat(depth)).matcher("a", new Budget(100_000));
         assertThat(matcher.find(0)).isTrue();
         assertThat(matcher.group(depth)).isEqualTo("a");
         assertFails(SqlState.STATEMENT_TOO_COMPLEX, () -> compile("(".repeat(depth + 1)));
@@ -96,6 +99,7 @@ class SqlRegexTest {
 
     private static void assertFails(SqlState state, Runnable action) {
         assertThatThrownBy(action::run)
-                .isInstanceOfSatisfying(SqlException.class, error -> assertThat(error.state()).isEqualTo(state));
+                .isInstanceOfSatisfying(
+                        SqlException.class, error -> assertThat(error.state()).isEqualTo(state));
     }
 }

@@ -1,0 +1,47 @@
+package io.headgate.sql.differential;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Compares the matches and groups of generated regular expressions with PostgreSQL's. */
+@Tag("system-sql")
+class GeneratedPatternTest {
+    /** PostgreSQL takes seconds to compile some longer patterns, or rejects them as too complex. */
+    private static final int MAX_PATTERN_LENGTH = 40;
+
+    @Test
+    void aFewPatternsMatchAsInPostgres() throws IOException {
+        compare(/* seed= */ 1, /* count= */ 500);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void manyPatternsMatchAsInPostgres() throws IOException {
+        compare(/* seed= */ 2, /* count= */ 20_000);
+    }
+
+    private static void compare(long seed, int count) throws IOException {
+        var generator = new PatternGenerator(new Random(seed));
+        try (var pair = new EnginePair()) {
+            assertThat(IntStream.range(0, count)
+                            .mapToObj(i -> i % 2 == 0 ? generator.structured() : generator.lexical())
+                            .filter(example -> example.pattern().length() <= MAX_PATTERN_LENGTH)
+                            .map(example -> pair.compare(query(example)))
+                            .filter(comparison -> comparison.agreement() != StatementComparison.Agreement.SAME)
+                            .limit(10))
+                    .isEmpty();
+        }
+    }
+
+    private static ScriptStep query(PatternGenerator.Example example) {
+        return new ScriptStep("""
+                select regexp_like(t, p, f), regexp_replace(t, p, '<\\&>', f || 'g'),
+                    array(select regexp_matches(t, p, f || 'g')::text)
+                from (values ('%s', '%s', '%s')) v (t, p, f)""".formatted(example.text(), example.pattern(), example.flags()));
+    }
+}
