@@ -111,7 +111,6 @@
     <!-- jetcd names older ones, in which mistakes are known. -->
     <vertx.version>5.0.12</vertx.version>
     <jackson-core.version>2.22.4</jackson-core.version>
-    <h2.version>2.5.252</h2.version>
     <postgresql.version>42.7.13</postgresql.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
@@ -217,7 +216,6 @@
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-osx-x86_64</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-osx-aarch64</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd-jni.version}</version></dependency>
-      <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version></dependency>

@@ -15,7 +15,6 @@
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-libc</artifactId></dependency>
-    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-history</artifactId><scope>test</scope></dependency>

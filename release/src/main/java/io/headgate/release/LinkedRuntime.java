@@ -14,14 +14,12 @@ import java.util.spi.ToolProvider;
 final class LinkedRuntime {
     /** Of the JDK. A test asks jdeps whether they are enough. */
     static final List<String> MODULES = List.of(
-            "java.instrument", // H2 names it
             "java.logging", // Netty, gRPC and protobuf name it
             "java.management",
             "java.naming", // names in certificates
             "java.net.http", // Prometheus, Kubernetes and Patroni
-            "java.scripting", // H2 names it
             "java.security.jgss", // whoever signs in to PostgreSQL by Kerberos
-            "java.sql", // H2 and PostgreSQL's driver; Gson and Jackson know its dates
+            "java.sql", // PostgreSQL's driver; Gson and Jackson know its dates
             "java.transaction.xa", // a part of java.sql
             "java.xml", // Jackson reads it, when it is asked to
             "jdk.httpserver", // the admin endpoint

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 class LayoutTest {
     private static final int MAX_CLASSES_PER_PACKAGE = 50;
 
-    /** The published packages, whose public types cannot move or be renamed, and the SQL engine. */
+    /** The published packages, whose public types cannot move or be renamed. */
     private static final Predicate<String> IS_EXEMPT = Pattern.compile(
-                    "io\\.headgate\\.(property|history|simulation|disk|store|etcd|sql)\\..*")
+                    "io\\.headgate\\.(property|history|simulation|disk|store|etcd)\\..*")
             .asMatchPredicate();
 
     /** The top-level directories, lowest first. */

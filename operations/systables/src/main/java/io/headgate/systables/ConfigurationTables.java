@@ -2,8 +2,8 @@ package io.headgate.systables;
 
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.sql.SqlType;
-import io.headgate.sql.SystemTable.Asked;
+import io.headgate.sql.spi.SqlType;
+import io.headgate.sql.spi.SystemTable.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class ConfigurationTables {
      *
      * @param objects as they were at the revision that is asked for
      */
-    public static List<SystemTableDefinition> of(Function<Asked, List<Written>> objects) {
+    public static List<SystemTableDefinition> of(Function<Request, List<Written>> objects) {
         return List.of(
                 SystemTableDefinition.whole(
                         "configuration",

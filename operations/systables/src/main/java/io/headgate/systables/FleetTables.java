@@ -1,10 +1,10 @@
 package io.headgate.systables;
 
-import io.headgate.sql.Bound;
-import io.headgate.sql.SqlRefused;
-import io.headgate.sql.SqlState;
-import io.headgate.sql.SqlType;
-import io.headgate.sql.SystemTable;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.spi.Bound;
+import io.headgate.sql.spi.SqlType;
+import io.headgate.sql.spi.SystemTable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,7 +47,9 @@ public final class FleetTables {
         this.others = others;
         wholes = Stream.concat(
                         Stream.of(SILENT),
-                        own.stream().filter(table -> table.soughtBy().isEmpty()).map(SystemTableDefinition::name))
+                        own.stream()
+                                .filter(table -> table.searchableColumns().isEmpty())
+                                .map(SystemTableDefinition::name))
                 .map(name -> PeerQuery.Part.of(name, List.of()))
                 .toList();
     }
@@ -74,30 +76,31 @@ public final class FleetTables {
         List<SystemColumn> columns = new ArrayList<>();
         columns.add(NODE);
         columns.addAll(table.told());
-        return new SystemTableDefinition(table.name(), table.comment(), columns, table.soughtBy(), (asked, bounds) -> {
-            if (asked.revision() != 0) {
-                throw new SqlRefused(
-                        SqlState.NOT_SUPPORTED,
-                        table.name() + " cannot be read at revision " + asked.revision()
-                                + ": it only shows the current state of nodes",
-                        0,
-                        "SET headgate.revision = 0, or query the tables configuration, revisions and keys");
-            }
-            List<Bound> its = bounds.stream()
-                    .filter(bound -> table.soughtBy().contains(bound.column()))
-                    .toList();
-            List<PeerQueryResult> told = replies.to(asked, PeerQuery.Part.of(table.name(), its));
-            return () -> Stream.concat(
-                            of(self, table.rowsWithin(asked, its)),
-                            told.stream().flatMap(reply -> switch (reply) {
-                                case PeerQueryResult.Answered(var node, var tables) -> {
-                                    TableRowCodec.Sent sent = tables.get(table.name());
-                                    yield sent == null ? Stream.empty() : of(node, sent.as(table.told()));
-                                }
-                                case PeerQueryResult.Silent _ -> Stream.empty();
-                            }))
-                    .iterator();
-        });
+        return new SystemTableDefinition(
+                table.name(), table.comment(), columns, table.searchableColumns(), (asked, bounds) -> {
+                    if (asked.revision() != 0) {
+                        throw new SqlException(
+                                        SqlState.FEATURE_NOT_SUPPORTED,
+                                        table.name() + " cannot be read at revision " + asked.revision()
+                                                + ": it only shows the current state of nodes")
+                                .withHint(
+                                        "SET headgate.revision = 0, or query the tables configuration, revisions and keys.");
+                    }
+                    List<Bound> its = bounds.stream()
+                            .filter(bound -> table.searchableColumns().contains(bound.column()))
+                            .toList();
+                    List<PeerQueryResult> told = replies.to(asked, PeerQuery.Part.of(table.name(), its));
+                    return () -> Stream.concat(
+                                    of(self, table.rowsWithin(asked, its)),
+                                    told.stream().flatMap(reply -> switch (reply) {
+                                        case PeerQueryResult.Answered(var node, var tables) -> {
+                                            TableRowCodec.Sent sent = tables.get(table.name());
+                                            yield sent == null ? Stream.empty() : of(node, sent.as(table.told()));
+                                        }
+                                        case PeerQueryResult.Silent _ -> Stream.empty();
+                                    }))
+                            .iterator();
+                });
     }
 
     private static Stream<List<@Nullable Object>> of(String node, Iterable<List<@Nullable Object>> rows) {
@@ -119,11 +122,11 @@ public final class FleetTables {
         /** Guarded by this object's monitor, the newest last. */
         private final Deque<OfQuery> known = new ArrayDeque<>();
 
-        List<PeerQueryResult> to(SystemTable.Asked asked, PeerQuery.Part part) {
+        List<PeerQueryResult> to(SystemTable.Request asked, PeerQuery.Part part) {
             return others == null ? List.of() : query(asked).to(others, part);
         }
 
-        private synchronized OfQuery query(SystemTable.Asked asked) {
+        private synchronized OfQuery query(SystemTable.Request asked) {
             known.removeIf(each -> each.asked.refersTo(null));
             for (OfQuery each : known) {
                 if (each.asked.refersTo(asked)) {
@@ -152,7 +155,7 @@ public final class FleetTables {
      * away, so that a session that waits for its client keeps none.
      */
     private static final class OfQuery {
-        private final WeakReference<SystemTable.Asked> asked;
+        private final WeakReference<SystemTable.Request> asked;
         /** All tables of which a query gets every row. */
         private final List<PeerQuery.Part> wholes;
         /** Guarded by this object's monitor. */
@@ -160,13 +163,13 @@ public final class FleetTables {
         /** Likewise: what was given away. */
         private final Set<PeerQuery.Part> given = new HashSet<>();
 
-        OfQuery(SystemTable.Asked asked, List<PeerQuery.Part> wholes) {
+        OfQuery(SystemTable.Request asked, List<PeerQuery.Part> wholes) {
             this.asked = new WeakReference<>(asked);
             this.wholes = wholes;
         }
 
         synchronized List<PeerQueryResult> to(PeerQueryClient others, PeerQuery.Part part) {
-            SystemTable.Asked its = asked.get();
+            SystemTable.Request its = asked.get();
             List<PeerQueryResult> known = byPart.remove(part);
             given.add(part);
             if (known != null || its == null) {
@@ -175,7 +178,7 @@ public final class FleetTables {
             // All that the statement names is asked at once, but for what it may want only a part of.
             List<PeerQuery.Part> parts = new ArrayList<>(List.of(part));
             wholes.stream()
-                    .filter(whole -> its.named().contains(whole.table()))
+                    .filter(whole -> its.tables().contains(whole.table()))
                     .filter(whole -> !given.contains(whole) && !byPart.containsKey(whole))
                     .forEach(parts::add);
             List<PeerQueryResult> replies = others.ask(its, parts);

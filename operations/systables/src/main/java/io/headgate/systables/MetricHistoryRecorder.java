@@ -1,8 +1,8 @@
 package io.headgate.systables;
 
 import io.headgate.configuration.error.BackgroundSteps;
-import io.headgate.sql.Bound;
-import io.headgate.sql.SqlType;
+import io.headgate.sql.spi.Bound;
+import io.headgate.sql.spi.SqlType;
 import io.headgate.telemetry.SampleListener;
 import java.time.Duration;
 import java.time.Instant;

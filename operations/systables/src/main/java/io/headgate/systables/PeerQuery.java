@@ -2,8 +2,8 @@ package io.headgate.systables;
 
 import io.headgate.configuration.yaml.Json;
 import io.headgate.fleet.secrets.FleetCipher;
-import io.headgate.sql.Bound;
-import io.headgate.sql.SystemTable.Asked;
+import io.headgate.sql.spi.Bound;
+import io.headgate.sql.spi.SystemTable.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -79,8 +79,8 @@ record PeerQuery(
         parts = List.copyOf(parts);
     }
 
-    Asked asked() {
-        return new Asked(user, mayReadAll, /* revision= */ 0, Set.of());
+    Request asked() {
+        return new Request(user, mayReadAll, /* revision= */ 0, Set.of());
     }
 
     String line(FleetCipher seal) {

@@ -3,9 +3,9 @@ package io.headgate.systables;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetCipher;
-import io.headgate.sql.SqlRefused;
-import io.headgate.sql.SqlState;
-import io.headgate.sql.SystemTable.Asked;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.spi.SystemTable.Request;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public final class PeerQueryClient {
     }
 
     /** Asks for rows. Gives a reply for each node; those that were asked come last. */
-    List<PeerQueryResult> ask(Asked asked, List<PeerQuery.Part> parts) {
+    List<PeerQueryResult> ask(Request asked, List<PeerQuery.Part> parts) {
         return ask(
                 new PeerQuery(
                         UUID.randomUUID().toString(),
@@ -82,7 +82,7 @@ public final class PeerQueryClient {
         try {
             context = tls.context();
         } catch (IOException e) {
-            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "cannot query other nodes: " + e.getMessage());
+            throw new SqlException(SqlState.CANNOT_CONNECT_NOW, "cannot query other nodes: " + e.getMessage());
         }
         long deadlineNanos = System.nanoTime() + patience.toNanos();
         var room = new AtomicLong(MOST_CHARACTERS);
@@ -107,16 +107,15 @@ public final class PeerQueryClient {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new SqlRefused(SqlState.QUERY_CANCELED, "canceled while querying other nodes");
+            throw new SqlException(SqlState.QUERY_CANCELED, "canceled while querying other nodes");
         } finally {
             begun.forEach(PeerQueryCall::giveUp);
         }
         if (room.get() < 0) {
-            throw new SqlRefused(
-                    SqlState.PROGRAM_LIMIT,
-                    "the responses of other nodes exceed " + MOST_CHARACTERS + " characters",
-                    0,
-                    "a narrower query, such as one metric of history");
+            throw new SqlException(
+                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+                            "the responses of other nodes exceed " + MOST_CHARACTERS + " characters")
+                    .withHint("Narrow the query, for example to one metric of history.");
         }
         return replies;
     }

@@ -1,8 +1,8 @@
 package io.headgate.systables;
 
 import io.headgate.configuration.yaml.Json;
-import io.headgate.sql.SqlType;
-import io.headgate.sql.SystemTable.Asked;
+import io.headgate.sql.spi.SqlType;
+import io.headgate.sql.spi.SystemTable.Request;
 import io.headgate.telemetry.ColumnValue;
 import io.headgate.telemetry.Relation;
 import io.headgate.telemetry.StatusColumn;
@@ -38,7 +38,7 @@ public final class RelationTables {
     /** Gives rows when somebody asks. */
     @FunctionalInterface
     private interface Rows<R> {
-        Stream<Held<R>> of(Asked asked);
+        Stream<Held<R>> of(Request asked);
 
         /** What is inside these rows. */
         default <P> Rows<P> inside(Function<Held<R>, Stream<Held<P>>> its) {
@@ -59,7 +59,7 @@ public final class RelationTables {
      * @param rows are looked at for each question
      */
     public static <R> List<SystemTableDefinition> of(
-            String name, String comment, Relation<R> relation, Function<Asked, List<R>> rows) {
+            String name, String comment, Relation<R> relation, Function<Request, List<R>> rows) {
         var made = new RelationTables();
         made.add(
                 name,

@@ -4,7 +4,7 @@ import io.headgate.pki.AddressText;
 import io.headgate.proxy.accesslog.CompletedExchange;
 import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.route.Route;
-import io.headgate.sql.SqlType;
+import io.headgate.sql.spi.SqlType;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;

@@ -6,10 +6,10 @@ import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeRow;
-import io.headgate.sql.SqlRefused;
-import io.headgate.sql.SqlState;
-import io.headgate.sql.SqlType;
-import io.headgate.sql.SystemTable.Asked;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.spi.SqlType;
+import io.headgate.sql.spi.SystemTable.Request;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -69,23 +69,23 @@ public final class StoreTables {
     }
 
     /** Reads the store as it was, and says why not in SQL's words. */
-    private <T> T read(Asked asked, Function<Store, T> work) {
+    private <T> T read(Request asked, Function<Store, T> work) {
         try {
             Store whole = store.get();
             return work.apply(asked.revision() == 0 ? whole : new StoreAtRevision(whole, asked.revision()));
         } catch (RefusedException refused) {
-            throw new SqlRefused(
-                    SqlState.INVALID_PARAMETER,
-                    "headgate.revision: " + asked.revision() + ": " + refused.getMessage(),
-                    0,
-                    "a store revision that has not been compacted");
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "headgate.revision: " + asked.revision() + ": " + refused.getMessage())
+                    .withHint("Use a store revision that has not been compacted.");
         } catch (Unavailable unavailable) {
             if (unavailable.reason() == Unavailable.Reason.DENIED) {
-                throw new SqlRefused(
+                throw new SqlException(
                         SqlState.INSUFFICIENT_PRIVILEGE,
                         "the store denies this node access: " + unavailable.getMessage());
             }
-            throw new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the store is unavailable: " + unavailable.getMessage());
+            throw new SqlException(
+                    SqlState.CANNOT_CONNECT_NOW, "the store is unavailable: " + unavailable.getMessage());
         }
     }
 
@@ -122,11 +122,11 @@ public final class StoreTables {
     }
 
     /** All of one revision, a page after the other. */
-    private Stream<KeyValue> keys(Asked asked) {
+    private Stream<KeyValue> keys(Request asked) {
         long revision = asked.revision() != 0
                 ? asked.revision()
                 : read(asked, now -> now.begin(IsolationLevel.STRICT).startedAt());
-        var at = new Asked(asked.user(), asked.mayReadAll(), Math.max(1, revision), asked.named());
+        var at = new Request(asked.user(), asked.mayReadAll(), Math.max(1, revision), asked.tables());
         return Stream.iterate(
                         read(at, past -> past.range(KeyRange.ALL, PAGE)),
                         page -> !page.isEmpty(),

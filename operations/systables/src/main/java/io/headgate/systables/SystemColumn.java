@@ -1,7 +1,7 @@
 package io.headgate.systables;
 
-import io.headgate.sql.SqlColumn;
-import io.headgate.sql.SqlType;
+import io.headgate.sql.spi.SqlColumn;
+import io.headgate.sql.spi.SqlType;
 import java.util.Locale;
 import java.util.Map;
 

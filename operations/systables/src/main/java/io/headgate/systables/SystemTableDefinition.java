@@ -1,8 +1,8 @@
 package io.headgate.systables;
 
-import io.headgate.sql.Bound;
-import io.headgate.sql.SqlColumn;
-import io.headgate.sql.SystemTable;
+import io.headgate.sql.spi.Bound;
+import io.headgate.sql.spi.SqlColumn;
+import io.headgate.sql.spi.SystemTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * A SQL system table: its name, its documented columns, and the source that produces its rows when it is queried.
  *
  * @param told its columns, with what they say
- * @param soughtBy columns whose bounds {@code source} goes by
+ * @param searchableColumns columns whose bounds {@code source} goes by
  * @param source looked at when somebody asks
  */
 public record SystemTableDefinition(
-        String name, String comment, List<SystemColumn> told, List<String> soughtBy, Source source)
+        String name, String comment, List<SystemColumn> told, List<String> searchableColumns, Source source)
         implements SystemTable {
     /** Where the rows are. Any thread but an event loop. */
     @FunctionalInterface
     public interface Source {
         /** Rows as long as the list of columns; values are of the Java types that the columns' types name. */
-        Iterable<List<@Nullable Object>> rows(Asked asked, List<Bound> bounds);
+        Iterable<List<@Nullable Object>> rows(Request asked, List<Bound> bounds);
     }
 
     public SystemTableDefinition {
         told = List.copyOf(told);
-        soughtBy = List.copyOf(soughtBy);
+        searchableColumns = List.copyOf(searchableColumns);
     }
 
     /** One that always gives all rows. */
@@ -37,7 +37,7 @@ public record SystemTableDefinition(
             String name,
             String comment,
             List<SystemColumn> told,
-            Function<Asked, Iterable<List<@Nullable Object>>> rows) {
+            Function<Request, Iterable<List<@Nullable Object>>> rows) {
         return new SystemTableDefinition(name, comment, told, List.of(), (asked, _) -> rows.apply(asked));
     }
 
@@ -75,12 +75,12 @@ public record SystemTableDefinition(
     }
 
     @Override
-    public Iterable<List<@Nullable Object>> rows(Asked asked) {
+    public Iterable<List<@Nullable Object>> rows(Request asked) {
         return source.rows(asked, List.of());
     }
 
     @Override
-    public Iterable<List<@Nullable Object>> rowsWithin(Asked asked, List<Bound> bounds) {
+    public Iterable<List<@Nullable Object>> rowsWithin(Request asked, List<Bound> bounds) {
         return source.rows(asked, bounds);
     }
 }

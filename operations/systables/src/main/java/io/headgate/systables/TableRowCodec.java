@@ -1,7 +1,7 @@
 package io.headgate.systables;
 
 import io.headgate.configuration.yaml.Json;
-import io.headgate.sql.SqlType;
+import io.headgate.sql.spi.SqlType;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

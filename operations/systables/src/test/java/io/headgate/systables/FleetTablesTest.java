@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.sql.SqlAnswer;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlRefused;
-import io.headgate.sql.SqlSession;
-import io.headgate.sql.SqlStatement;
-import io.headgate.sql.SqlUser;
-import io.headgate.sql.SystemTable;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlResult;
+import io.headgate.sql.session.SqlSession;
+import io.headgate.sql.session.SqlStatement;
+import io.headgate.sql.session.SqlUser;
+import io.headgate.sql.spi.SystemTable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,7 +59,7 @@ class FleetTablesTest {
     static List<String> run(SqlSession session, String sql) {
         SqlStatement statement = session.prepare(sql, List.of());
         var rows = new ArrayList<String>();
-        try (SqlAnswer answer = statement.run(List.of())) {
+        try (SqlResult answer = statement.execute(List.of())) {
             while (answer.next()) {
                 rows.add(IntStream.range(0, statement.columns().size())
                         .mapToObj(column -> String.valueOf(answer.value(column)))
@@ -163,7 +163,7 @@ class FleetTablesTest {
         SqlSession client = client(PeerQueryTls.NONE);
         run(client, "set headgate.revision = 7");
         assertThatThrownBy(() -> run(client, "select * from ports"))
-                .isInstanceOf(SqlRefused.class)
+                .isInstanceOf(SqlException.class)
                 .hasMessageContaining("ports cannot be read at revision 7");
     }
 }

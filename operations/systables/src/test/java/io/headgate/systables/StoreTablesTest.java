@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigRepository;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlSession;
-import io.headgate.sql.SqlUser;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlSession;
+import io.headgate.sql.session.SqlUser;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.LeaseHold;

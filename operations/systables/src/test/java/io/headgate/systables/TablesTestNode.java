@@ -5,7 +5,7 @@ import io.headgate.fleet.secrets.FleetCipher;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
-import io.headgate.sql.SqlType;
+import io.headgate.sql.spi.SqlType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,13 +6,13 @@ import io.headgate.node.config.NodeFile;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.server.testing.RunningNode;
-import io.headgate.sql.SqlAnswer;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlSession;
-import io.headgate.sql.SqlStatement;
-import io.headgate.sql.SqlUser;
-import io.headgate.sql.SystemTable;
-import io.headgate.sql.SystemTable.Asked;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlResult;
+import io.headgate.sql.session.SqlSession;
+import io.headgate.sql.session.SqlStatement;
+import io.headgate.sql.session.SqlUser;
+import io.headgate.sql.spi.SystemTable;
+import io.headgate.sql.spi.SystemTable.Request;
 import io.headgate.systables.SystemColumn;
 import io.headgate.systables.SystemTableDefinition;
 import io.headgate.telemetry.ColumnValue;
@@ -126,7 +126,7 @@ final class NodeTablesTest {
     private List<String> run(SqlSession session, String sql) {
         SqlStatement statement = session.prepare(sql, List.of());
         List<String> rows = new ArrayList<>();
-        try (SqlAnswer answer = statement.run(List.of())) {
+        try (SqlResult answer = statement.execute(List.of())) {
             while (answer.next()) {
                 rows.add(IntStream.range(0, statement.columns().size())
                         .mapToObj(column -> String.valueOf(answer.value(column)))
@@ -148,7 +148,7 @@ final class NodeTablesTest {
         }
         for (SystemTable table : all) {
             for (List<@Nullable Object> row : ((SystemTableDefinition) table)
-                    .rows(new Asked("ada", /* mayReadAll= */ true, /* revision= */ 0, Set.of()))) {
+                    .rows(new Request("ada", /* mayReadAll= */ true, /* revision= */ 0, Set.of()))) {
                 for (int i = 0; i < row.size(); i++) {
                     Class<?> type = table.columns().get(i).type().javaType();
                     assertThat(row.get(i) == null || type.isInstance(row.get(i)))

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.model.AdminConfig.Token;
 import io.headgate.node.sql.SqlListener;
-import io.headgate.pgwire.PostgresCatalog;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.server.SelfSignedCertificate;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
-import io.headgate.sql.SqlEngine;
+import io.headgate.sql.session.SqlEngine;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.telemetry.EventLog;
@@ -40,8 +39,7 @@ final class SqlListenerTest {
 
     private final EphemeralMember member = new EphemeralMember();
     private final EventLog events = new EventLog(InstantSource.system());
-    private final SqlEngine engine = new SqlEngine(
-            new MemberStore(member, Duration.ofSeconds(30)), PostgresCatalog::tables, PostgresCatalog.functions());
+    private final SqlEngine engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
     private final SqlListener place = new SqlListener("edge-1", _ -> false, () -> engine, events);
 
     @AfterEach

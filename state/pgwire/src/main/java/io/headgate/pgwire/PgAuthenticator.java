@@ -1,7 +1,8 @@
 package io.headgate.pgwire;
 
 import io.headgate.pki.AddressText;
-import io.headgate.sql.SqlSession;
+import io.headgate.sql.session.SessionClient;
+import io.headgate.sql.session.SqlSession;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
@@ -9,17 +10,15 @@ import org.jspecify.annotations.Nullable;
 /** Authenticates PostgreSQL clients and decides whether to admit them. Called on any thread. */
 @FunctionalInterface
 public interface PgAuthenticator {
-    /** Decides about one visitor, and once more when they have been asked for a password. */
-    AuthResult admit(Login visitor);
+    /** Decides on a login. Called again with the password if it returns {@link AuthResult.PasswordRequired}. */
+    AuthResult admit(Login login);
 
     /**
-     * Somebody who has connected.
+     * An attempt to log in.
      *
-     * @param user as they say
-     * @param database as they say; the user's name unless they do
-     * @param isEncrypted whether nobody else can read what passes
-     * @param certificate what they have shown, signed by an authority that the server trusts; null: nothing
-     * @param password null: they were not asked for it
+     * @param database the user's name if the client has named none
+     * @param certificate the client's certificate, signed by a trusted CA; null if it has sent none
+     * @param password null if it was not requested yet
      */
     record Login(
             String user,
@@ -28,29 +27,26 @@ public interface PgAuthenticator {
             boolean isEncrypted,
             @Nullable X509Certificate certificate,
             @Nullable String password) {
-        /** Without what nobody is to read in a log. */
+        /** Leaves out the password. */
         @Override
         public String toString() {
             return user + " from " + AddressText.of(from);
         }
     }
 
-    /** What was decided. */
+    /** The decision on a login. */
     sealed interface AuthResult {
-        /** They may ask. Opened on their own thread. */
-        record Welcome(Opening opening) implements AuthResult {}
+        record Admitted(SessionFactory sessions) implements AuthResult {}
 
-        /** They are to say their password. */
-        record PasswordWanted() implements AuthResult {}
+        record PasswordRequired() implements AuthResult {}
 
-        /** They may not ask. */
-        record Refused(String why) implements AuthResult {}
+        record Rejected(String reason) implements AuthResult {}
     }
 
-    /** Begins a session. */
+    /** Opens the session of an admitted client, on the connection's thread. */
     @FunctionalInterface
-    interface Opening {
-        /** Opens it, unless it throws {@link io.headgate.sql.SqlRefused}. */
-        SqlSession open();
+    interface SessionFactory {
+        /** Opens the session, or throws an {@link io.headgate.sql.error.SqlException}. */
+        SqlSession open(SessionClient client);
     }
 }

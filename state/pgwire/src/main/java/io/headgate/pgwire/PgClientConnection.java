@@ -1,19 +1,23 @@
 package io.headgate.pgwire;
 
 import io.headgate.pgwire.PgClientMessage.StartUp;
-import io.headgate.pgwire.PgMessageWriter.Severity;
 import io.headgate.pgwire.PgStartupHandshake.Step;
-import io.headgate.sql.SqlRefused;
-import io.headgate.sql.SqlSession;
-import io.headgate.sql.SqlState;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlNotice;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.SessionClient;
+import io.headgate.sql.session.SqlSession;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -24,20 +28,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves one PostgreSQL client connection: reads messages, steps the protocol and performs the I/O. Confined to its own
- * thread, except for {@link #cancel}, {@link #look} and {@link #end}.
+ * thread, except for {@link #cancel}, {@link #closeIfLate} and {@link #end}.
  */
 final class PgClientConnection implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(PgClientConnection.class);
 
-    /** Drivers know the password before they connect: nobody types it meanwhile. */
-    static final Duration UNKNOWN_FOR = Duration.ofSeconds(10);
+    /** Short, because drivers know the password before they connect. */
+    static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Its query holds memory meanwhile. */
-    static final Duration UNREAD_FOR = Duration.ofMinutes(1);
+    /** The time for a client to read a response, whose query holds memory meanwhile. */
+    static final Duration WRITE_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final int PIECE_BYTES = 8 << 10;
+    private static final int READ_BYTES = 8 << 10;
 
-    /** With which TLS begins, where a client does not ask for it first. */
+    /** The first byte of a client that starts TLS without an SSLRequest. */
     private static final int TLS_HANDSHAKE = 0x16;
 
     private static final String PROTOCOL_NAME = "postgresql";
@@ -46,15 +50,15 @@ final class PgClientConnection implements Runnable {
     private final Socket socket;
     private final CancelKey key;
     private final PgMessageReader reader = new PgMessageReader();
-    private final byte[] piece = new byte[PIECE_BYTES];
+    private final byte[] buffer = new byte[READ_BYTES];
 
     private InputStream in;
     private PgMessageWriter out;
 
-    /** By when something has to have happened; null: there is time. Written by the connection's thread, read by any. */
+    /** The end of the running timeout; null for none. Written by the connection's thread, read by any. */
     private volatile @Nullable Deadline deadline;
 
-    /** Null until the client is known. Likewise. */
+    /** Null until the client is authenticated. Written by the connection's thread, read by any. */
     private volatile @Nullable SqlSession session;
 
     private volatile boolean isEnding;
@@ -71,64 +75,58 @@ final class PgClientConnection implements Runnable {
         this.key = key;
         in = socket.getInputStream();
         out = new PgMessageWriter(socket.getOutputStream());
-        deadline = Deadline.in(UNKNOWN_FOR);
+        deadline = Deadline.in(LOGIN_TIMEOUT);
     }
 
     CancelKey key() {
         return key;
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // Other threads.
-
-    /** Ends the statement that runs. */
+    /** Cancels the running statement. */
     void cancel() {
-        SqlSession its = session;
-        if (its != null) {
-            its.cancel();
+        SqlSession current = session;
+        if (current != null) {
+            current.cancel();
         }
     }
 
-    /** Ends the connection if the client has been waited for long enough. */
-    void look(long nowNanos) {
-        Deadline its = deadline;
-        if (its != null && its.atNanos - nowNanos <= 0) {
+    /** Closes the connection if a timeout has expired. */
+    void closeIfLate(long nowNanos) {
+        Deadline current = deadline;
+        if (current != null && current.atNanos - nowNanos <= 0) {
             close();
         }
     }
 
-    /** Has the client told that the server ends, when its statement has ended: that is canceled. */
+    /** Cancels the running statement, and ends the connection with a shutdown error. */
     void end() {
         isEnding = true;
         cancel();
         try {
             socket.shutdownInput();
         } catch (IOException _) {
-            // It has gone.
+            // The client has disconnected.
         }
     }
 
-    /** Ends it at once. */
+    /** Closes the connection at once. */
     void close() {
         cancel();
         try {
             socket.close();
         } catch (IOException _) {
-            // It is closed all the same.
+            // The socket is closed anyway.
         }
     }
-
-    // -----------------------------------------------------------------------------------------------------------------
-    // The connection's thread.
 
     @Override
     public void run() {
         try (socket) {
             serve();
         } catch (IOException _) {
-            // The client has gone, or was sent away.
+            // The client has disconnected, or the server has closed the socket.
         } finally {
-            server.left(this);
+            server.remove(this);
         }
     }
 
@@ -136,97 +134,114 @@ final class PgClientConnection implements Runnable {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
         try {
-            if (receive() instanceof Step.Welcome welcome) {
-                converse(welcome);
+            if (handshake() instanceof Step.Admit admit) {
+                serveQueries(admit);
             }
         } catch (PgProtocolViolation violation) {
-            sayLast(new SqlRefused(SqlState.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage())));
+            sendFatal(new SqlException(SqlState.PROTOCOL_VIOLATION, String.valueOf(violation.getMessage())));
+        } catch (SqlException error) {
+            sendFatal(error);
         } catch (RuntimeException e) {
             LOG.warn("a connection failed", e);
-            sayLast(new SqlRefused(SqlState.INTERNAL, "internal error, see the server's log: " + e));
+            sendFatal(new SqlException(SqlState.INTERNAL_ERROR, "internal error, see the server's log: " + e));
         }
     }
 
-    /** Null if the client has gone. */
+    /** Like {@link #next()}, with one of the session's idle timeouts; 0 for none. */
+    private @Nullable PgClientMessage next(long timeoutMillis) throws IOException {
+        if (timeoutMillis == 0) {
+            return next();
+        }
+        socket.setSoTimeout((int) timeoutMillis);
+        try {
+            return next();
+        } catch (SocketTimeoutException _) {
+            throw idleTimeout(Objects.requireNonNull(session).status() != SqlSession.Status.IDLE);
+        } finally {
+            socket.setSoTimeout(0);
+        }
+    }
+
+    /** Returns null if the client has disconnected. */
     private @Nullable PgClientMessage next() throws IOException {
         while (true) {
             PgClientMessage message = reader.next();
             if (message != null) {
                 return message;
             }
-            int length = in.read(piece);
+            int length = in.read(buffer);
             if (length < 0) {
                 return null;
             }
-            reader.feed(piece, 0, length);
+            reader.feed(buffer, 0, length);
         }
     }
 
-    /** Gives the last step. */
-    private @Nullable Step receive() throws IOException {
+    /** Runs the handshake, and returns its last step. */
+    private @Nullable Step handshake() throws IOException {
         PgWireServer.Settings settings = server.settings();
         SSLContext tls = settings.tls();
-        var reception = new PgStartupHandshake(server.gatekeeper(), socket.getInetAddress(), tls != null);
-        int length = in.read(piece);
-        if (length > 0 && piece[0] == TLS_HANDSHAKE && tls != null) {
-            speakTls(tls, settings.knowsCertificates(), new ByteArrayInputStream(piece, 0, length), reception);
+        var handshake = new PgStartupHandshake(server.authenticator(), socket.getInetAddress(), tls != null);
+        int length = in.read(buffer);
+        if (length > 0 && buffer[0] == TLS_HANDSHAKE && tls != null) {
+            startTls(tls, settings.acceptsCertificates(), new ByteArrayInputStream(buffer, 0, length), handshake);
         } else if (length > 0) {
-            reader.feed(piece, 0, length);
+            reader.feed(buffer, 0, length);
         }
         while (true) {
             PgClientMessage message = next();
             if (message == null) {
                 return null;
             }
-            Step step = reception.step(message);
+            Step step = handshake.step(message);
             if (message instanceof StartUp startUp) {
                 negotiateVersion(startUp);
             }
             switch (step) {
-                case Step.SpeakTls _ -> {
-                    // What is there already was sent in plain text by somebody who would have it pass for encrypted.
+                case Step.StartTls _ -> {
+                    // Buffered bytes were sent in plain text, and must not pass for encrypted ones.
                     if (!reader.isEmpty() || tls == null) {
                         throw new PgProtocolViolation("received unencrypted data after SSL request");
                     }
-                    answer('S');
-                    speakTls(tls, settings.knowsCertificates(), null, reception);
+                    respond('S');
+                    startTls(tls, settings.acceptsCertificates(), null, handshake);
                 }
-                case Step.Decline _ -> answer('N');
+                case Step.Decline _ -> respond('N');
                 case Step.AskPassword _ -> {
-                    out.passwordWanted();
+                    out.requestPassword();
                     out.flush();
                 }
-                case Step.Cancel(var its) -> {
-                    server.cancel(its);
+                case Step.Cancel(var target) -> {
+                    server.cancel(target);
                     return step;
                 }
-                case Step.Refuse(var why) -> {
-                    sayLast(why);
+                case Step.Reject(var error) -> {
+                    sendFatal(error);
                     return step;
                 }
-                case Step.Welcome _ -> {
+                case Step.Admit _ -> {
                     return step;
                 }
             }
         }
     }
 
-    private void answer(char octet) throws IOException {
-        socket.getOutputStream().write(octet);
+    private void respond(char value) throws IOException {
+        socket.getOutputStream().write(value);
     }
 
     /**
-     * Goes on with TLS.
+     * Starts TLS.
      *
-     * @param knowsCertificates whether clients may show one, which {@code tls} checks
-     * @param begun what was read of it already
+     * @param acceptsCertificates whether clients may present a certificate, which {@code tls} verifies
+     * @param begun the bytes of the TLS handshake that were already read
      */
-    private void speakTls(
-            SSLContext tls, boolean knowsCertificates, @Nullable InputStream begun, PgStartupHandshake reception)
+    private void startTls(
+            SSLContext tls, boolean acceptsCertificates, @Nullable InputStream begun, PgStartupHandshake handshake)
             throws IOException {
         SSLSocket secure = (SSLSocket) tls.getSocketFactory().createSocket(socket, begun, /* autoClose= */ true);
         SSLParameters parameters = secure.getSSLParameters();
-        parameters.setWantClientAuth(knowsCertificates);
+        parameters.setWantClientAuth(acceptsCertificates);
         parameters.setApplicationProtocols(new String[] {PROTOCOL_NAME});
         secure.setUseClientMode(false);
         secure.setSSLParameters(parameters);
@@ -236,49 +251,55 @@ final class PgClientConnection implements Runnable {
         }
         in = secure.getInputStream();
         out = new PgMessageWriter(secure.getOutputStream());
-        reception.encrypted(certificate(secure));
+        handshake.encrypted(certificate(secure));
     }
 
     private static @Nullable X509Certificate certificate(SSLSocket secure) {
         try {
-            return secure.getSession().getPeerCertificates()[0] instanceof X509Certificate its ? its : null;
+            return secure.getSession().getPeerCertificates()[0] instanceof X509Certificate peer ? peer : null;
         } catch (SSLPeerUnverifiedException _) {
             return null;
         }
     }
 
-    private void converse(Step.Welcome welcome) throws IOException {
-        if (!server.seat(this)) {
-            sayLast(new SqlRefused(
-                    SqlState.TOO_MANY_CONNECTIONS,
-                    "sorry, too many clients already",
-                    0,
-                    "The limit is " + server.settings().seats() + " connections."));
-            return;
+    private void serveQueries(Step.Admit admit) throws IOException {
+        if (!server.admit(this)) {
+            throw new SqlException(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already")
+                    .withHint("The limit is " + server.settings().maxClients() + " connections.");
         }
         deadline = null;
         reader.trust();
-        SqlSession its;
-        try {
-            its = welcome.opening().open();
-        } catch (SqlRefused refused) {
-            sayLast(refused);
-            return;
-        }
-        session = its;
-        out = new PgMessageWriter(new Watched(out.stream()));
-        try (var conversation = new PgQueryProtocol(its, welcome.user(), out, server.traffic())) {
+        out = new PgMessageWriter(new TimedOutput(out.stream()));
+        SqlSession opened = admit.sessions().open(new SessionClient(key.process(), this::notice));
+        session = opened;
+        try (var protocol = new PgQueryProtocol(opened, out, server.counters())) {
             out.authenticated();
-            conversation.begin(welcome.startUp().settings(), key);
-            PgClientMessage message = next();
-            while (message != null && conversation.take(message)) {
-                message = isEnding ? null : next();
+            protocol.begin(admit.startUp().settings(), key);
+            PgClientMessage message = next(protocol.idleTimeoutMillis());
+            while (message != null && protocol.handle(message)) {
+                message = isEnding ? null : next(protocol.idleTimeoutMillis());
             }
             if (isEnding) {
-                sayLast(new SqlRefused(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down"));
+                sendFatal(new SqlException(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down"));
             }
         } finally {
             session = null;
+        }
+    }
+
+    private static SqlException idleTimeout(boolean isInTransaction) {
+        return isInTransaction
+                ? new SqlException(
+                        SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
+                        "terminating connection due to idle-in-transaction timeout")
+                : new SqlException(SqlState.IDLE_SESSION_TIMEOUT, "terminating connection due to idle-session timeout");
+    }
+
+    private void notice(SqlNotice notice) {
+        try {
+            out.notice(notice);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -293,31 +314,31 @@ final class PgClientConnection implements Runnable {
         }
     }
 
-    private void sayLast(SqlRefused why) {
+    private void sendFatal(SqlException error) {
         try {
-            out.say(Severity.FATAL, why.state(), String.valueOf(why.getMessage()), 0, why.hint());
+            out.fatal(error);
             out.flush();
         } catch (IOException _) {
-            // Nobody is there to hear it.
+            // The client has disconnected.
         }
     }
 
-    /** Gives up on a client that does not read what it has asked for. */
-    private final class Watched extends OutputStream {
+    /** Applies {@link #WRITE_TIMEOUT} to each write. */
+    private final class TimedOutput extends OutputStream {
         private final OutputStream to;
 
-        Watched(OutputStream to) {
+        TimedOutput(OutputStream to) {
             this.to = to;
         }
 
         @Override
-        public void write(int octet) throws IOException {
-            write(new byte[] {(byte) octet});
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
         }
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            deadline = Deadline.in(UNREAD_FOR);
+            deadline = Deadline.in(WRITE_TIMEOUT);
             to.write(bytes, offset, length);
             deadline = null;
         }

@@ -1,6 +1,6 @@
 package io.headgate.pgwire;
 
-import io.headgate.sql.SqlState;
+import io.headgate.sql.error.SqlState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -8,64 +8,54 @@ import org.jspecify.annotations.Nullable;
 
 /** A frontend message of the PostgreSQL protocol. Each message owns its buffers, which its holder may read. */
 sealed interface PgClientMessage {
-    // Before a client has said who it is.
+    // Before authentication.
 
-    /**
-     * The client begins, and says who it is.
-     *
-     * @param minor of the version 3 of the protocol
-     */
     record StartUp(int major, int minor, Map<String, String> settings) implements PgClientMessage {}
 
-    record TlsWanted() implements PgClientMessage {}
+    record SslRequest() implements PgClientMessage {}
 
-    record GssWanted() implements PgClientMessage {}
+    record GssRequest() implements PgClientMessage {}
 
     record Cancel(CancelKey key) implements PgClientMessage {}
 
     record Password(String text) implements PgClientMessage {}
 
-    // Afterwards.
+    // After authentication.
 
-    /** One or more statements as text, to be answered at once and as text. */
+    /** A simple query of any number of statements. */
     record Query(String sql) implements PgClientMessage {}
 
     /**
      * Prepares a statement.
      *
-     * @param name empty for the one that the next replaces
-     * @param parameterTypes numbers of types; 0 where the server is to find out
+     * @param name empty for the unnamed statement
+     * @param parameterTypes object ids; 0 for a type that is to be inferred
      */
     record Parse(String name, String sql, List<Integer> parameterTypes) implements PgClientMessage {}
 
-    /**
-     * Gives a statement its parameters; what comes of that is a portal.
-     *
-     * @param areBinary none: all are texts; one: it is for all
-     * @param wantBinary the same for the columns of the answer
-     */
+    /** Creates a portal from a statement and its parameters. */
     record Bind(
             String portal,
             String statement,
-            List<Boolean> areBinary,
+            PgFormats parameterFormats,
             List<@Nullable ByteBuffer> values,
-            List<Boolean> wantBinary)
+            PgFormats resultFormats)
             implements PgClientMessage {}
 
     record Describe(Target target, String name) implements PgClientMessage {}
 
     /**
-     * Runs a portal, or goes on with it.
+     * Starts or continues a portal.
      *
-     * @param mostRows 0 for all
+     * @param maxRows 0 for all
      */
-    record Execute(String portal, int mostRows) implements PgClientMessage {}
+    record Execute(String portal, int maxRows) implements PgClientMessage {}
 
     record Close(Target target, String name) implements PgClientMessage {}
 
     record Flush() implements PgClientMessage {}
 
-    /** The end of what belongs together: after an error everything up to here is skipped. */
+    /** Ends an extended query. After an error, all messages up to this one are skipped. */
     record Sync() implements PgClientMessage {}
 
     record CopyData(ByteBuffer data) implements PgClientMessage {}
@@ -76,10 +66,10 @@ sealed interface PgClientMessage {
 
     record Terminate() implements PgClientMessage {}
 
-    /** Something between other messages that cannot be read; those after it can. */
-    record Garbled(char type, SqlState state, String why) implements PgClientMessage {}
+    /** A message whose body cannot be decoded. The following ones can. */
+    record Malformed(char type, SqlState state, String reason) implements PgClientMessage {}
 
-    /** What a name is of. */
+    /** The kinds of objects that {@link Describe} and {@link Close} name. */
     enum Target {
         STATEMENT,
         PORTAL

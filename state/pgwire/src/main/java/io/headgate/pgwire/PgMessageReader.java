@@ -1,8 +1,8 @@
 package io.headgate.pgwire;
 
-import io.headgate.pgwire.PgClientMessage.Garbled;
+import io.headgate.pgwire.PgClientMessage.Malformed;
 import io.headgate.pgwire.PgClientMessage.Target;
-import io.headgate.sql.SqlState;
+import io.headgate.sql.error.SqlState;
 import java.io.Serial;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -19,51 +19,51 @@ import org.jspecify.annotations.Nullable;
  * Decodes a PostgreSQL client's bytes, fed in chunks of any size, into messages. Confined to one connection.
  *
  * <p>After PostgreSQL's documentation, "Message Formats": each message is its type in one byte, its length in four, and
- * a body; the first ones have no type. A body that is wrong or too long costs its sender that message only, as its end
- * is known.
+ * a body; the first ones have no type. A body that is invalid or too long fails only that message, because its
+ * end is known.
  */
 final class PgMessageReader {
     /** PostgreSQL's own limit on the first message. */
-    static final int MAX_OPENING_BYTES = 10_000;
+    static final int MAX_STARTUP_BYTES = 10_000;
 
-    /** For clients that have not said who they are: no name or token is longer. */
-    static final int MAX_STRANGERS_BYTES = 4 << 10;
+    /** The limit before authentication: no name or token is longer. */
+    static final int MAX_UNAUTHENTICATED_BYTES = 4 << 10;
 
-    /** For all others. More than one commit of the store can hold. */
+    /** The limit after authentication: more than one commit of the store can hold. */
     static final int MAX_MESSAGE_BYTES = 8 << 20;
 
-    private static final int TLS_WANTED = 1234 << 16 | 5679;
-    private static final int GSS_WANTED = 1234 << 16 | 5680;
+    private static final int SSL_REQUEST = 1234 << 16 | 5679;
+    private static final int GSS_REQUEST = 1234 << 16 | 5680;
     private static final int CANCEL = 1234 << 16 | 5678;
 
     private static final int LENGTH_BYTES = 4;
     private static final String TYPES = "QPBDECHSXdcfp";
 
-    /** More is given back when it is not needed. */
-    private static final int USUAL_BYTES = 1 << 10;
+    /** The initial size of the buffer, to which a large one shrinks when it is empty. */
+    private static final int INITIAL_BYTES = 1 << 10;
 
-    private static final int MOST_KEPT_BYTES = 32 << 10;
+    private static final int MAX_KEPT_BYTES = 32 << 10;
 
-    private byte[] bytes = new byte[USUAL_BYTES];
+    private byte[] bytes = new byte[INITIAL_BYTES];
     private int from;
     private int to;
 
-    /** Whether the client has begun, after which messages have a type. */
+    /** Whether the startup message has arrived, after which messages have a type. */
     private boolean hasBegun;
 
-    private int maxBytes = MAX_STRANGERS_BYTES;
+    private int maxBytes = MAX_UNAUTHENTICATED_BYTES;
 
-    /** What is left of a message that is too long, and what is said of it at its end. */
+    /** The remaining bytes of a message that is too long. {@link #skipped} is returned after them. */
     private int toSkip;
 
-    private @Nullable Garbled skipped;
+    private @Nullable Malformed skipped;
 
-    /** The client is known: its messages may be long. */
+    /** Allows long messages, because the client is authenticated. */
     void trust() {
         maxBytes = MAX_MESSAGE_BYTES;
     }
 
-    /** Whether all that arrived was given as messages. */
+    /** Returns whether all received bytes were returned as messages. */
     boolean isEmpty() {
         return from == to && toSkip == 0;
     }
@@ -88,28 +88,28 @@ final class PgMessageReader {
         to += rest;
     }
 
-    /** The next message; null until more of it has arrived. */
+    /** Returns the next message; null until it has arrived completely. */
     @Nullable
     PgClientMessage next() throws PgProtocolViolation {
         if (skipped != null) {
             if (toSkip > 0) {
                 return null;
             }
-            Garbled end = skipped;
+            Malformed end = skipped;
             skipped = null;
             return end;
         }
-        return hasBegun ? message() : opening();
+        return hasBegun ? message() : startupMessage();
     }
 
-    private @Nullable PgClientMessage opening() throws PgProtocolViolation {
+    private @Nullable PgClientMessage startupMessage() throws PgProtocolViolation {
         if (to - from < LENGTH_BYTES) {
             return null;
         }
         int length = number(from);
-        if (length < 2 * LENGTH_BYTES || length > MAX_OPENING_BYTES) {
+        if (length < 2 * LENGTH_BYTES || length > MAX_STARTUP_BYTES) {
             throw new PgProtocolViolation("invalid length of the startup packet: " + length + " (expected: 8.."
-                    + MAX_OPENING_BYTES + " bytes). Is this a PostgreSQL client?");
+                    + MAX_STARTUP_BYTES + " bytes). Is this a PostgreSQL client?");
         }
         if (to - from < length) {
             return null;
@@ -118,8 +118,8 @@ final class PgMessageReader {
         try {
             int code = body.getInt();
             PgClientMessage message = switch (code) {
-                case TLS_WANTED -> new PgClientMessage.TlsWanted();
-                case GSS_WANTED -> new PgClientMessage.GssWanted();
+                case SSL_REQUEST -> new PgClientMessage.SslRequest();
+                case GSS_REQUEST -> new PgClientMessage.GssRequest();
                 case CANCEL -> new PgClientMessage.Cancel(new CancelKey(body.getInt(), body.getInt()));
                 default -> {
                     hasBegun = true;
@@ -128,8 +128,8 @@ final class PgMessageReader {
             };
             checkEnd(body);
             return message;
-        } catch (BufferUnderflowException | Wrong e) {
-            throw new PgProtocolViolation("invalid startup packet: " + why(e));
+        } catch (BufferUnderflowException | InvalidBody e) {
+            throw new PgProtocolViolation("invalid startup packet: " + reason(e));
         }
     }
 
@@ -149,9 +149,9 @@ final class PgMessageReader {
             int there = Math.min(length, to - from);
             from += there;
             toSkip = length - there;
-            skipped = new Garbled(
+            skipped = new Malformed(
                     type,
-                    SqlState.PROGRAM_LIMIT,
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "the message is too large: " + length + " bytes (expected: at most " + maxBytes + ")");
             return next();
         }
@@ -163,15 +163,15 @@ final class PgMessageReader {
             PgClientMessage message = message(type, body);
             checkEnd(body);
             return message;
-        } catch (BufferUnderflowException | Wrong e) {
-            return new Garbled(
+        } catch (BufferUnderflowException | InvalidBody e) {
+            return new Malformed(
                     type,
-                    e instanceof Wrong wrong ? wrong.state : SqlState.PROTOCOL_VIOLATION,
-                    "a message of type " + type + " cannot be read: " + why(e));
+                    e instanceof InvalidBody invalid ? invalid.state : SqlState.PROTOCOL_VIOLATION,
+                    "a message of type " + type + " cannot be read: " + reason(e));
         }
     }
 
-    private static PgClientMessage message(char type, ByteBuffer body) throws Wrong {
+    private static PgClientMessage message(char type, ByteBuffer body) throws InvalidBody {
         return switch (type) {
             case 'Q' -> new PgClientMessage.Query(text(body));
             case 'P' -> new PgClientMessage.Parse(text(body), text(body), numbers(body));
@@ -189,15 +189,15 @@ final class PgMessageReader {
         };
     }
 
-    /** The body of the message that begins here, as a copy, and goes on behind it. */
+    /** Consumes the next message, and returns a copy of its body. */
     private ByteBuffer take(int head, int length) {
         ByteBuffer body = ByteBuffer.wrap(Arrays.copyOfRange(bytes, from + head, from + head + length));
         from += head + length;
         if (from == to) {
             from = 0;
             to = 0;
-            if (bytes.length > MOST_KEPT_BYTES) {
-                bytes = new byte[USUAL_BYTES];
+            if (bytes.length > MAX_KEPT_BYTES) {
+                bytes = new byte[INITIAL_BYTES];
             }
         }
         return body;
@@ -207,33 +207,30 @@ final class PgMessageReader {
         return ByteBuffer.wrap(bytes, at, LENGTH_BYTES).getInt();
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // Parts of bodies.
-
-    /** A body is not what its type says. */
-    private static final class Wrong extends Exception {
+    /** Thrown for a body that does not fit its message type. */
+    private static final class InvalidBody extends Exception {
         @Serial
         private static final long serialVersionUID = 1;
 
         private final SqlState state;
 
-        Wrong(SqlState state, String message) {
+        InvalidBody(SqlState state, String message) {
             super(message, null, false, false);
             this.state = state;
         }
     }
 
-    private static String why(Exception e) {
-        return e instanceof Wrong ? String.valueOf(e.getMessage()) : "it is truncated";
+    private static String reason(Exception e) {
+        return e instanceof InvalidBody ? String.valueOf(e.getMessage()) : "it is truncated";
     }
 
-    private static void checkEnd(ByteBuffer body) throws Wrong {
+    private static void checkEnd(ByteBuffer body) throws InvalidBody {
         if (body.hasRemaining()) {
-            throw new Wrong(SqlState.PROTOCOL_VIOLATION, body.remaining() + " trailing bytes");
+            throw new InvalidBody(SqlState.PROTOCOL_VIOLATION, body.remaining() + " trailing bytes");
         }
     }
 
-    private static Map<String, String> settings(ByteBuffer body) throws Wrong {
+    private static Map<String, String> settings(ByteBuffer body) throws InvalidBody {
         Map<String, String> settings = new LinkedHashMap<>();
         while (true) {
             String name = text(body);
@@ -244,18 +241,27 @@ final class PgMessageReader {
         }
     }
 
-    /** Up to a zero. */
-    private static String text(ByteBuffer body) throws Wrong {
+    /** Reads a zero-terminated string. ASCII needs no decoder. */
+    @SuppressWarnings("ByteBufferBackingArray") // A body wraps a whole array.
+    private static String text(ByteBuffer body) throws InvalidBody {
         int start = body.position();
-        while (body.get() != 0) {}
+        int highBits = 0;
+        for (byte next = body.get(); next != 0; next = body.get()) {
+            highBits |= next;
+        }
+        if (highBits >= 0) {
+            return new String(body.array(), start, body.position() - 1 - start, StandardCharsets.ISO_8859_1);
+        }
         return decoded(body.duplicate().position(start).limit(body.position() - 1));
     }
 
-    private static String decoded(ByteBuffer bytes) throws Wrong {
+    private static String decoded(ByteBuffer bytes) throws InvalidBody {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException _) {
-            throw new Wrong(SqlState.INVALID_TEXT, "the text is not valid UTF-8 (expected: client_encoding UTF8)");
+            throw new InvalidBody(
+                    SqlState.CHARACTER_NOT_IN_REPERTOIRE,
+                    "the text is not valid UTF-8 (expected: client_encoding UTF8)");
         }
     }
 
@@ -271,24 +277,25 @@ final class PgMessageReader {
         return numbers;
     }
 
-    private static List<Boolean> formats(ByteBuffer body) throws Wrong {
+    private static PgFormats formats(ByteBuffer body) throws InvalidBody {
         List<Boolean> areBinary = new ArrayList<>();
         for (int left = count(body); left > 0; left--) {
             int format = body.getShort();
             if (format != 0 && format != 1) {
-                throw new Wrong(SqlState.PROTOCOL_VIOLATION, "format " + format + " (expected: 0 text, 1 binary)");
+                throw new InvalidBody(
+                        SqlState.PROTOCOL_VIOLATION, "format " + format + " (expected: 0 text, 1 binary)");
             }
             areBinary.add(format == 1);
         }
-        return areBinary;
+        return areBinary.isEmpty() ? PgFormats.TEXT : new PgFormats(areBinary);
     }
 
-    private static List<@Nullable ByteBuffer> values(ByteBuffer body) throws Wrong {
+    private static List<@Nullable ByteBuffer> values(ByteBuffer body) throws InvalidBody {
         List<@Nullable ByteBuffer> values = new ArrayList<>();
         for (int left = count(body); left > 0; left--) {
             int length = body.getInt();
             if (length < -1) {
-                throw new Wrong(SqlState.PROTOCOL_VIOLATION, "invalid value length " + length);
+                throw new InvalidBody(SqlState.PROTOCOL_VIOLATION, "invalid value length " + length);
             }
             values.add(length == -1 ? null : slice(body, length));
         }
@@ -304,13 +311,13 @@ final class PgMessageReader {
         return slice;
     }
 
-    private static Target target(ByteBuffer body) throws Wrong {
+    private static Target target(ByteBuffer body) throws InvalidBody {
         byte target = body.get();
         return switch (target) {
             case 'S' -> Target.STATEMENT;
             case 'P' -> Target.PORTAL;
             default ->
-                throw new Wrong(
+                throw new InvalidBody(
                         SqlState.PROTOCOL_VIOLATION,
                         "0x" + Integer.toHexString(target) + " (expected: S for a statement, P for a portal)");
         };

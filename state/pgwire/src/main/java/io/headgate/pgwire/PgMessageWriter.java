@@ -1,9 +1,11 @@
 package io.headgate.pgwire;
 
-import io.headgate.sql.SqlColumn;
-import io.headgate.sql.SqlSession;
-import io.headgate.sql.SqlState;
-import io.headgate.sql.SqlType;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlNotice;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.SqlSession;
+import io.headgate.sql.type.DataType;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -17,43 +19,30 @@ import org.jspecify.annotations.Nullable;
  * buffer fills, so the writer of a long result blocks until the client reads. Confined to one connection.
  */
 final class PgMessageWriter {
-    private static final int LEAVES_BYTES = 32 << 10;
-    private static final int USUAL_BYTES = 1 << 10;
+    private static final int SEND_BYTES = 32 << 10;
+    private static final int INITIAL_BYTES = 1 << 10;
 
     private final OutputStream out;
-    private byte[] bytes = new byte[USUAL_BYTES];
+    private byte[] bytes = new byte[INITIAL_BYTES];
     private int size;
-    /** Where the message under way has its length; -1: there is none. */
-    private int open = -1;
 
-    /** How much an error matters. */
-    enum Severity {
-        /** Something that the client might like to know. */
-        NOTICE,
-        WARNING,
-        ERROR,
-        /** The connection ends. */
-        FATAL
-    }
+    /** The offset of the length field of the unfinished message; -1 if there is none. */
+    private int lengthOffset = -1;
 
     PgMessageWriter(OutputStream out) {
         this.out = out;
     }
 
-    /** Where it writes to. */
     OutputStream stream() {
         return out;
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // Who is there.
-
     void authenticated() throws IOException {
-        begin('R').number(0).end();
+        begin('R').int32(0).end();
     }
 
-    void passwordWanted() throws IOException {
-        begin('R').number(3).end();
+    void requestPassword() throws IOException {
+        begin('R').int32(3).end();
     }
 
     /**
@@ -63,31 +52,26 @@ final class PgMessageWriter {
      * @param unknown protocol options of the client that are not supported
      */
     void version(int major, int minor, List<String> unknown) throws IOException {
-        begin('v').number(major << 16 | minor).number(unknown.size());
+        begin('v').int32(major << 16 | minor).int32(unknown.size());
         unknown.forEach(this::text);
         end();
     }
 
     void key(CancelKey key) throws IOException {
-        begin('K').number(key.process()).number(key.secret()).end();
+        begin('K').int32(key.process()).int32(key.secret()).end();
     }
 
-    void setting(String name, String value) throws IOException {
+    void parameterStatus(String name, String value) throws IOException {
         begin('S').text(name).text(value).end();
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // What became of a message.
-
-    void ready(SqlSession.Standing standing) throws IOException {
-        begin('Z')
-                .octet(
-                        switch (standing) {
-                            case IDLE -> 'I';
-                            case IN_TRANSACTION -> 'T';
-                            case FAILED -> 'E';
-                        })
-                .end();
+    void ready(SqlSession.Status status) throws IOException {
+        char code = switch (status) {
+            case IDLE -> 'I';
+            case IN_TRANSACTION -> 'T';
+            case FAILED -> 'E';
+        };
+        begin('Z').int8(code).end();
     }
 
     void parsed() throws IOException {
@@ -114,89 +98,107 @@ final class PgMessageWriter {
         begin('C').text(tag).end();
     }
 
-    /**
-     * Something is wrong, or worth a word.
-     *
-     * @param position of the character, counted from 1; 0: of none
-     */
-    void say(Severity severity, SqlState state, String message, int position, @Nullable String hint)
-            throws IOException {
-        begin(severity.compareTo(Severity.ERROR) < 0 ? 'N' : 'E');
-        octet('S').text(severity.name());
-        octet('V').text(severity.name());
-        octet('C').text(state.code());
-        octet('M').text(message);
-        if (hint != null) {
-            octet('H').text(hint);
-        }
-        if (position > 0) {
-            octet('P').text(Integer.toString(position));
-        }
-        octet(0).end();
+    void notice(SqlNotice notice) throws IOException {
+        begin('N').report(notice.severity().name(), notice.state(), notice.message());
+        int8(0).end();
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // Rows.
+    /** Sends the error of a statement, whose position refers to {@code sql} unless that is empty. */
+    void error(SqlException error, String sql) throws IOException {
+        failure("ERROR", error);
+        int offset = error.position() - 1;
+        if (offset >= 0 && offset <= sql.length() && !sql.isEmpty()) {
+            field('P', Integer.toString(sql.codePointCount(0, offset) + 1));
+        }
+        int8(0).end();
+    }
 
-    void parameters(List<SqlType> types) throws IOException {
-        begin('t').small(types.size());
-        types.forEach(type -> number(shown(type).oid()));
+    /** Sends the error that ends the connection. */
+    void fatal(SqlException error) throws IOException {
+        failure("FATAL", error);
+        int8(0).end();
+    }
+
+    private void failure(String severity, SqlException error) {
+        begin('E').report(severity, error.state(), String.valueOf(error.getMessage()));
+        field('D', error.detail());
+        field('H', error.hint());
+        field('W', error.where());
+        SqlException.Subject subject = error.subject();
+        if (subject != null) {
+            field('s', subject.schema());
+            field('t', subject.table());
+            field('c', subject.column());
+            field('n', subject.constraint());
+        }
+    }
+
+    private void report(String severity, SqlState state, String message) {
+        field('S', severity);
+        field('V', severity);
+        field('C', state.code());
+        field('M', message);
+    }
+
+    private void field(char code, @Nullable String value) {
+        if (value != null) {
+            int8(code).text(value);
+        }
+    }
+
+    void parameters(List<DataType> types) throws IOException {
+        begin('t').int16(types.size());
+        types.forEach(type -> int32(type.oid()));
         end();
     }
 
-    /** @param areBinary the columns' formats, as the client has said them */
-    void columns(List<SqlColumn> columns, List<Boolean> areBinary) throws IOException {
-        if (columns.isEmpty()) {
-            begin('n').end();
-            return;
-        }
-        begin('T').small(columns.size());
+    void columns(List<DataType.Field> columns, PgFormats formats) throws IOException {
+        begin('T').int16(columns.size());
         for (int i = 0; i < columns.size(); i++) {
-            SqlColumn column = columns.get(i);
-            SqlType type = shown(column.type());
-            // Of no table that has a number, and without a length of its own.
-            text(column.name()).number(0).small(0);
-            number(type.oid()).small(PgTypeOids.length(type)).number(-1);
-            small(isBinary(areBinary, i) ? 1 : 0);
+            DataType.Field column = columns.get(i);
+            text(column.name()).int32(/* table */ 0).int16(/* column number */ 0);
+            int32(column.type().oid())
+                    .int16(column.type().definition().length())
+                    .int32(column.modifier());
+            int16(formats.isBinary(i) ? 1 : 0);
         }
         end();
     }
 
-    /** As PostgreSQL shows a null that has no type. */
-    private static SqlType shown(SqlType type) {
-        return type == SqlType.UNKNOWN ? SqlType.TEXT : type;
+    void noData() throws IOException {
+        begin('n').end();
     }
 
-    /** None: all are texts; one: it is for all. */
-    static boolean isBinary(List<Boolean> formats, int index) {
-        return !formats.isEmpty() && formats.get(formats.size() == 1 ? 0 : index);
-    }
-
-    /** Begins a row, which has as many {@link #value values} as columns and an {@link #end}. */
+    /** Begins a row, which continues with a {@link #value} for each column and an {@link #end}. */
     void row(int columns) {
-        begin('D').small(columns);
+        begin('D').int16(columns);
     }
 
     void value(byte @Nullable [] value) {
         if (value == null) {
-            number(-1);
-        } else {
-            number(value.length).put(value);
+            int32(-1);
+            return;
         }
+        if (value.length > SqlLimits.MAX_RESULT_ROW_BYTES - (size - lengthOffset)) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "row is too large (expected: at most " + SqlLimits.MAX_RESULT_ROW_BYTES + " bytes)");
+        }
+        int32(value.length).put(value);
     }
 
-    void copyIn(int columns) throws IOException {
-        copy('G', columns);
+    void copyIn(int columns, boolean isBinary) throws IOException {
+        copy('G', columns, isBinary ? 1 : 0);
     }
 
-    void copyOut(int columns) throws IOException {
-        copy('H', columns);
+    void copyOut(int columns, boolean isBinary) throws IOException {
+        copy('H', columns, isBinary ? 1 : 0);
     }
 
-    private void copy(char type, int columns) throws IOException {
-        begin(type).octet(0).small(columns);
+    private void copy(char type, int columns, int format) throws IOException {
+        begin(type).int8(format).int16(columns);
         for (int i = 0; i < columns; i++) {
-            small(0);
+            int16(format);
         }
         end();
     }
@@ -209,39 +211,35 @@ final class PgMessageWriter {
         begin('c').end();
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // Bytes.
-
-    /** Begins a message, in place of one that was begun and has no end. */
+    /** Begins a message, and drops an unfinished one. */
     private PgMessageWriter begin(char type) {
-        if (open >= 0) {
-            size = open - 1;
+        if (lengthOffset >= 0) {
+            size = lengthOffset - 1;
         }
-        octet(type);
-        open = size;
-        return number(0);
+        int8(type);
+        lengthOffset = size;
+        return int32(0);
     }
 
-    /** Ends the message, and lets it leave if there is much by now. */
+    /** Ends the message, and sends the buffer if it is full. */
     void end() throws IOException {
-        ByteBuffer.wrap(bytes).putInt(open, size - open);
-        open = -1;
-        if (size >= LEAVES_BYTES) {
-            leave();
+        ByteBuffer.wrap(bytes).putInt(lengthOffset, size - lengthOffset);
+        lengthOffset = -1;
+        if (size >= SEND_BYTES) {
+            send();
         }
     }
 
-    /** Has the client see everything. */
     void flush() throws IOException {
-        leave();
+        send();
         out.flush();
     }
 
-    private void leave() throws IOException {
+    private void send() throws IOException {
         out.write(bytes, 0, size);
         size = 0;
-        if (bytes.length > 2 * LEAVES_BYTES) {
-            bytes = new byte[USUAL_BYTES];
+        if (bytes.length > 2 * SEND_BYTES) {
+            bytes = new byte[INITIAL_BYTES];
         }
     }
 
@@ -251,18 +249,18 @@ final class PgMessageWriter {
         }
     }
 
-    private PgMessageWriter octet(int octet) {
+    private PgMessageWriter int8(int value) {
         reserve(1);
-        bytes[size++] = (byte) octet;
+        bytes[size++] = (byte) value;
         return this;
     }
 
-    private PgMessageWriter small(int number) {
-        return octet(number >> 8).octet(number);
+    private PgMessageWriter int16(int value) {
+        return int8(value >> 8).int8(value);
     }
 
-    private PgMessageWriter number(int number) {
-        return small(number >> 16).small(number);
+    private PgMessageWriter int32(int value) {
+        return int16(value >> 16).int16(value);
     }
 
     private PgMessageWriter put(byte[] value) {
@@ -272,8 +270,8 @@ final class PgMessageWriter {
         return this;
     }
 
-    /** With a zero at its end, and none before. */
+    /** Writes a zero-terminated string. */
     private PgMessageWriter text(String text) {
-        return put(text.replace('\0', ' ').getBytes(StandardCharsets.UTF_8)).octet(0);
+        return put(text.replace('\0', ' ').getBytes(StandardCharsets.UTF_8)).int8(0);
     }
 }

@@ -19,96 +19,95 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the PostgreSQL wire protocol on a socket, with one virtual thread per client. Thread-safe.
  *
- * <p>Whoever has not said who they are yet has {@link PgClientConnection#UNKNOWN_FOR} for that, and only the newest of
- * them are waited for: somebody who connects and says nothing takes nobody's place.
+ * <p>A client has {@link PgClientConnection#LOGIN_TIMEOUT} to authenticate. Only the newest unauthenticated
+ * connections are kept, so silent ones cannot lock other clients out.
  */
 public final class PgWireServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PgWireServer.class);
 
-    /** Clients that are not known yet, at a time. */
-    static final int MOST_UNKNOWN = 100;
+    /** Concurrent connections that have not authenticated. */
+    static final int MAX_UNAUTHENTICATED = 100;
 
-    /** How often somebody looks whether clients are late. */
-    private static final Duration LOOKS = Duration.ofSeconds(1);
+    /** How often timeouts are checked. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final ServerSocket socket;
-    private final PgAuthenticator gatekeeper;
+    private final PgAuthenticator authenticator;
     private final int node;
-    private final Consumer<CancelKey> elsewhere;
+    private final Consumer<CancelKey> forwardCancel;
     private final SecureRandom random = new SecureRandom();
-    private final PgServerCounters traffic = new PgServerCounters();
+    private final PgServerCounters counters = new PgServerCounters();
 
     /** All connections, by their keys' {@code process}; the oldest first. */
-    private final ConcurrentSkipListMap<Integer, PgClientConnection> visits = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Integer, PgClientConnection> connections = new ConcurrentSkipListMap<>();
 
-    /** Those of known clients. Who adds one holds its monitor. */
-    private final Set<PgClientConnection> seated = ConcurrentHashMap.newKeySet();
+    /** The authenticated connections. Additions hold its monitor. */
+    private final Set<PgClientConnection> admitted = ConcurrentHashMap.newKeySet();
 
     private volatile Settings settings;
     private volatile boolean isClosed;
-    private int connections;
+    private int acceptedCount;
 
     /**
-     * What may change while it runs; new connections go by it.
+     * The settings that can change at run time. They apply to new connections.
      *
-     * @param seats clients at a time
-     * @param tls null: nothing is encrypted, so that only this machine is answered
-     * @param knowsCertificates whether clients are asked for one, which {@code tls} checks
+     * @param maxClients concurrent authenticated clients
+     * @param tls null for no encryption, in which case only local clients are served
+     * @param acceptsCertificates whether clients may present a certificate, which {@code tls} verifies
      */
-    public record Settings(int seats, @Nullable SSLContext tls, boolean knowsCertificates) {
+    public record Settings(int maxClients, @Nullable SSLContext tls, boolean acceptsCertificates) {
         public Settings {
-            if (seats < 1) {
-                throw new IllegalArgumentException("seats: " + seats + " (expected: at least 1)");
+            if (maxClients < 1) {
+                throw new IllegalArgumentException("maxClients: " + maxClients + " (expected: at least 1)");
             }
         }
     }
 
-    /** What is going on, and what clients have asked since the beginning. */
+    /** The number of clients, and the counts since the server started. */
     public record Stats(int clients, long statements, long refused, long rows) {}
 
     /**
-     * Serves on a socket that is bound.
+     * Starts serving on a bound socket.
      *
-     * @param node by which keys name this server among others, as {@link CancelKey#node(String)} has it
-     * @param elsewhere is given the keys of other nodes' connections
+     * @param node identifies this server in cancel keys; see {@link CancelKey#node(String)}
+     * @param forwardCancel receives the cancel keys of other nodes' connections
      */
     public PgWireServer(
             ServerSocket socket,
             Settings settings,
-            PgAuthenticator gatekeeper,
+            PgAuthenticator authenticator,
             int node,
-            Consumer<CancelKey> elsewhere) {
+            Consumer<CancelKey> forwardCancel) {
         this.socket = socket;
         this.settings = settings;
-        this.gatekeeper = gatekeeper;
+        this.authenticator = authenticator;
         this.node = node;
-        this.elsewhere = elsewhere;
+        this.forwardCancel = forwardCancel;
         Thread.ofVirtual().name("headgate-sql-accept").start(this::accept);
     }
 
-    /** Where it listens. */
     public InetSocketAddress address() {
         return (InetSocketAddress) socket.getLocalSocketAddress();
     }
 
-    /** Those that connect from now on find this. */
+    /** Changes the settings for new connections. */
     public void configure(Settings next) {
         settings = next;
     }
 
-    public Stats figures() {
-        return new Stats(seated.size(), traffic.statements.sum(), traffic.refused.sum(), traffic.rows.sum());
+    public Stats stats() {
+        return new Stats(admitted.size(), counters.statements.sum(), counters.failures.sum(), counters.rows.sum());
     }
 
-    /** Cancels what runs under this key, here or elsewhere. One that is wrong does nothing. */
+    /** Cancels the statement of a connection on any node. A wrong key has no effect. */
     public void cancel(CancelKey key) {
         if (key.node() != node) {
-            elsewhere.accept(key);
+            forwardCancel.accept(key);
             return;
         }
-        PgClientConnection visit = visits.get(key.process());
-        if (visit != null && visit.key().equals(key)) {
-            visit.cancel();
+        PgClientConnection connection = connections.get(key.process());
+        if (connection != null && connection.key().equals(key)) {
+            connection.cancel();
         }
     }
 
@@ -120,27 +119,27 @@ public final class PgWireServer implements AutoCloseable {
                 if (watch.getState() == Thread.State.NEW) {
                     watch.start();
                 }
-                welcome(client);
+                start(client);
             } catch (IOException e) {
                 if (!isClosed) {
                     LOG.warn("could not accept a SQL connection: {}", e.getMessage());
-                    // There may be no descriptors left, which takes a while.
-                    LockSupport.parkNanos(LOOKS.toNanos());
+                    // The process may be out of file descriptors.
+                    LockSupport.parkNanos(POLL_INTERVAL.toNanos());
                 }
             }
         }
     }
 
-    private void welcome(Socket client) throws IOException {
-        PgClientConnection visit;
+    private void start(Socket client) throws IOException {
+        PgClientConnection connection;
         do {
-            connections++;
-            visit = new PgClientConnection(this, client, CancelKey.draw(node, connections, random));
-        } while (visits.putIfAbsent(visit.key().process(), visit) != null);
-        Thread.ofVirtual().name("headgate-sql-" + visit.key().process()).start(visit);
-        if (visits.size() - seated.size() > MOST_UNKNOWN) {
-            visits.values().stream()
-                    .filter(each -> !seated.contains(each))
+            acceptedCount++;
+            connection = new PgClientConnection(this, client, CancelKey.generate(node, acceptedCount, random));
+        } while (connections.putIfAbsent(connection.key().process(), connection) != null);
+        Thread.ofVirtual().name("headgate-sql-" + connection.key().process()).start(connection);
+        if (connections.size() - admitted.size() > MAX_UNAUTHENTICATED) {
+            connections.values().stream()
+                    .filter(each -> !admitted.contains(each))
                     .findFirst()
                     .ifPresent(PgClientConnection::close);
         }
@@ -148,65 +147,59 @@ public final class PgWireServer implements AutoCloseable {
 
     private void watch() {
         try {
-            while (!isClosed || !visits.isEmpty()) {
-                Thread.sleep(LOOKS);
-                look(System.nanoTime());
+            while (!isClosed || !connections.isEmpty()) {
+                Thread.sleep(POLL_INTERVAL);
+                enforceTimeouts(System.nanoTime());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Ends connections whose clients are late. */
-    void look(long nowNanos) {
-        visits.values().forEach(visit -> visit.look(nowNanos));
+    /** Closes the connections whose timeouts have expired. */
+    void enforceTimeouts(long nowNanos) {
+        connections.values().forEach(connection -> connection.closeIfLate(nowNanos));
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // For visits.
-
-    PgAuthenticator gatekeeper() {
-        return gatekeeper;
+    PgAuthenticator authenticator() {
+        return authenticator;
     }
 
-    /** Of this moment. Who asks for two of them asks once: by others in between, anybody's certificate might do. */
+    /** Returns the current settings. Call it once per connection: a mix of two could trust the wrong CA. */
     Settings settings() {
         return settings;
     }
 
-    PgServerCounters traffic() {
-        return traffic;
+    PgServerCounters counters() {
+        return counters;
     }
 
-    /** Whether there is room for one more client. */
-    boolean seat(PgClientConnection visit) {
-        synchronized (seated) {
-            return seated.size() < settings.seats() && seated.add(visit);
+    /** Counts a connection as authenticated, and returns false if there are too many. */
+    boolean admit(PgClientConnection connection) {
+        synchronized (admitted) {
+            return admitted.size() < settings.maxClients() && admitted.add(connection);
         }
     }
 
-    void left(PgClientConnection visit) {
-        visits.remove(visit.key().process(), visit);
-        seated.remove(visit);
+    void remove(PgClientConnection connection) {
+        connections.remove(connection.key().process(), connection);
+        admitted.remove(connection);
     }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // The end.
-
-    /** Accepts nobody any more; who is there is answered. */
-    public void leave() {
+    /** Stops accepting connections, and keeps serving the open ones. */
+    public void stopAccepting() {
         isClosed = true;
         try {
             socket.close();
         } catch (IOException _) {
-            // It is closed all the same.
+            // The socket is closed anyway.
         }
     }
 
-    /** Ends what runs, and tells clients why. */
+    /** Cancels running statements, and ends all connections with a shutdown error. */
     @Override
     public void close() {
-        leave();
-        visits.values().forEach(PgClientConnection::end);
+        stopAccepting();
+        connections.values().forEach(PgClientConnection::end);
     }
 }

@@ -1,12 +1,12 @@
 /**
- * The PostgreSQL wire protocol in front of {@link io.headgate.sql.SqlSession}s, so that any PostgreSQL client can query
- * Headgate.
+ * The PostgreSQL wire protocol in front of {@link io.headgate.sql.session.SqlSession}s, so that any PostgreSQL client
+ * can query Headgate.
  *
  * <pre>{@code
- * var engine = new SqlEngine(store, PostgresCatalog::tables, PostgresCatalog.functions());
+ * var engine = new SqlEngine(store, List::of);
  * PgAuthenticator authenticator = login -> isKnown(login.user(), login.password())
- *         ? new AuthResult.Welcome(() -> engine.open(new SqlUser(login.user(), true, false)))
- *         : new AuthResult.PasswordWanted();
+ *         ? new AuthResult.Admitted(client -> engine.open(new SqlUser(login.user(), true, false), client))
+ *         : new AuthResult.PasswordRequired();
  * var settings = new Settings(100, tls, false);
  * var server = new PgWireServer(socket, settings, authenticator, CancelKey.node("edge-1"), _ -> {});
  * }</pre>
@@ -30,11 +30,8 @@
  *
  * <h2>Design notes</h2>
  *
- * <p>Clients discover tables through PostgreSQL's system catalog, which the engine does not have.
- * {@code PostgresCatalog} presents the engine's tables in that form, and {@code CatalogQueryRewriter} rewrites
- * PostgreSQL-only syntax, with rules for the queries that psql, pgJDBC and Grafana send. A rule never changes quoted
- * text. To support a client that sends something else, add a rule, and add the client's statement to
- * {@code ClientsTest}.
+ * <p>The text and binary formats of values come from the engine's codecs, and the engine has PostgreSQL's system
+ * catalog. This module only frames messages.
  *
  * <p>Passwords are sent in clear text inside TLS. The configuration stores only hashes of tokens, which are not enough
  * for challenge-response authentication.

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.pgwire.PgAuthenticator.AuthResult;
 import io.headgate.pgwire.PgWireServer.Settings;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlUser;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlUser;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import java.io.IOException;
@@ -46,8 +46,7 @@ final class ClientsTest {
     private static final int SEATS = 10;
 
     private final EphemeralMember member = new EphemeralMember();
-    private final SqlEngine engine = new SqlEngine(
-            new MemberStore(member, Duration.ofSeconds(30)), PostgresCatalog::tables, PostgresCatalog.functions());
+    private final SqlEngine engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
     private final PgWireServer server = serve();
 
     private PgWireServer serve() {
@@ -55,11 +54,12 @@ final class ClientsTest {
             return new PgWireServer(
                     new ServerSocket(0, 50, InetAddress.getLoopbackAddress()),
                     new Settings(SEATS, null, false),
-                    visitor -> visitor.user().equals("eve")
-                            ? new AuthResult.Refused("eve may not ask")
-                            : !visitor.user().equals("ada") || "secret".equals(visitor.password())
-                                    ? new AuthResult.Welcome(() -> engine.open(new SqlUser(visitor.user(), true, true)))
-                                    : new AuthResult.PasswordWanted(),
+                    login -> login.user().equals("eve")
+                            ? new AuthResult.Rejected("eve may not ask")
+                            : !login.user().equals("ada") || "secret".equals(login.password())
+                                    ? new AuthResult.Admitted(
+                                            client -> engine.open(new SqlUser(login.user(), true, true), client))
+                                    : new AuthResult.PasswordRequired(),
                     /* node= */ 7,
                     _ -> {});
         } catch (IOException e) {
@@ -496,7 +496,7 @@ final class ClientsTest {
 
     @Test
     void oneMoreClientThanThereAreSeatsIsSentAway() throws SQLException {
-        while (server.figures().clients() > 0) {
+        while (server.stats().clients() > 0) {
             Thread.onSpinWait(); // Whoever made the table is leaving.
         }
         server.configure(new Settings(1, null, false));
@@ -515,10 +515,10 @@ final class ClientsTest {
             // Whoever came before is known to the server.
             silent.getOutputStream().write(new byte[] {0, 0, 0, 8, 4, (byte) 0xd2, 22, 47});
             assertThat(silent.getInputStream().read()).isEqualTo('N');
-            server.look(System.nanoTime());
+            server.enforceTimeouts(System.nanoTime());
             silent.getOutputStream().write(new byte[] {0, 0, 0, 8, 4, (byte) 0xd2, 22, 48});
             assertThat(silent.getInputStream().read()).isEqualTo('N');
-            server.look(System.nanoTime() + PgClientConnection.UNKNOWN_FOR.toNanos());
+            server.enforceTimeouts(System.nanoTime() + PgClientConnection.LOGIN_TIMEOUT.toNanos());
             assertThat(ended(silent)).isTrue();
         }
     }
@@ -532,8 +532,8 @@ final class ClientsTest {
                     new PgClientMessage.StartUp(3, 0, Map.of("user", "bob")),
                     new PgClientMessage.Query("select repeat('x', 1000) from generate_series(1, 100000)"))));
             // Its answer is longer than all buffers on the way, so that it is written to until it is sent away.
-            while (server.figures().clients() > 0) {
-                server.look(System.nanoTime() + PgClientConnection.UNREAD_FOR.toNanos() + 1);
+            while (server.stats().clients() > 0) {
+                server.enforceTimeouts(System.nanoTime() + PgClientConnection.WRITE_TIMEOUT.toNanos() + 1);
                 Thread.onSpinWait();
             }
         }

@@ -28,7 +28,7 @@ final class FrontendMessages {
     static List<PgClientMessage> draw(TestCase tc) {
         List<PgClientMessage> all = new ArrayList<>();
         if (tc.draw(booleans(), "asks for TLS")) {
-            all.add(new PgClientMessage.TlsWanted());
+            all.add(new PgClientMessage.SslRequest());
         }
         Map<String, String> settings = new LinkedHashMap<>(Map.of("user", "ada"));
         settings.put("options", name(tc));
@@ -44,8 +44,8 @@ final class FrontendMessages {
         return tc.draw(text().maxSize(12), "text").replace('\0', ' ');
     }
 
-    private static List<Boolean> formats(TestCase tc) {
-        return tc.draw(lists(booleans()).maxSize(3), "formats");
+    private static PgFormats formats(TestCase tc) {
+        return new PgFormats(tc.draw(lists(booleans()).maxSize(3), "formats"));
     }
 
     private static PgClientMessage message(TestCase tc) {
@@ -95,11 +95,11 @@ final class FrontendMessages {
     /** Gives its type; 0 for those that have none. */
     private static int write(PgClientMessage message, DataOutputStream out) throws IOException {
         switch (message) {
-            case PgClientMessage.TlsWanted _ -> {
+            case PgClientMessage.SslRequest _ -> {
                 out.writeInt(80_877_103);
                 return 0;
             }
-            case PgClientMessage.GssWanted _ -> {
+            case PgClientMessage.GssRequest _ -> {
                 out.writeInt(80_877_104);
                 return 0;
             }
@@ -136,13 +136,13 @@ final class FrontendMessages {
             case PgClientMessage.Bind(var portal, var statement, var areBinary, var values, var wantBinary) -> {
                 put(portal, out);
                 put(statement, out);
-                formats(areBinary, out);
+                formats(areBinary.areBinary(), out);
                 out.writeShort(values.size());
                 for (ByteBuffer value : values) {
                     out.writeInt(value == null ? -1 : value.remaining());
                     out.write(value == null ? new byte[0] : rest(value));
                 }
-                formats(wantBinary, out);
+                formats(wantBinary.areBinary(), out);
                 return 'B';
             }
             case PgClientMessage.Describe(var target, var name) -> {
@@ -178,7 +178,7 @@ final class FrontendMessages {
             case PgClientMessage.Terminate _ -> {
                 return 'X';
             }
-            case PgClientMessage.Garbled _ -> throw new IllegalArgumentException("no client says that");
+            case PgClientMessage.Malformed _ -> throw new IllegalArgumentException("no client says that");
         }
         return 'p';
     }

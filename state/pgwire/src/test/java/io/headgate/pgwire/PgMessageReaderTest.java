@@ -4,10 +4,10 @@ import static io.headgate.property.Generators.binary;
 import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.pgwire.PgClientMessage.Garbled;
+import io.headgate.pgwire.PgClientMessage.Malformed;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
-import io.headgate.sql.SqlState;
+import io.headgate.sql.error.SqlState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -51,17 +51,18 @@ final class PgMessageReaderTest {
         assertThat(read).hasSize(3).last().isEqualTo(new PgClientMessage.Query("select 1"));
         assertThat(read.get(1))
                 .isInstanceOfSatisfying(
-                        Garbled.class, garbled -> assertThat(garbled.state()).isEqualTo(SqlState.PROGRAM_LIMIT));
+                        Malformed.class,
+                        garbled -> assertThat(garbled.state()).isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED));
     }
 
     @Test
-    void aStrangerMaySendLittleOnly() throws IOException {
+    void messagesBeforeAuthenticationMustBeShort() throws IOException {
         var reader = new PgMessageReader();
         byte[] bytes = FrontendMessages.bytes(List.of(
-                BEGUN.getFirst(), new PgClientMessage.Password("x".repeat(PgMessageReader.MAX_STRANGERS_BYTES))));
+                BEGUN.getFirst(), new PgClientMessage.Password("x".repeat(PgMessageReader.MAX_UNAUTHENTICATED_BYTES))));
         reader.feed(bytes, 0, bytes.length);
         assertThat(reader.next()).isEqualTo(BEGUN.getFirst());
-        assertThat(reader.next()).isInstanceOf(Garbled.class);
+        assertThat(reader.next()).isInstanceOf(Malformed.class);
     }
 
     private static List<Object> inPieces(byte[] bytes, TestCase tc) {

@@ -8,9 +8,10 @@ import io.headgate.pgwire.PgClientMessage.Execute;
 import io.headgate.pgwire.PgClientMessage.Parse;
 import io.headgate.pgwire.PgClientMessage.Query;
 import io.headgate.pgwire.PgClientMessage.Sync;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlType;
-import io.headgate.sql.SqlUser;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlUser;
+import io.headgate.sql.type.Types;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import java.io.DataInputStream;
@@ -31,8 +32,7 @@ import org.junit.jupiter.api.Test;
 /** Message sequences that drivers send, with the responses of PostgreSQL 15. */
 final class ProtocolTest {
     private final EphemeralMember member = new EphemeralMember();
-    private final SqlEngine engine =
-            new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of, PostgresCatalog.functions());
+    private final SqlEngine engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
     private final PgWireServer server;
     private final Socket socket;
 
@@ -40,9 +40,9 @@ final class ProtocolTest {
         server = new PgWireServer(
                 new ServerSocket(0, 1, InetAddress.getLoopbackAddress()),
                 new PgWireServer.Settings(1, null, false),
-                visitor -> visitor.password() == null
-                        ? new AuthResult.PasswordWanted()
-                        : new AuthResult.Welcome(() -> engine.open(new SqlUser(visitor.user(), true, true))),
+                login -> login.password() == null
+                        ? new AuthResult.PasswordRequired()
+                        : new AuthResult.Admitted(client -> engine.open(new SqlUser(login.user(), true, true), client)),
                 /* node= */ 7,
                 _ -> {});
         socket = new Socket(server.address().getAddress(), server.address().getPort());
@@ -111,7 +111,7 @@ final class ProtocolTest {
     @Test
     void statementLimitCountsOnlyNamedStatementsThatStillExist() throws IOException {
         connect();
-        for (int i = 0; i < PgQueryProtocol.MOST_STATEMENTS; i++) {
+        for (int i = 0; i < SqlLimits.MAX_PREPARED_STATEMENTS; i++) {
             assertThat(exchange(new Parse("s" + i, "", List.of()), new Sync())).isEmpty();
         }
         assertThat(exchange(parse("more"), new Sync())).containsExactly("error 54000");
@@ -175,7 +175,7 @@ final class ProtocolTest {
                 "ffd88081");
         for (String sql : results.keySet()) {
             query("delete from files; insert into files values (1, '\\xffd8')");
-            assertThat(executeWith(sql, "8081", List.of(true), SqlType.BYTEA.oid()))
+            assertThat(executeWith(sql, "8081", List.of(true), Types.BYTEA.oid()))
                     .as(sql)
                     .noneMatch(line -> line.startsWith("error"));
             assertThat(query("select body from files"))
@@ -188,7 +188,7 @@ final class ProtocolTest {
     void resetQueryOfAsyncpgPoolSucceeds() throws IOException {
         connect();
         assertThat(query("SELECT pg_advisory_unlock_all();\nCLOSE ALL;\nUNLISTEN *;\nRESET ALL;"))
-                .containsExactly("row ", "SELECT 1", "CLOSE CURSOR", "UNLISTEN", "RESET");
+                .containsExactly("row ", "SELECT 1", "CLOSE CURSOR ALL", "UNLISTEN", "RESET");
     }
 
     @Test
@@ -212,12 +212,41 @@ final class ProtocolTest {
         assertThat(executeText("select $1::text", "89ff")).containsExactly("error 22021");
     }
 
+    @Test
+    void aSuspendedPortalContinuesUntilItsTransactionEnds() throws IOException {
+        connect();
+        query("begin");
+        var numbers = new Parse("", "select generate_series(1, 1000000000)", List.of());
+        assertThat(exchange(numbers, bind("p", ""), new Execute("p", 2), new Sync()))
+                .containsExactly("row 1", "row 2");
+        assertThat(query("select 7")).containsExactly("row 7", "SELECT 1");
+        assertThat(exchange(new Execute("p", 40), new Sync())).hasSize(40).endsWith("row 42");
+        query("commit");
+        assertThat(exchange(new Execute("p", 1), new Sync())).containsExactly("error 34000");
+    }
+
+    @Test
+    void aDeclaredCursorIsAPortal() throws IOException {
+        connect();
+        query("begin; declare c cursor for select generate_series(1, 3)");
+        assertThat(exchange(new Execute("c", 2), new Sync())).containsExactly("row 1", "row 2");
+        assertThat(query("fetch c")).containsExactly("row 3", "FETCH 1");
+    }
+
+    @Test
+    void anIdleTransactionIsEndedAfterItsTimeout() throws IOException {
+        connect();
+        query("begin; set idle_in_transaction_session_timeout = 1");
+        assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+                .contains("FATAL", "25P03");
+    }
+
     private static Parse parse(String name) {
         return new Parse(name, "select 1", List.of());
     }
 
     private static Bind bind(String portal, String statement) {
-        return new Bind(portal, statement, List.of(), List.of(), List.of());
+        return new Bind(portal, statement, PgFormats.TEXT, List.of(), PgFormats.TEXT);
     }
 
     private void connect() throws IOException {
@@ -246,7 +275,11 @@ final class ProtocolTest {
 
     private List<String> executeWith(String sql, String hex, List<Boolean> areBinary, int type) throws IOException {
         var bind = new Bind(
-                "", "", areBinary, List.of(ByteBuffer.wrap(HexFormat.of().parseHex(hex))), List.of());
+                "",
+                "",
+                new PgFormats(areBinary),
+                List.of(ByteBuffer.wrap(HexFormat.of().parseHex(hex))),
+                PgFormats.TEXT);
         return exchange(new Parse("", sql, List.of(type)), bind, new Execute("", 0), new Sync());
     }
 

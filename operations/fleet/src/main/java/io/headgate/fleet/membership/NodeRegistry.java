@@ -71,18 +71,26 @@ public final class NodeRegistry {
      *
      * @param revision the last one that it was seen to serve; 0 for none
      * @param since when {@code state} was noticed, in ISO 8601; empty: no other node was there to see it
+     * @param sqlFormat from the node's last {@link NodeReport}; null if unknown
      */
-    public record Entry(String node, @Nullable String site, long revision, State state, String since) {
+    public record Entry(
+            String node,
+            @Nullable String site,
+            long revision,
+            State state,
+            String since,
+            @Nullable Integer sqlFormat) {
+
         private static Entry of(Bytes value) {
             return Json.read(value.toArray(), Entry.class);
         }
 
         private static Entry of(NodeReport report, State state, Instant now) {
-            return new Entry(report.node(), report.site(), report.revision(), state, shown(now));
+            return new Entry(report.node(), report.site(), report.revision(), state, shown(now), report.sqlFormat());
         }
 
         private Entry lost(String when) {
-            return new Entry(node, site, revision, State.LOST, when);
+            return new Entry(node, site, revision, State.LOST, when, sqlFormat);
         }
 
         private static String shown(Instant now) {
@@ -120,6 +128,14 @@ public final class NodeRegistry {
         return entries.values().stream()
                 .map(entry -> entry.state() == State.THERE ? entry.lost("") : entry)
                 .toList();
+    }
+
+    /** Returns whether all nodes can read a format of SQL tables, including lost and stopped ones, which may return. */
+    public static boolean allReadSqlFormat(Store store, int format) {
+        var formats = new HashMap<String, @Nullable Integer>();
+        entries(store).forEach((node, entry) -> formats.put(node, entry.sqlFormat()));
+        NodeReport.all(store).forEach(report -> formats.put(report.node(), report.sqlFormat()));
+        return formats.values().stream().allMatch(newest -> newest != null && newest >= format);
     }
 
     /**

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param layout the newest {@link ConfigRepository#LAYOUT} that it reads; null: the first one
  * @param secrets null: it is of a release that learns no other secret while it runs
  * @param answers where it answers what other nodes ask, as {@code HOST:PORT}; null: it does not
+ * @param sqlFormat the newest format of SQL tables that it reads; null: the first one
  */
 public record NodeReport(
         String node,
@@ -46,8 +47,12 @@ public record NodeReport(
         @Nullable List<ZoneSerial> zones,
         @Nullable Integer layout,
         FleetSecrets.@Nullable Known secrets,
-        @Nullable String answers)
+        @Nullable String answers,
+        @Nullable Integer sqlFormat)
         implements FleetSecrets.Holder {
+    /** The newest format of SQL tables that this release reads. */
+    public static final int SQL_FORMAT = 2;
+
     private static final Bytes ROOT = Bytes.of("/headgate/node/");
 
     /** What is worth a line in somebody's terminal. */
@@ -91,7 +96,8 @@ public record NodeReport(
                 List.of(),
                 ConfigRepository.LAYOUT,
                 null,
-                null);
+                null,
+                SQL_FORMAT);
     }
 
     public NodeReport serving(ConfigRevision now, Instant since) {
@@ -109,7 +115,8 @@ public record NodeReport(
                 zones,
                 layout,
                 secrets,
-                answers);
+                answers,
+                sqlFormat);
     }
 
     /** The same, with other versions of its zones. */
@@ -128,7 +135,8 @@ public record NodeReport(
                 versions,
                 layout,
                 secrets,
-                answers);
+                answers,
+                sqlFormat);
     }
 
     public NodeReport refusing(ConfigRevision newer, List<String> why) {
@@ -146,7 +154,8 @@ public record NodeReport(
                 zones,
                 layout,
                 secrets,
-                answers);
+                answers,
+                sqlFormat);
     }
 
     /** Returns the same report with other problems. */
@@ -165,7 +174,8 @@ public record NodeReport(
                 zones,
                 layout,
                 secrets,
-                answers);
+                answers,
+                sqlFormat);
     }
 
     /** The same, with what it says of its secrets. */
@@ -184,7 +194,8 @@ public record NodeReport(
                 zones,
                 layout,
                 known,
-                answers);
+                answers,
+                sqlFormat);
     }
 
     /** The same, with where it answers other nodes. */
@@ -203,7 +214,8 @@ public record NodeReport(
                 zones,
                 layout,
                 secrets,
-                address);
+                address,
+                sqlFormat);
     }
 
     public Bytes key() {

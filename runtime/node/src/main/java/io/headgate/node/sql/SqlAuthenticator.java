@@ -8,8 +8,8 @@ import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.pgwire.PgAuthenticator;
 import io.headgate.pki.AddressText;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlUser;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlUser;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.security.cert.X509Certificate;
@@ -52,31 +52,31 @@ final class SqlAuthenticator implements PgAuthenticator {
     }
 
     @Override
-    public AuthResult admit(Login visitor) {
+    public AuthResult admit(Login login) {
         Known now = known;
-        X509Certificate certificate = visitor.certificate();
-        String password = visitor.password();
-        if (certificate != null && visitor.user().equals(name(certificate))) {
-            return welcome(visitor, role(now, visitor.user()).orElse(AdminRole.READ));
+        X509Certificate certificate = login.certificate();
+        String password = login.password();
+        if (certificate != null && login.user().equals(name(certificate))) {
+            return welcome(login, role(now, login.user()).orElse(AdminRole.READ));
         }
-        if (now.isAnybody() && visitor.from().isLoopbackAddress()) {
-            return welcome(visitor, AdminRole.READ);
+        if (now.isAnybody() && login.from().isLoopbackAddress()) {
+            return welcome(login, AdminRole.READ);
         }
         if (password == null && !now.tokens.isEmpty()) {
-            return new AuthResult.PasswordWanted();
+            return new AuthResult.PasswordRequired();
         }
         Optional<AdminConfig.Token> owned = password == null
                 ? Optional.empty()
                 : AdminConfig.owner(
                         now.tokens.stream()
-                                .filter(token -> token.name().equals(visitor.user()))
+                                .filter(token -> token.name().equals(login.user()))
                                 .toList(),
                         password);
         if (owned.isPresent()) {
-            return welcome(visitor, owned.get().role());
+            return welcome(login, owned.get().role());
         }
-        deny(visitor);
-        return new AuthResult.Refused("authentication failed for user \"" + visitor.user() + "\" (expected: "
+        deny(login);
+        return new AuthResult.Rejected("authentication failed for user \"" + login.user() + "\" (expected: "
                 + (now.tokens.isEmpty() ? "" : "a name from admin.tokens with its token as the password")
                 + (now.tokens.isEmpty() || !now.hasAuthority ? "" : ", or ")
                 + (now.hasAuthority ? "a client certificate for this name" : "")
@@ -90,12 +90,12 @@ final class SqlAuthenticator implements PgAuthenticator {
                 .findFirst();
     }
 
-    private AuthResult welcome(Login visitor, AdminRole role) {
+    private AuthResult welcome(Login login, AdminRole role) {
         var user = new SqlUser(
-                visitor.user(),
+                login.user(),
                 /* mayWrite= */ role.covers(AdminRole.OPERATE),
                 /* mayReadAll= */ role.covers(AdminRole.ADMIN));
-        return new AuthResult.Welcome(() -> engine.get().open(user));
+        return new AuthResult.Admitted(client -> engine.get().open(user, client));
     }
 
     /** The common name, as PostgreSQL has it; null if there is none. */
@@ -113,17 +113,17 @@ final class SqlAuthenticator implements PgAuthenticator {
     }
 
     /** What strangers try fills no log. */
-    private void deny(Login visitor) {
+    private void deny(Login login) {
         long untold = denials.add(System.nanoTime());
         if (untold >= 0) {
-            String from = AddressText.of(visitor.from());
+            String from = AddressText.of(login.from());
             String outcome = "refused: no valid token or certificate"
                     + (untold == 0 ? "" : "; " + untold + " earlier attempts were also refused");
             events.publish(
                     NodeEvent.Kind.AUDIT,
-                    visitor.user() + " from " + from + ": sql: " + outcome,
+                    login.user() + " from " + from + ": sql: " + outcome,
                     fields(
-                            entry("by", visitor.user()),
+                            entry("by", login.user()),
                             entry("from", from),
                             entry("request", "sql"),
                             entry("outcome", outcome)));

@@ -20,7 +20,7 @@ import io.headgate.pgwire.PgWireServer.Stats;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
 import io.headgate.proxy.route.ProxySnapshot;
-import io.headgate.sql.SqlEngine;
+import io.headgate.sql.session.SqlEngine;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
@@ -90,7 +90,7 @@ public final class SqlListener implements NodeComponent {
         if (now == null) {
             return null;
         }
-        Stats figures = now.server.figures();
+        Stats figures = now.server.stats();
         return new SqlRow(
                 BoundAddresses.shown(now.address),
                 now.config.certificate() != null,
@@ -129,13 +129,13 @@ public final class SqlListener implements NodeComponent {
     private static Settings settings(SqlConfig wanted) throws IOException {
         Certificate certificate = wanted.certificate();
         if (certificate == null) {
-            return new Settings(wanted.connections(), null, /* knowsCertificates= */ false);
+            return new Settings(wanted.connections(), null, /* acceptsCertificates= */ false);
         }
         Path authority = wanted.clientAuthority();
         SSLContext tls = authority == null
                 ? new AdminCertificate(certificate::served).context()
                 : JdkClientTls.context(TrustedCas.read(authority), certificate.served());
-        return new Settings(wanted.connections(), tls, /* knowsCertificates= */ authority != null);
+        return new Settings(wanted.connections(), tls, /* acceptsCertificates= */ authority != null);
     }
 
     private ServerSocket bind(InetSocketAddress address) throws IOException {
@@ -215,7 +215,7 @@ public final class SqlListener implements NodeComponent {
     public void release() {
         Served now = served;
         if (now != null) {
-            now.server.leave();
+            now.server.stopAccepting();
         }
     }
 

@@ -1,7 +1,7 @@
 package io.headgate.node.tables;
 
 import io.headgate.process.ThreadPriorities;
-import io.headgate.sql.Precedence;
+import io.headgate.sql.spi.PriorityWork;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 
@@ -9,7 +9,7 @@ import java.lang.management.ThreadMXBean;
  * Measures the CPU time of the event loops that serve clients, to which SQL statements yield. It excludes the rest of
  * the process, much of which may be garbage collection and compilation for the statements themselves. Stateless.
  */
-final class EventLoopLoad implements Precedence {
+final class EventLoopLoad implements PriorityWork {
     private final ThreadMXBean times = ManagementFactory.getThreadMXBean();
 
     @Override
@@ -31,12 +31,12 @@ final class EventLoopLoad implements Precedence {
     }
 
     @Override
-    public void comeLast() {
+    public void lowerPriority() {
         ThreadPriorities.comeLast();
     }
 
     @Override
-    public void giveWay() {
+    public void yieldProcessor() {
         ThreadPriorities.giveWay();
     }
 }

@@ -5,6 +5,8 @@ import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.fleet.SharedConfigSource;
+import io.headgate.fleet.membership.NodeRegistry;
+import io.headgate.fleet.membership.NodeReport;
 import io.headgate.member.StoreStatusRow;
 import io.headgate.node.api.NodeAdmin;
 import io.headgate.node.component.NodeComponent;
@@ -14,15 +16,14 @@ import io.headgate.node.config.MemberConfig;
 import io.headgate.node.config.NodeFile;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.pgwire.CancelKey;
-import io.headgate.pgwire.PostgresCatalog;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.TrustedCas;
 import io.headgate.process.HostName;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlEnvironment;
-import io.headgate.sql.SqlRefused;
-import io.headgate.sql.SystemTable;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.spi.SqlEnvironment;
+import io.headgate.sql.spi.SystemTable;
 import io.headgate.store.Store;
 import io.headgate.systables.ConfigurationTables;
 import io.headgate.systables.FleetTables;
@@ -48,7 +49,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,16 +103,16 @@ public final class NodeTables implements NodeComponent {
         history = MetricHistoryRecorder.begin(listener -> admin.get().tell(listener));
     }
 
-    /** Runs what clients ask, with tables of their own if the node has a store. */
+    /** Returns the SQL engine, which is created on first use. It has user tables if the node has a store. */
     public synchronized SqlEngine engine() {
         SqlEngine made = engine;
         if (made == null) {
-            List<SystemTable> described = PostgresCatalog.tables();
+            Store fleet = store;
             made = new SqlEngine(
                     store,
-                    () -> Stream.concat(all().stream(), described.stream()).toList(),
-                    PostgresCatalog.functions(),
-                    SqlEnvironment.real(new EventLoopLoad()));
+                    this::all,
+                    SqlEnvironment.real(new EventLoopLoad()),
+                    () -> fleet == null || NodeRegistry.allReadSqlFormat(fleet, NodeReport.SQL_FORMAT));
             engine = made;
         }
         return made;
@@ -213,7 +213,7 @@ public final class NodeTables implements NodeComponent {
                     && others.cancel(
                             new StatementCancellation(key.process(), key.secret()),
                             name -> CancelKey.node(name) == key.node());
-        } catch (SqlRefused _) {
+        } catch (SqlException _) {
             return false;
         }
     }

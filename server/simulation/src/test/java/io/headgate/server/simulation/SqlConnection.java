@@ -4,16 +4,19 @@ import io.headgate.history.Access;
 import io.headgate.replica.ClusterMessage;
 import io.headgate.server.simulation.SqlMessage.Ending;
 import io.headgate.simulation.NodeEnvironment;
-import io.headgate.sql.SqlAnswer;
-import io.headgate.sql.SqlEngine;
-import io.headgate.sql.SqlEnvironment;
-import io.headgate.sql.SqlRefused;
-import io.headgate.sql.SqlSession;
-import io.headgate.sql.SqlState;
-import io.headgate.sql.SqlStatement;
-import io.headgate.sql.SqlUser;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlResult;
+import io.headgate.sql.session.SqlSession;
+import io.headgate.sql.session.SqlStatement;
+import io.headgate.sql.session.SqlUser;
+import io.headgate.sql.spi.SqlEnvironment;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -71,8 +74,8 @@ final class SqlConnection {
                 new SqlEngine(
                         new StrandStore(strand, environment, store::ask),
                         List::of,
-                        List.of(),
-                        new Surroundings(strand, environment)),
+                        new Surroundings(strand, environment),
+                        () -> true),
                 strand));
         return connection;
     }
@@ -141,20 +144,20 @@ final class SqlConnection {
             List<Access> accesses = carryOut(session, run);
             ask(session, "commit");
             return new Ending.Committed(accesses);
-        } catch (SqlRefused refused) {
+        } catch (SqlException refused) {
             ask(session, "rollback");
             return refusal(run.errand(), refused);
         }
     }
 
-    private Ending refusal(SqlErrand errand, SqlRefused refused) {
+    private Ending refusal(SqlErrand errand, SqlException refused) {
         SqlState state = refused.state();
         environment.probes().sometimes(state == SqlState.SERIALIZATION_FAILURE, CONFLICT);
         environment.probes().sometimes(state == SqlState.FOREIGN_KEY_VIOLATION, ORPHAN);
         environment.probes().sometimes(state == SqlState.UNIQUE_VIOLATION, DOUBLE);
-        environment.probes().sometimes(state == SqlState.COMMIT_UNKNOWN, UNKNOWN);
+        environment.probes().sometimes(state == SqlState.STATEMENT_COMPLETION_UNKNOWN, UNKNOWN);
         String why = state.code() + " " + refused.getMessage();
-        if (state == SqlState.COMMIT_UNKNOWN) {
+        if (state == SqlState.STATEMENT_COMPLETION_UNKNOWN) {
             return new Ending.Unknown(why);
         }
         boolean isExpected = ABORTS.contains(state)
@@ -184,7 +187,12 @@ final class SqlConnection {
     private static List<List<Long>> ask(SqlSession session, String sql, Object... parameters) {
         SqlStatement statement = session.prepare(sql, List.of());
         List<List<Long>> rows = new ArrayList<>();
-        try (SqlAnswer answer = statement.run(List.of(parameters))) {
+        var texts = new ArrayList<@Nullable ByteBuffer>();
+        for (Object parameter : parameters) {
+            texts.add(StandardCharsets.UTF_8.encode(parameter.toString()));
+        }
+        try (SqlResult answer =
+                statement.execute(Arrays.<@Nullable Object>asList(statement.decode(texts, _ -> false)))) {
             while (answer.next()) {
                 rows.add(IntStream.range(0, statement.columns().size())
                         .mapToObj(column -> Long.parseLong(String.valueOf(answer.value(column))))

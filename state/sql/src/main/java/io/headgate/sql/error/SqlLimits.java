@@ -92,5 +92,32 @@ public final class SqlLimits {
     /** Characters of a template of {@code to_char} or {@code to_number} for numbers: each may become an object. */
     public static final int MAX_NUMBER_TEMPLATE_LENGTH = 16_000;
 
+    /** Custom parameters of a session, such as {@code app.user}, which stay in the heap until it ends. */
+    public static final int MAX_CUSTOM_SETTINGS = 100;
+
+    /** Characters of a parameter's value. */
+    public static final int MAX_SETTING_LENGTH = 10_000;
+
+    /** Named prepared statements of a session. Drivers keep some hundreds. */
+    public static final int MAX_PREPARED_STATEMENTS = 1_024;
+
+    /** Open cursors of a session, each of which holds the memory of its query. */
+    public static final int MAX_CURSORS = 64;
+
+    /** Savepoints of a transaction. */
+    public static final int MAX_SAVEPOINTS = 10_000;
+
+    /** Advisory locks of a session, each of which is a key in the store. */
+    public static final int MAX_ADVISORY_LOCKS = 1_024;
+
+    /** Bytes of a row in the input of {@code COPY}, which is buffered until it is complete. */
+    public static final int MAX_COPY_ROW_BYTES = 8 << 20;
+
+    /** Bytes of a row that is sent to the client, which is encoded in one buffer. */
+    public static final int MAX_RESULT_ROW_BYTES = 64 << 20;
+
+    /** Rows of a system table that a statement reads at once, each of some hundred bytes. */
+    public static final int MAX_SYSTEM_TABLE_ROWS = 500_000;
+
     private SqlLimits() {}
 }

@@ -21,6 +21,8 @@ public final class PgCatalog {
     /** The name of the only database. */
     public static final String DATABASE = "headgate";
 
+    public static final int DATABASE_OID = CatalogOids.DATABASE;
+
     private static final Map<String, Consumer<CatalogScan>> SOURCES = Map.ofEntries(
             entry("pg_class", RelationRows::classes),
             entry("pg_attribute", RelationRows::attributes),

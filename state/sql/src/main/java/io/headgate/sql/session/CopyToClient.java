@@ -11,8 +11,8 @@ public interface CopyToClient extends AutoCloseable {
     /** Returns the next encoded row, header or trailer; null at the end. */
     byte @Nullable [] next();
 
-    /** Returns the command tag. Valid at the end. */
-    String tag();
+    /** Returns the number of rows so far. */
+    long rowCount();
 
     @Override
     void close();

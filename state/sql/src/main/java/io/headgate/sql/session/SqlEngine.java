@@ -1,39 +1,77 @@
 package io.headgate.sql.session;
 
 import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlNotice;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.locks.LockDirectory;
+import io.headgate.sql.session.resources.CpuScheduler;
+import io.headgate.sql.session.resources.QueryMemoryPool;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.spi.SystemTable;
+import io.headgate.sql.storage.SqlStorage;
+import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.store.Store;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL engine of one node. Thread-safe. */
 public final class SqlEngine implements AutoCloseable {
+    private final NodeResources resources;
+    private final AtomicInteger sessionCount = new AtomicInteger();
+    private final AtomicInteger lastProcessId = new AtomicInteger();
+
     /** Creates an engine in the real environment, for a fleet without older nodes. */
     public SqlEngine(@Nullable Store store, Supplier<List<SystemTable>> tables) {
         this(store, tables, SqlEnvironment.REAL, () -> true);
     }
 
+    /**
+     * Creates an engine.
+     *
+     * @param store holds the user's tables; null if there is none. The engine does not close it.
+     * @param tables the system tables, requested for each session
+     * @param isFleetUpgraded whether all nodes that share the store can read the newest formats
+     */
     public SqlEngine(
             @Nullable Store store,
             Supplier<List<SystemTable>> tables,
             SqlEnvironment environment,
-            BooleanSupplier isFleetUpgraded) {}
+            BooleanSupplier isFleetUpgraded) {
+        Runtime runtime = Runtime.getRuntime();
+        resources = new NodeResources(
+                store,
+                new SqlStorage(store, environment, isFleetUpgraded),
+                new VirtualTables(tables),
+                LockDirectory.factory(store),
+                new CpuScheduler(environment, runtime.availableProcessors()),
+                new QueryMemoryPool(runtime.maxMemory()),
+                environment,
+                JavaTime.timestampOfEpochMillis(environment.wallMillis()));
+    }
 
-    /** Opens a session that discards notices. */
+    /** Opens a session that discards notices. The caller must close it. */
     public SqlSession open(SqlUser user) {
-        return open(user, "headgate", _ -> {});
+        return open(user, new SessionClient(lastProcessId.incrementAndGet(), _ -> {}));
     }
 
-    @SuppressWarnings("DoNotCallSuggester")
-    public SqlSession open(SqlUser user, String database, Consumer<SqlNotice> notices) {
-        throw SqlException.unsupported("a session");
+    /** Opens a session, which the caller must close. */
+    public SqlSession open(SqlUser user, SessionClient client) {
+        resources.storage().startJobs();
+        var session = new ClientSession(resources, user, client, sessionCount::decrementAndGet);
+        if (sessionCount.incrementAndGet() > SqlLimits.MAX_SESSIONS) {
+            session.close();
+            throw new SqlException(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already")
+                    .withHint("The limit is " + SqlLimits.MAX_SESSIONS + " sessions.");
+        }
+        return session;
     }
 
+    /** Stops the background jobs. Another node, or the next start, continues them. */
     @Override
-    public void close() {}
+    public void close() {
+        resources.storage().close();
+    }
 }

@@ -14,6 +14,9 @@ public interface SqlResult extends AutoCloseable {
     /** Moves to the next row, and returns false after the last. */
     boolean next();
 
+    /** Restarts the timeout and the row count, when the client continues a suspended portal. */
+    void resume();
+
     /** Returns a value of the current row, in the Java class that {@link io.headgate.sql.type.Types} names. */
     @Nullable
     Object value(int column);
@@ -22,9 +25,7 @@ public interface SqlResult extends AutoCloseable {
     String tag();
 
     /** Returns whether the rows come from a {@code BINARY} cursor. */
-    default boolean isBinary() {
-        return false;
-    }
+    boolean isBinary();
 
     /** Discards the remaining rows. */
     @Override

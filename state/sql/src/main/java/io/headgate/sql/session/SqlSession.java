@@ -53,8 +53,8 @@ public interface SqlSession extends AutoCloseable {
     /** Removes a named prepared statement, if it exists. */
     void deallocate(String name);
 
-    /** Returns the remaining rows of a cursor that {@code DECLARE} has created. */
-    Optional<SqlResult> cursor(String name);
+    /** Returns a statement that fetches up to {@code count} rows of a cursor that {@code DECLARE} has created. */
+    Optional<SqlStatement> cursor(String name, long count);
 
     /** Returns the type with an object id, or throws. */
     DataType type(int oid);
@@ -67,6 +67,9 @@ public interface SqlSession extends AutoCloseable {
 
     /** Returns the settings that {@code ParameterStatus} reports. The map is the same instance until one changes. */
     Map<String, String> reportedSettings();
+
+    /** Returns how long the client may stay idle in the current {@link #status}; 0 for no limit. */
+    long idleTimeoutMillis();
 
     /**
      * Makes the following statements one transaction, unless one is open. Without it, a statement is its own

@@ -101,7 +101,7 @@ final class HeadgateDatabase implements AutoCloseable {
                 for (byte[] line = copy.next(); line != null; line = copy.next()) {
                     rows.add(List.of(new String(line, UTF_8)));
                 }
-                return new Success(List.of(), rows, copy.tag());
+                return new Success(List.of(), rows, "COPY " + copy.rowCount());
             }
         }
         try (SqlResult result = statement.execute(List.of())) {

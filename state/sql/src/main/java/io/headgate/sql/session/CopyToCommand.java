@@ -1,0 +1,132 @@
+package io.headgate.sql.session;
+
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.VirtualTable;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.logical.BoundStatement;
+import io.headgate.sql.session.copy.CopyEncoder;
+import io.headgate.sql.session.copy.CopyOptions;
+import io.headgate.sql.syntax.Identifiers;
+import io.headgate.sql.syntax.SqlParser;
+import io.headgate.sql.syntax.tree.QualifiedName;
+import io.headgate.sql.syntax.tree.SessionStatement;
+import io.headgate.sql.syntax.tree.SqlQuery;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.value.ValueContext;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** {@code COPY TO STDOUT}, which runs a query and encodes its rows. */
+final class CopyToCommand implements Command {
+    private final SessionContext context;
+    private final SessionStatement.CopyTo statement;
+
+    /** Of the last start, because the options name columns. */
+    private @Nullable CopyOptions options;
+
+    CopyToCommand(SessionContext context, SessionStatement.CopyTo statement) {
+        this.context = context;
+        this.statement = statement;
+    }
+
+    @Override
+    public SqlStatement.Kind kind() {
+        return SqlStatement.Kind.COPY_OUT;
+    }
+
+    @Override
+    public boolean isBulkTransfer() {
+        return statement.table() != null;
+    }
+
+    @Override
+    public RowSource start(@Nullable Object[] parameters) {
+        QualifiedName name = statement.table();
+        CatalogRelation table = name == null ? null : RelationNames.resolve(name, context);
+        SqlQuery tree = table == null ? Objects.requireNonNull(statement.query()) : selectFrom(table);
+        var query = new QueryCommand(context, tree, /* declaredTypes= */ null);
+        BoundStatement bound = query.plan().bound();
+        if (!bound.returnsRows()) {
+            throw SqlException.unsupported("COPY of a statement without RETURNING");
+        }
+        List<String> columns =
+                bound.columns().stream().map(DataType.Field::name).toList();
+        options = CopyOptions.of(
+                statement.options(),
+                /* isInput= */ false,
+                columns,
+                table == null ? columns : RelationNames.names(table.columns()));
+        return query.start(parameters);
+    }
+
+    private SqlQuery selectFrom(CatalogRelation table) {
+        if (!(table instanceof TableDefinition || table instanceof VirtualTable)) {
+            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot copy from \"" + table.name() + "\"")
+                    .withHint("Try the COPY (SELECT ...) TO variant.");
+        }
+        String columns = RelationNames.copiedColumns(table, statement.columns()).stream()
+                .map(column -> Identifiers.quote(column.name()))
+                .collect(Collectors.joining(", "));
+        return SqlParser.query("SELECT " + columns + " FROM " + table.qualifiedName());
+    }
+
+    /** Encodes the result of this command. */
+    CopyToClient encode(SqlResult rows) {
+        return new Output(rows, Objects.requireNonNull(options), context);
+    }
+
+    private static final class Output implements CopyToClient {
+        private final SqlResult rows;
+        private final CopyOptions options;
+        private final CopyEncoder encoder;
+        private byte @Nullable [] header;
+        private long rowCount;
+        private boolean isEnded;
+
+        Output(SqlResult rows, CopyOptions options, ValueContext values) {
+            this.rows = rows;
+            this.options = options;
+            encoder = new CopyEncoder(options, rows.columns(), values);
+            header = encoder.header();
+        }
+
+        @Override
+        public int columnCount() {
+            return rows.columns().size();
+        }
+
+        @Override
+        public boolean isBinary() {
+            return options.isBinary();
+        }
+
+        @Override
+        public byte @Nullable [] next() {
+            byte[] first = header;
+            header = null;
+            if (first != null || isEnded) {
+                return first;
+            }
+            isEnded = !rows.next();
+            if (isEnded) {
+                return encoder.trailer();
+            }
+            rowCount++;
+            return encoder.row(rows::value);
+        }
+
+        @Override
+        public long rowCount() {
+            return rowCount;
+        }
+
+        @Override
+        public void close() {
+            rows.close();
+        }
+    }
+}

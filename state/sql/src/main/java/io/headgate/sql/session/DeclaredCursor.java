@@ -1,0 +1,143 @@
+package io.headgate.sql.session;
+
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.syntax.tree.SessionStatement;
+import io.headgate.sql.type.DataType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cursor, which computes rows as they are fetched. One with {@code SCROLL} keeps all rows that it has computed, and
+ * any other only those that are still ahead. Confined to the session's thread.
+ */
+final class DeclaredCursor implements Cursors.Unfinished {
+    private static final int BATCH_ROWS = 256;
+
+    private final SessionContext context;
+    private final SessionStatement.DeclareCursor declaration;
+    private final StatementScope scope;
+    private final RowSource source;
+    private final @Nullable Object[][] batch = new Object[BATCH_ROWS][];
+
+    /** The last rows of the {@link #computedCount} so far. */
+    private final List<@Nullable Object[]> kept = new ArrayList<>();
+
+    private long keptBytes;
+    private long computedCount;
+    private boolean isComputed;
+
+    /** The number of the current row: 0 before the first, and one more than their count after the last. */
+    private long position;
+
+    DeclaredCursor(
+            SessionContext context,
+            SessionStatement.DeclareCursor declaration,
+            StatementScope scope,
+            RowSource source) {
+        this.context = context;
+        this.declaration = declaration;
+        this.scope = scope;
+        this.source = source;
+    }
+
+    SessionStatement.DeclareCursor declaration() {
+        return declaration;
+    }
+
+    StatementScope scope() {
+        return scope;
+    }
+
+    List<DataType.Field> columns() {
+        return source.columns();
+    }
+
+    long position() {
+        return position;
+    }
+
+    boolean isScrollable() {
+        return Boolean.TRUE.equals(declaration.scroll());
+    }
+
+    boolean isOnRow() {
+        return position > 0 && position <= computedCount;
+    }
+
+    /** Throws unless the cursor can return to earlier rows. */
+    void requireScroll() {
+        if (declaration.scroll() == null) {
+            throw SqlException.unsupported("moving backward in a cursor without SCROLL");
+        }
+        if (!isScrollable()) {
+            throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor can only scan forward")
+                    .withHint("Declare it with SCROLL.");
+        }
+    }
+
+    /**
+     * Moves to a row and returns it, or moves beyond the first or last row and returns null.
+     *
+     * @param following how many rows after it the caller is going to fetch, and so may be computed
+     */
+    @Nullable
+    Object @Nullable [] moveTo(long number, long following) {
+        while (computedCount < number && !isComputed) {
+            if (!isScrollable()) {
+                kept.clear();
+                scope.memory.release(keptBytes);
+                keptBytes = 0;
+            }
+            compute((int) Math.min(
+                    BATCH_ROWS, Math.min(BATCH_ROWS, number - computedCount) + Math.min(BATCH_ROWS, following)));
+        }
+        position = Math.clamp(number, 0, computedCount + 1);
+        return isOnRow() ? kept.get((int) (position - 1 - (computedCount - kept.size()))) : null;
+    }
+
+    /** Computes and keeps the remaining rows, and returns the number of all rows. */
+    long computeAll() {
+        while (!isComputed) {
+            compute(BATCH_ROWS);
+        }
+        return computedCount;
+    }
+
+    private void compute(int max) {
+        StatementScope fetching = context.scope();
+        context.setScope(scope);
+        try {
+            int count = source.fetch(batch, max);
+            for (int i = 0; i < count; i++) {
+                long bytes = RowSizes.row(columns(), batch[i]);
+                scope.memory.reserve(bytes);
+                keptBytes += bytes;
+                kept.add(batch[i]);
+            }
+            computedCount += count;
+            if (count == 0) {
+                isComputed = true;
+                source.close();
+            }
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            discard();
+            throw e;
+        } finally {
+            context.setScope(fetching);
+        }
+    }
+
+    @Override
+    public void discard() {
+        if (!isComputed) {
+            isComputed = true;
+            source.close();
+        }
+        kept.clear();
+        computedCount = 0;
+        scope.close();
+        context.cursors().remove(this);
+    }
+}

@@ -1,0 +1,84 @@
+package io.headgate.sql.session;
+
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.copy.OptionValues;
+import io.headgate.sql.syntax.tree.StatementOption;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** {@code EXPLAIN}. Options that only add or remove details of PostgreSQL's plans are accepted and have no effect. */
+record ExplainCommand(SessionContext context, Command explained, List<StatementOption> options) implements Command {
+    private static final List<DataType.Field> COLUMNS = List.of(new DataType.Field("QUERY PLAN", Types.TEXT));
+
+    @Override
+    public SqlStatement.Kind kind() {
+        return SqlStatement.Kind.ROWS;
+    }
+
+    @Override
+    public void analyze() {
+        explained.analyze();
+    }
+
+    @Override
+    public List<DataType> parameters() {
+        return explained.parameters();
+    }
+
+    @Override
+    public List<DataType.Field> columns() {
+        return COLUMNS;
+    }
+
+    @Override
+    public RowSource start(@Nullable Object[] parameters) {
+        QueryCommand query = switch (explained) {
+            case QueryCommand direct -> direct;
+            case ExecuteCommand execute -> execute.target();
+            case DeclareCommand declare -> declare.query();
+            default -> throw SqlException.unsupported("EXPLAIN of this statement");
+        };
+        @Nullable Object[] arguments = explained instanceof ExecuteCommand execute ? execute.arguments() : parameters;
+        QueryPlan plan = query.plan();
+        var lines = new ArrayList<String>();
+        if (isAnalyze()) {
+            query.authorize(plan);
+            lines.addAll(plan.executable().explainAnalyze(context, context.scope().snapshot, arguments));
+            lines.addAll(context.systemTableReads().remarks());
+        } else {
+            lines.addAll(plan.executable().explain(context));
+        }
+        return RowSource.of(COLUMNS, lines.stream().map(List::of).toList(), "EXPLAIN");
+    }
+
+    private boolean isAnalyze() {
+        boolean isAnalyze = false;
+        for (StatementOption option : options) {
+            switch (option.name()) {
+                case "analyze" -> isAnalyze = OptionValues.bool(option);
+                case "verbose", "costs", "settings", "buffers", "wal", "timing", "summary" -> OptionValues.bool(option);
+                case "format" -> checkFormat(OptionValues.text(option));
+                default ->
+                    throw new SqlException(
+                                    SqlState.SYNTAX_ERROR, "unrecognized EXPLAIN option \"" + option.name() + "\"")
+                            .at(option.position());
+            }
+        }
+        return isAnalyze;
+    }
+
+    private static void checkFormat(String format) {
+        switch (format) {
+            case "text" -> {}
+            case "json", "xml", "yaml" -> throw SqlException.unsupported("EXPLAIN in the format " + format);
+            default ->
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        "unrecognized value for EXPLAIN option \"format\": \"" + format + "\"");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.headgate.sql.session;
+
+import io.headgate.sql.bind.Binder;
+import io.headgate.sql.ddl.DdlExecutor;
+import io.headgate.sql.syntax.tree.SchemaStatement;
+import io.headgate.sql.type.DataType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that defines or maintains schema objects. Only {@code CREATE TABLE AS} can use parameters. */
+final class SchemaCommand implements Command {
+    private final SessionContext context;
+    private final SchemaStatement statement;
+    private final String text;
+    private final @Nullable List<@Nullable DataType> declaredTypes;
+    private List<DataType> parameters = List.of();
+
+    SchemaCommand(
+            SessionContext context,
+            SchemaStatement statement,
+            String text,
+            @Nullable List<@Nullable DataType> declaredTypes) {
+        this.context = context;
+        this.statement = statement;
+        this.text = text;
+        this.declaredTypes = declaredTypes;
+    }
+
+    @Override
+    public void analyze() {
+        if (declaredTypes != null && statement instanceof SchemaStatement.CreateTableAs create) {
+            parameters = Binder.statement(create.query(), context.bindContext(context.catalog()), declaredTypes)
+                    .parameterTypes();
+        }
+    }
+
+    @Override
+    public List<DataType> parameters() {
+        return parameters;
+    }
+
+    @Override
+    public RowSource start(@Nullable Object[] values) {
+        if (!(statement instanceof SchemaStatement.Analyze)) {
+            context.checkMayWrite();
+        }
+        context.checkWritePermission();
+        TransactionControl transactions = context.transactions();
+        transactions.recordQuery();
+
+        context.scope().isSchemaChange = true;
+        context.transaction().setInBlock(transactions.isInBlock());
+        return RowSource.done(
+                DdlExecutor.execute(statement, text, context, BuiltInFunctions.TABLE, parameters, values));
+    }
+}

@@ -1,0 +1,240 @@
+package io.headgate.sql.session;
+
+import io.headgate.sql.bind.BindContext;
+import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlNotice;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.function.FunctionArguments;
+import io.headgate.sql.session.locks.AdvisoryLocks;
+import io.headgate.sql.session.resources.StatementGuard;
+import io.headgate.sql.session.resources.StatementMemory;
+import io.headgate.sql.session.settings.SessionSettings;
+import io.headgate.sql.session.settings.SettingTable;
+import io.headgate.sql.storage.QueryContext;
+import io.headgate.sql.storage.SessionTransaction;
+import io.headgate.sql.storage.StoredExpressions;
+import io.headgate.sql.storage.transaction.SessionHooks;
+import io.headgate.sql.value.ObjectNames;
+import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.datetime.JavaTime;
+import io.headgate.sql.value.datetime.Micros;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a session, as statements, functions and the executor see it. Confined to the session's thread.
+ *
+ * <p>Cached plans refer to this object, so it lives as long as the session. The state of the statement or cursor that
+ * is computing is in a {@link StatementScope}.
+ */
+final class SessionContext implements QueryContext, SessionHooks {
+    private static final long EPOCH_MICROS = JavaTime.EPOCH_SECOND * Micros.SECOND;
+
+    private final NodeResources node;
+    private final SqlUser user;
+    private final SessionClient client;
+    private final SessionSettings settings = new SessionSettings();
+    private final StatementGuard guard;
+    private final AdvisoryLocks locks;
+    private final TransactionControl transactions;
+    private final SessionCatalogs catalogs;
+    private final Cursors cursors = new Cursors();
+    private final PreparedStatements preparedStatements = new PreparedStatements();
+
+    /** Null while the session waits for the client. */
+    private @Nullable StatementScope scope;
+
+    SessionContext(NodeResources node, SqlUser user, SessionClient client) {
+        this.node = node;
+        this.user = user;
+        this.client = client;
+        guard = new StatementGuard(node.scheduler(), node.environment());
+        locks = new AdvisoryLocks(node.lockDirectories().get(), guard, node.environment(), client.processId());
+        transactions = new TransactionControl(node.storage().newSession(this), settings, guard, locks, cursors);
+        catalogs = new SessionCatalogs(this, node);
+        settings.set(SettingTable.SESSION_AUTHORIZATION, user.name(), /* isLocal= */ false);
+        settings.keepAsStartupValues();
+    }
+
+    /** Returns the session that a function is called in. */
+    static SessionContext of(FunctionArguments arguments) {
+        return (SessionContext) arguments.context();
+    }
+
+    NodeResources node() {
+        return node;
+    }
+
+    SqlUser user() {
+        return user;
+    }
+
+    SessionClient client() {
+        return client;
+    }
+
+    SessionSettings settings() {
+        return settings;
+    }
+
+    StatementGuard guard() {
+        return guard;
+    }
+
+    AdvisoryLocks locks() {
+        return locks;
+    }
+
+    TransactionControl transactions() {
+        return transactions;
+    }
+
+    SessionCatalogs catalogs() {
+        return catalogs;
+    }
+
+    Cursors cursors() {
+        return cursors;
+    }
+
+    PreparedStatements preparedStatements() {
+        return preparedStatements;
+    }
+
+    StatementScope newScope(String text) {
+        return new StatementScope(clockMicros(), text, new StatementMemory(node.memory()));
+    }
+
+    StatementScope scope() {
+        return Objects.requireNonNull(scope, "no statement is running");
+    }
+
+    boolean isComputing() {
+        return scope != null;
+    }
+
+    void setScope(@Nullable StatementScope scope) {
+        this.scope = scope;
+    }
+
+    BindContext bindContext(SchemaCatalog catalog) {
+        return new BindContext(catalog, BuiltInFunctions.TABLE, this);
+    }
+
+    SystemTableReads systemTableReads() {
+        StatementScope running = scope();
+        if (running.systemTableReads == null) {
+            running.systemTableReads = new SystemTableReads(this, running.systemTables);
+        }
+        return running.systemTableReads;
+    }
+
+    /** Throws unless the user may change or lock anything at all. */
+    void checkWritePermission() {
+        if (!user.mayWrite()) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied: user \"" + user.name() + "\" may only read");
+        }
+    }
+
+    @Override
+    public <T> T whileWaiting(Supplier<T> work) {
+        return guard.withoutTurn(work);
+    }
+
+    @Override
+    public void checkMayWrite() {
+        if (settings.get(SettingTable.READ_ONLY)) {
+            throw new SqlException(
+                    SqlState.READ_ONLY_SQL_TRANSACTION, "cannot execute this statement in a read-only transaction");
+        }
+        checkWritePermission();
+    }
+
+    @Override
+    public <T> T setting(SessionSetting<T> setting) {
+        return settings.get(setting);
+    }
+
+    @Override
+    public long transactionMicros() {
+        return scope != null || transactions.isInBlock() ? transactions.startMicros() : clockMicros();
+    }
+
+    @Override
+    public long statementMicros() {
+        return scope().startMicros;
+    }
+
+    @Override
+    public long clockMicros() {
+        return node.environment().wallMicros() - EPOCH_MICROS;
+    }
+
+    @Override
+    public void checkCancelled() {
+        guard.check();
+    }
+
+    @Override
+    public ObjectNames objectNames() {
+        return catalogs.objectNames(scope != null ? catalog() : catalogs.latest());
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return node.environment().random();
+    }
+
+    @Override
+    public void reserve(long bytes) {
+        scope().memory.reserve(bytes);
+    }
+
+    @Override
+    public void release(long bytes) {
+        if (scope != null) {
+            scope.memory.release(bytes);
+        }
+    }
+
+    @Override
+    public void notice(SqlNotice notice) {
+        boolean isWanted = switch (settings.get(SettingTable.CLIENT_MIN_MESSAGES)) {
+            case "error" -> false;
+            case "warning" -> notice.severity() == SqlNotice.Severity.WARNING;
+            default -> true;
+        };
+        if (isWanted) {
+            // The consumer blocks if the client does not read.
+            guard.withoutTurn(() -> {
+                client.notices().accept(notice);
+                return null;
+            });
+        }
+    }
+
+    @Override
+    public SchemaCatalog catalog() {
+        return catalogs.of(transaction());
+    }
+
+    /** Begins the store's transaction and the statement's command when they are first needed. */
+    @Override
+    public SessionTransaction transaction() {
+        StatementScope running = scope();
+        if (!running.hasCommand) {
+            running.snapshot = transactions.beginCommand();
+            running.hasCommand = true;
+        }
+        return transactions.storage();
+    }
+
+    @Override
+    public StoredExpressions expressions() {
+        return catalogs.expressions(catalog());
+    }
+}

@@ -1,0 +1,101 @@
+package io.headgate.sql.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.spi.SystemTable;
+import io.headgate.store.*;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** An engine over a store in memory, and its clients. */
+public final class TestDatabase implements AutoCloseable {
+    private final EphemeralMember member = new EphemeralMember();
+    private final MemberStore store = new MemberStore(member, Duration.ofSeconds(5));
+    private final SqlEngine engine;
+    private final List<Client> clients = new ArrayList<>();
+
+    public TestDatabase(SystemTable... tables) {
+        engine = new SqlEngine(store, () -> List.of(tables));
+    }
+
+    public MemberStore store() {
+        return store;
+    }
+
+    public SqlEngine engine() {
+        return engine;
+    }
+
+    /** Opens a session with all permissions, which is closed with the database. */
+    public Client client() {
+        return client(engine, new SqlUser("admin", /* mayWrite= */ true, /* mayReadAll= */ true));
+    }
+
+    public synchronized Client client(SqlEngine node, SqlUser user) {
+        var client = new Client(node.open(user));
+        clients.add(client);
+        return client;
+    }
+
+    /** Runs statements and reads their whole results. */
+    public record Client(SqlSession session) {
+        /** Returns the rows in the text format, with values separated by bars. Parameters are sent as text. */
+        public List<String> run(String sql, Object... parameters) {
+            return run(session.prepare(sql, List.of()), parameters);
+        }
+
+        public List<String> run(SqlStatement statement, Object... parameters) {
+            var texts = new ArrayList<@Nullable ByteBuffer>();
+            for (Object parameter : parameters) {
+                texts.add(StandardCharsets.UTF_8.encode(parameter.toString()));
+            }
+            var rows = new ArrayList<String>();
+            try (SqlResult result =
+                    statement.execute(Arrays.<@Nullable Object>asList(statement.decode(texts, _ -> false)))) {
+                while (result.next()) {
+                    rows.add(IntStream.range(0, result.columns().size())
+                            .mapToObj(column -> text(result, column))
+                            .collect(Collectors.joining("|")));
+                }
+            }
+            return rows;
+        }
+
+        public String text(SqlResult result, int column) {
+            Object value = result.value(column);
+            return value == null
+                    ? "null"
+                    : result.columns().get(column).type().codec().format(value, session.values());
+        }
+
+        /** Runs a statement that must fail, and returns its SQLSTATE. */
+        public SqlState failure(String sql) {
+            SqlException error = catchThrowableOfType(SqlException.class, () -> run(sql));
+            assertThat(error).as(sql).isNotNull();
+            return error.state();
+        }
+    }
+
+    /** Makes the store unavailable. */
+    public void loseStore() {
+        member.close();
+    }
+
+    @Override
+    public synchronized void close() {
+        clients.forEach(client -> client.session().close());
+        engine.close();
+        store.close();
+        member.close();
+    }
+}
