@@ -53,20 +53,20 @@ public final class CompareScripts {
         SequencedMap<Path, List<ScriptStep>> scripts = isRegression
                 ? suites(Path.of(directory, "sql"), names.isEmpty() ? SUITES : names)
                 : read(names.stream().map(Path::of).toList());
-        if (expressions > 0) {
-            var generator = new ExpressionGenerator(rootNames);
-            scripts.put(
-                    Path.of("expressions"),
-                    Stream.generate(() -> new ScriptStep(generator.query(dice)))
-                            .limit(expressions)
-                            .toList());
-        }
-        if (queries > 0) {
-            scripts.put(Path.of("queries"), queries(dice, queries));
-        }
         boolean hasDifferences;
         try (var pair = new EnginePair();
                 RegressionScore score = isRegression && names.isEmpty() ? new RegressionScore() : null) {
+            if (expressions > 0) {
+                var generator = new ExpressionGenerator(rootNames, pair);
+                scripts.put(
+                        Path.of("expressions"),
+                        Stream.generate(() -> new ScriptStep(generator.query(dice)))
+                                .limit(expressions)
+                                .toList());
+            }
+            if (queries > 0) {
+                scripts.put(Path.of("queries"), queries(dice, queries));
+            }
             var run = new CompareScripts(pair, score);
             for (var script : scripts.entrySet()) {
                 run.compare(String.valueOf(script.getKey().getFileName()), script.getValue());
@@ -129,7 +129,7 @@ public final class CompareScripts {
         for (ScriptStep step : steps) {
             StatementComparison comparison = pair.compareAndRecover(step);
             boolean isEligible = score == null || score.count(comparison);
-            String place = name + ":" + step.line();
+            String place = step.line() == 0 ? name : name + ":" + step.line();
             counts.merge(comparison.agreement(), 1, Integer::sum);
             total.merge(comparison.agreement(), 1, Integer::sum);
             if (comparison.agreement() == Agreement.DIFFERENT) {

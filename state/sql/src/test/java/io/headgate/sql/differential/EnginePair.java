@@ -72,6 +72,11 @@ final class EnginePair implements AutoCloseable {
         return judge(step, expected, actual);
     }
 
+    /** Runs a query on PostgreSQL alone. */
+    boolean succeedsInPostgres(String query) {
+        return postgres.session().run(new ScriptStep(query)) instanceof StatementOutcome.Success;
+    }
+
     private StatementComparison judge(ScriptStep step, StatementOutcome expected, StatementOutcome actual) {
         Agreement agreement = new OutcomeMatcher(step, this::probe).matches(expected, actual)
                 ? Agreement.SAME

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 
 /**
  * Generates typed expressions from the table of functions, so a function is tested as soon as it has a body. The
- * leaves are the edge cases in {@code literals.tsv}. Immutable.
+ * leaves are the edge cases in {@code literals.tsv}.
  */
 final class ExpressionGenerator {
     /** Functions whose results depend on the server, its catalog or the time. */
@@ -60,11 +60,13 @@ final class ExpressionGenerator {
             String name, String format, List<DataType> parameters, DataType result, boolean isScalar) {}
 
     private final Map<DataType, List<String>> literals = new LinkedHashMap<>();
+    private final EnginePair pair;
     private final List<Operation> roots;
     private final Map<DataType, List<Operation>> scalarsByResult;
 
     /** Takes a regular expression for the names of the outermost operations. Casts have the name {@code cast}. */
-    ExpressionGenerator(String rootNames) {
+    ExpressionGenerator(String rootNames, EnginePair pair) {
+        this.pair = pair;
         for (String[] row : FactTable.rows(getClass(), "literals.tsv")) {
             literals.computeIfAbsent(Types.byName(row[0]).orElseThrow(), _ -> new ArrayList<>())
                     .addAll(List.of(row).subList(1, row.length));
@@ -192,7 +194,11 @@ final class ExpressionGenerator {
     private String expression(DataType type, Dice dice, int depth) {
         List<Operation> operations = scalarsByResult.get(type);
         if (depth > 0 && operations != null && dice.oneIn(6)) {
-            return apply(dice.pick(operations), dice, depth - 1);
+            String nested = apply(dice.pick(operations), dice, depth - 1);
+            // SQL does not define which of several errors is reported, so only the outermost operation may fail.
+            if (pair.succeedsInPostgres("SELECT " + nested)) {
+                return nested;
+            }
         }
         String literal = dice.oneIn(30)
                 ? "NULL"

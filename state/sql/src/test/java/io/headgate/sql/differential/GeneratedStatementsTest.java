@@ -16,8 +16,8 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("system-sql")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GeneratedStatementsTest {
-    private final ExpressionGenerator expressions = new ExpressionGenerator(".*");
     private final EnginePair pair = new EnginePair();
+    private final ExpressionGenerator expressions = new ExpressionGenerator(".*", pair);
 
     GeneratedStatementsTest() throws IOException {
         QueryGenerator.SETUP.forEach(this::assertSame);
