@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record PosixZone(
         String name, Designation standard, @Nullable Daylight daylight) implements SqlTimeZone {
     private static final String ABBREVIATION = "(<[^>]*>|(?!<)[^-+,0-9]*+)";
-    private static final String DURATION = "([-+]?\\d{1,9}(?::\\d{1,9}){0,2}+)(?![:0-9])";
+    private static final String DURATION = "([-+]?\\d{1,9}(?::\\d{1,9}){0,2}+(?![:0-9]))";
     private static final String RULE = "(J?\\d{1,3}|M\\d{1,2}\\.[1-5]\\.[0-6])(?:/" + DURATION + ")?";
     private static final Pattern SPECIFICATION = Pattern.compile(
             ABBREVIATION + DURATION + "(?:" + ABBREVIATION + DURATION + "?(?:[,;]" + RULE + "," + RULE + ")?)?");
