@@ -46,7 +46,7 @@ final class CharacterTypeFunctions {
         table.cast(BPCHAR, NAME).unary((String text) -> CodePoints.withoutPadding(toName(text)));
         table.cast(TEXT, CHAR).general(call -> TextCodecs.CHAR.parse(call.text(0), call.context()));
         table.cast(CHAR, TEXT).general(call -> TextCodecs.CHAR.format(call.text(0), call.context()));
-        table.cast(CHAR, BPCHAR).general(call -> Utf8Text.decode(TextCodecs.CHAR.send(call.text(0), call.context())));
+        table.cast(CHAR, BPCHAR).unary(CharacterTypeFunctions::requireAscii);
         table.cast(CHAR, INT4).general(call -> (int) TextCodecs.CHAR.send(call.text(0), call.context())[0]);
         table.cast(INT4, CHAR).unary(CharacterTypeFunctions::toSingleByte);
         table.function("nameconcatoid", NAME, OID).binary((String name, Long oid) -> {
@@ -69,6 +69,14 @@ final class CharacterTypeFunctions {
 
     private static String toName(String text) {
         return Utf8Text.truncate(text, SqlLimits.MAX_NAME_BYTES);
+    }
+
+    /** PostgreSQL copies the byte, even if the result is no valid text. */
+    private static String requireAscii(String singleByte) {
+        if (singleByte.isEmpty() || singleByte.charAt(0) >= 128) {
+            throw SqlException.unsupported("a cast of an empty or non-ASCII \"char\" to character");
+        }
+        return singleByte;
     }
 
     private static String toSingleByte(int value) {

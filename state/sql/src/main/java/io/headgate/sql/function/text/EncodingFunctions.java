@@ -26,7 +26,6 @@ final class EncodingFunctions {
         table.function("length", BYTEA, NAME)
                 .binary((byte[] bytes, String name) -> encoding(name).length(bytes));
         table.function("getdatabaseencoding").general(_ -> PostgresEncoding.UTF8.name());
-        table.function("pg_client_encoding").general(_ -> PostgresEncoding.UTF8.name());
         table.function("pg_encoding_to_char", INT4)
                 .unary((Integer id) ->
                         id >= 0 && id < BY_ID.size() ? BY_ID.get(id).name() : "");
