@@ -2,10 +2,10 @@ package io.headgate.sql.plan;
 
 import io.headgate.sql.error.SqlNotice;
 import io.headgate.sql.function.FunctionContext;
+import io.headgate.sql.function.SessionRandom;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
 import io.headgate.sql.value.ValueContext;
-import java.util.random.RandomGenerator;
 
 /** The context of immutable functions that are called while planning. They use no clock and no randomness. */
 record FoldingContext(ValueContext values) implements FunctionContext {
@@ -40,7 +40,7 @@ record FoldingContext(ValueContext values) implements FunctionContext {
     }
 
     @Override
-    public RandomGenerator random() {
+    public SessionRandom random() {
         throw notImmutable();
     }
 

@@ -6,6 +6,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlNotice;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionArguments;
+import io.headgate.sql.function.SessionRandom;
 import io.headgate.sql.session.locks.AdvisoryLocks;
 import io.headgate.sql.session.resources.StatementGuard;
 import io.headgate.sql.session.resources.StatementMemory;
@@ -21,7 +22,6 @@ import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.sql.value.datetime.Micros;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +35,7 @@ final class SessionContext implements QueryContext, SessionHooks {
 
     private final NodeResources node;
     private final SqlUser user;
+    private final SessionRandom random;
     private final SessionClient client;
     private final SessionSettings settings = new SessionSettings();
     private final StatementGuard guard;
@@ -50,6 +51,7 @@ final class SessionContext implements QueryContext, SessionHooks {
     SessionContext(NodeResources node, SqlUser user, SessionClient client) {
         this.node = node;
         this.user = user;
+        random = new SessionRandom(node.environment()::random);
         this.client = client;
         guard = new StatementGuard(node.scheduler(), node.environment());
         locks = new AdvisoryLocks(node.lockDirectories().get(), guard, node.environment(), client.processId());
@@ -185,8 +187,8 @@ final class SessionContext implements QueryContext, SessionHooks {
     }
 
     @Override
-    public RandomGenerator random() {
-        return node.environment().random();
+    public SessionRandom random() {
+        return random;
     }
 
     @Override

@@ -8,6 +8,7 @@ SELECT '99999999999x'::int4;
 SELECT '1 2'::int4;
 SELECT '١'::int4;
 SELECT '4294967296'::oid;
+SELECT (-2)::int2::oid, (-2)::oid::int4, 4294967295::oid::int8;
 SELECT x::float8 FROM unnest('{1e23,5e-324,2e-323,1e15,123456789012345,1e-4,1e-5,-0,0x1.8p1,.5,5.,+INF,nan}'::text[]) x;
 SELECT x::float4 FROM unnest('{1e6,999999,1e-45,3.4028235e38,33554448,8.589973e9,0.1,1.1754944e-38}'::text[]) x;
 SELECT 2 ^ n, (2 ^ n)::numeric FROM generate_series(-1074, 1023, 7) n;
@@ -69,6 +70,9 @@ SELECT ln(0::float8);
 SELECT width_bucket(x, 0, 10, 5), width_bucket(x, 10, 0, 5), width_bucket(x::float8, 10, 0, 5)
 FROM generate_series(-1, 11, 0.5) x;
 SELECT width_bucket(1, 2, 2, 3);
+SELECT setseed(-0.25);
+SELECT random() = 0.5553213340039351, random() = 0.25148985326005135;
+SELECT setseed(1.5);
 
 -- The scales of numeric results.
 CREATE TABLE operands AS SELECT unnest('{0.00007,0.3,0.95,1.0001,2,7.50,9999,10000,123456.789,3e21}'::numeric[]) x;

@@ -2,9 +2,9 @@ package io.headgate.sql.execute.runtime;
 
 import io.headgate.sql.error.SqlNotice;
 import io.headgate.sql.function.FunctionContext;
+import io.headgate.sql.function.SessionRandom;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
-import java.util.random.RandomGenerator;
 
 /**
  * The memory that one operator holds, which it releases all at once. It is also the context of aggregate functions, so
@@ -49,7 +49,7 @@ public final class MemoryAccount implements FunctionContext {
     }
 
     @Override
-    public RandomGenerator random() {
+    public SessionRandom random() {
         return execution.context().random();
     }
 

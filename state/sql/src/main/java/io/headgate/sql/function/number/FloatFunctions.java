@@ -4,6 +4,9 @@ import static io.headgate.sql.type.Types.FLOAT4;
 import static io.headgate.sql.type.Types.FLOAT8;
 import static io.headgate.sql.type.Types.INT4;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
@@ -40,9 +43,20 @@ final class FloatFunctions {
         define(table, x -> Libm.log(FloatArithmetic.checkLogarithm(x)), "ln", "dlog1");
         define(table, x -> Libm.log10(FloatArithmetic.checkLogarithm(x)), "log", "log10", "dlog10");
         table.function("random").general(call -> call.context().random().nextDouble());
+        table.function("setseed", FLOAT8).general(FloatFunctions::setSeed);
         table.function("width_bucket", FLOAT8, FLOAT8, FLOAT8, INT4)
                 .general(call -> Histogram.bucket(
                         call.get(0, Double.class), call.get(1, Double.class), call.get(2, Double.class), call.int4(3)));
+    }
+
+    private static String setSeed(FunctionArguments call) {
+        double seed = call.get(0, Double.class);
+        if (!(Math.abs(seed) <= 1)) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "setseed parameter " + seed + " is not between -1 and 1");
+        }
+        call.context().random().seed(seed);
+        return "";
     }
 
     /** Implements functions of one {@code double precision}. An operator is named by the function behind it. */
