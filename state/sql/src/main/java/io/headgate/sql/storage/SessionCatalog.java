@@ -1,6 +1,7 @@
 package io.headgate.sql.storage;
 
 import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.EnumTypes;
 import io.headgate.sql.catalog.RelationIndex;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
@@ -63,6 +64,8 @@ final class SessionCatalog {
         if (!read.catalog().equals(version.catalog())) {
             base = read.catalog();
             needsUpgrade = read.format() == 1 && !base.relations().isEmpty();
+            committedTemporary = EnumTypes.refresh(committedTemporary, base.enums());
+            state = new State(null, committedTemporary);
         }
         version = read;
         nextId = base.nextId();
