@@ -3,6 +3,7 @@ package io.headgate.sql.execute;
 import io.headgate.sql.execute.runtime.Execution;
 import io.headgate.sql.execute.runtime.Operator;
 import io.headgate.sql.execute.runtime.OperatorProfile;
+import io.headgate.sql.execute.runtime.RowReader;
 import io.headgate.sql.execute.runtime.RowSource;
 import io.headgate.sql.value.ValueContext;
 import java.util.List;
@@ -26,6 +27,15 @@ public record PlanNode(
         OperatorProfile profile = execution.profile(operator);
         RowSource source = operator.open(execution);
         return profile == null ? source : profile.count(source);
+    }
+
+    /** Returns a node that runs this one and discards its rows, for a change without {@code RETURNING}. */
+    public PlanNode withoutRows() {
+        Operator drain = execution -> {
+            RowReader.forEach(this, execution, _ -> {});
+            return RowSource.EMPTY;
+        };
+        return new PlanNode(drain, "", List.of(), List.of(this), cost, 0);
     }
 
     /** Appends this node and its children, with the counters of a run if that was profiled. */

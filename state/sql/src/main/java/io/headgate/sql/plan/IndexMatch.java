@@ -90,6 +90,16 @@ record IndexMatch(
                 .orElse(1);
     }
 
+    /** Returns the share of the index's entries that are in the ranges. */
+    double selectivity(RowEstimator estimator) {
+        double share =
+                rangeCount() * (lower == null ? 1 : RowEstimator.RANGE) * (upper == null ? 1 : RowEstimator.RANGE);
+        for (KeyCondition each : equal) {
+            share *= each.test() == KeyCondition.Test.IS_NULL ? RowEstimator.RANGE : 1 / estimator.distinct(each.key());
+        }
+        return Math.min(1, share);
+    }
+
     /** Returns whether each range has at most one row. */
     boolean isUniqueLookup() {
         return index.isUnique()

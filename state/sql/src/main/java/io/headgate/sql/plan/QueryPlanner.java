@@ -3,6 +3,7 @@ package io.headgate.sql.plan;
 import io.headgate.sql.bind.BindContext;
 import io.headgate.sql.bind.BoundTableExpression;
 import io.headgate.sql.execute.ExecutablePlan;
+import io.headgate.sql.execute.PlanNode;
 import io.headgate.sql.execute.runtime.Evaluator;
 import io.headgate.sql.execute.runtime.Execution;
 import io.headgate.sql.logical.BoundStatement;
@@ -24,8 +25,9 @@ public final class QueryPlanner {
         PlanScope scope = PlanScope.root(finder);
         CompiledPlan root = finder.arranged(finder.rewrite(plan), columns, PathDemand.of(columns))
                 .build(scope);
+        PlanNode node = statement.returnsRows() ? root.node() : root.node().withoutRows();
         return new ExecutablePlan(
-                root.node(), root.layout().shape(), scope.slotCount(), statement.writes() || statement.locks());
+                node, root.layout().shape(), scope.slotCount(), statement.writes() || statement.locks());
     }
 
     /** Compiles an expression over the columns of a table. */

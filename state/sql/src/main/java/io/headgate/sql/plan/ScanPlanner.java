@@ -125,7 +125,7 @@ final class ScanPlanner {
             read = match.isUniqueLookup()
                     ? match.rangeCount()
                     : tableRows
-                            * finder.estimator().selectivity(match.conjuncts(), this::isLocal)
+                            * match.selectivity(finder.estimator())
                             * (match.index().predicateSql() == null ? 1 : RowEstimator.RANGE);
             cost = Costs.SEEK * match.rangeCount() + read * (isCovering(match) ? 1 : 1 + Costs.LOOKUP);
             direction = direction(match);

@@ -1,14 +1,14 @@
 package io.headgate.sql.plan;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import io.headgate.sql.session.TestDatabase;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.sql.session.TestDatabase;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -106,7 +106,8 @@ final class QueryPlannerTest {
                 .mapToObj(i -> " and c" + i + ".id = c" + (i - 1) + ".id")
                 .collect(Collectors.joining());
 
-        assertThat(client.run("select c69.note from " + tables + " where c35.id = 7" + chain)).containsExactly("c7");
+        assertThat(client.run("select c69.note from " + tables + " where c35.id = 7" + chain))
+                .containsExactly("c7");
     }
 
     @Test
@@ -116,6 +117,7 @@ final class QueryPlannerTest {
             query = "select x + x as x from (" + query + ") s";
         }
 
-        assertThat(client.run("select count(*) from (" + query + ") s where x > 0")).containsExactly("299");
+        assertThat(client.run("select count(*) from (" + query + ") s where x > 0"))
+                .containsExactly("299");
     }
 }
