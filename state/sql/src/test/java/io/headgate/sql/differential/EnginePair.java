@@ -91,6 +91,10 @@ final class EnginePair implements AutoCloseable {
 
     private StatementOutcome runAndUndo(ScriptStep step) {
         PostgresSocket session = postgres.session();
+        if (step.startsWith("vacuum")) {
+            // It cannot run in a transaction block, and leaves nothing to undo.
+            return session.run(step);
+        }
         boolean isInBlock = session.isInTransaction();
         session.run(isInBlock ? SAVEPOINT : new ScriptStep("BEGIN"));
         StatementOutcome outcome = session.run(step);

@@ -106,7 +106,9 @@ final class HeadgateDatabase implements AutoCloseable {
         }
         try (SqlResult result = statement.execute(List.of())) {
             while (result.next()) {
-                rows.add(row(result));
+                if (statement.kind() == SqlStatement.Kind.ROWS) {
+                    rows.add(row(result));
+                }
             }
             List<ResultColumn> columns = result.columns().stream()
                     .map(field -> new ResultColumn(field.name(), field.type().oid(), field.modifier()))
