@@ -11,6 +11,7 @@ import io.headgate.sql.session.SqlSession;
 import io.headgate.sql.session.SqlStatement;
 import io.headgate.sql.session.SqlUser;
 import io.headgate.sql.spi.SystemTable;
+import io.headgate.sql.type.ArrayValue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,7 +63,9 @@ class FleetTablesTest {
         try (SqlResult answer = statement.execute(List.of())) {
             while (answer.next()) {
                 rows.add(IntStream.range(0, statement.columns().size())
-                        .mapToObj(column -> String.valueOf(answer.value(column)))
+                        .mapToObj(column -> answer.value(column) instanceof ArrayValue array
+                                ? array.elements().toString()
+                                : String.valueOf(answer.value(column)))
                         .collect(Collectors.joining("|")));
             }
         }

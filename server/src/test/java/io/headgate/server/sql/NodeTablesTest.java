@@ -13,6 +13,7 @@ import io.headgate.sql.session.SqlStatement;
 import io.headgate.sql.session.SqlUser;
 import io.headgate.sql.spi.SystemTable;
 import io.headgate.sql.spi.SystemTable.Request;
+import io.headgate.sql.type.ArrayValue;
 import io.headgate.systables.SystemColumn;
 import io.headgate.systables.SystemTableDefinition;
 import io.headgate.telemetry.ColumnValue;
@@ -129,7 +130,9 @@ final class NodeTablesTest {
         try (SqlResult answer = statement.execute(List.of())) {
             while (answer.next()) {
                 rows.add(IntStream.range(0, statement.columns().size())
-                        .mapToObj(column -> String.valueOf(answer.value(column)))
+                        .mapToObj(column -> answer.value(column) instanceof ArrayValue array
+                                ? array.elements().toString()
+                                : String.valueOf(answer.value(column)))
                         .collect(Collectors.joining("|")));
             }
         }

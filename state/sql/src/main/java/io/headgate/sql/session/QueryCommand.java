@@ -216,7 +216,11 @@ final class QueryCommand implements Command {
 
         @Override
         public int fetch(@Nullable Object[][] rows, int max) {
-            return execution.fetch(rows, max);
+            int count = execution.fetch(rows, max);
+            while (count > 0 && !bound.returnsRows()) {
+                count = execution.fetch(rows, max);
+            }
+            return count;
         }
 
         @Override

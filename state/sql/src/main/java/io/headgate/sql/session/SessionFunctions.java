@@ -6,6 +6,7 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.pgcatalog.PgCatalog;
+import io.headgate.sql.session.settings.SettingTable;
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.RowValue;
 import io.headgate.sql.value.datetime.IntervalValue;
@@ -35,6 +36,7 @@ final class SessionFunctions {
                 table,
                 "current_schema",
                 session -> session.catalog().searchPath().stream().findFirst().orElse(null));
+        define(table, "pg_client_encoding", session -> session.setting(SettingTable.CLIENT_ENCODING));
         define(table, "pg_backend_pid", session -> session.client().processId());
         define(table, "pg_is_in_recovery", _ -> false);
         define(table, "pg_trigger_depth", _ -> 0);

@@ -110,7 +110,7 @@ class BadInputTest {
                 "insert into t (id, j) values (1, '{')  | 22P02 | 34",
                 "insert into t (id, n) values (1, 1234567) | 22003 | 0",
                 "select * from t order by 9            | 42P10 | 26",
-                "select max(sum(id)) from t            | 42803 | 12",
+                "select id, max(n) from t              | 42803 | 8",
             })
     void anErrorHasPostgresqlsCodeAndPosition(String sql, String code, int position) {
         client.run("create table t (id int primary key, b bytea, j json, n numeric(6,2))");

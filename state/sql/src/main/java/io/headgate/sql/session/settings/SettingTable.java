@@ -28,7 +28,7 @@ public final class SettingTable {
         define(DateTimeSettings.INTERVAL_STYLE, "enum");
         define(NumberCodecs.EXTRA_FLOAT_DIGITS, "integer");
         define(TextCodecs.BYTEA_OUTPUT, "enum");
-        define(new SessionSetting<>("client_encoding", "UTF8", (text, _) -> encoding(text), name -> name), "string");
+
         add(SettingDefinition.of(PlainSettings.bool("is_superuser", false), Handling.CONSTANT, "bool"));
         add(SettingDefinition.of(PlainSettings.bool("default_with_oids", false), Handling.DEFAULT_ONLY, "bool"));
         add(SettingDefinition.of(PlainSettings.text("seed", ""), Handling.DEFAULT_ONLY, "real"));
@@ -56,6 +56,9 @@ public final class SettingTable {
     /** The store revision that queries read; 0 for the current one. */
     public static final SessionSetting<Long> REVISION =
             define(PlainSettings.integer("headgate.revision", 0, "", 0, Long.MAX_VALUE), "integer");
+
+    public static final SessionSetting<String> CLIENT_ENCODING = define(
+            new SessionSetting<>("client_encoding", "UTF8", (text, _) -> encoding(text), name -> name), "string");
 
     public static final SessionSetting<String> ROLE = define(PlainSettings.text("role", "none"), "string");
     public static final SessionSetting<String> SESSION_AUTHORIZATION =
