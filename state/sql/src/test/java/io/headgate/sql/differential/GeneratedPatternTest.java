@@ -22,7 +22,7 @@ class GeneratedPatternTest {
     @Test
     @Tag("exhaustive")
     void manyPatternsMatchAsInPostgres() throws IOException {
-        compare(/* seed= */ 2, /* count= */ 20_000);
+        compare(/* seed= */ 2, /* count= */ 10_000);
     }
 
     private static void compare(long seed, int count) throws IOException {

@@ -23,6 +23,8 @@ from unnest(array['a|ab|abc', '(a|ab)(c|bcd)', 'ab*?', '(.*?)(b+)(.*)', '(?:(.*?
 select f, regexp_replace(E'a\nB', '^.|.$|a[^x]', '<\&>', 'g' || f) from unnest(array['', 'n', 'p', 'w', 'q', 'b', 'e']) f;
 select 'a b' ~ '(?x) a \  b # comment', 'a+' ~ '***=a+', 'aa' ~ '(?b)\(a\)\1', 'a)' ~ '(?e)a)', 'A' ~* 'a', 'É' ~* 'é', 'a'::name !~ '\d',
     '-' ~ '[[.hyphen.]]', 'A' ~ '\101\x41?\u0041?', '😀' ~ '^.$', 'é' ~ '\w', 'a{b' ~ 'a{b';
+select t, t ~ '^$', t ~ '$^', t ~ '^b|a$', t ~ 'a.{7}$' from unnest(array['', 'a', 'ab', 'béa', 'ba']) t;
+select count(*) from generate_series(1, 200) i where md5(i::text) ~ '[0-7].{9}$';
 select 'a' ~ '(';
 select 'a' ~ 'a**';
 select 'a' ~ '[b-a]';

@@ -80,6 +80,7 @@ select unistr('\00');
 select unistr('\0000');
 select unistr('\U00110000');
 select normalize(U&'e\0301'), normalize('é', nfd), normalize('ﬁ', nfkc), U&'e\0301' is normalized, 'ﬁ' is not nfkd normalized;
+select normalize(U&'\+01E030ﬁ$', nfkc), normalize(U&'a\0345\0897', nfd);
 select "normalize"('a', 'nfx');
 select convert_to('é€', 'utf-8'), convert_to('é€', 'Win1252'), convert_from('\xe9', 'iso-8859-1'), convert('\xa4', 'latin9', 'unicode'),
     length('\xc3a9', 'utf8'), length('\xc3a9', 'latin1'), convert_from('\xc3a9', 'sql_ascii');

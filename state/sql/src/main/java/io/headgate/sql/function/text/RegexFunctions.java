@@ -53,14 +53,10 @@ final class RegexFunctions {
 
     private void registerOperators(FunctionTableBuilder table) {
         for (DataType type : List.of(TEXT, NAME, BPCHAR)) {
-            table.operator("~", type, TEXT)
-                    .general(call -> matcher(call, RegexOptions.DEFAULT).hasMatch());
-            table.operator("!~", type, TEXT)
-                    .general(call -> !matcher(call, RegexOptions.DEFAULT).hasMatch());
-            table.operator("~*", type, TEXT)
-                    .general(call -> matcher(call, RegexOptions.IGNORE_CASE).hasMatch());
-            table.operator("!~*", type, TEXT)
-                    .general(call -> !matcher(call, RegexOptions.IGNORE_CASE).hasMatch());
+            table.operator("~", type, TEXT).general(call -> isFound(call, RegexOptions.DEFAULT));
+            table.operator("!~", type, TEXT).general(call -> !isFound(call, RegexOptions.DEFAULT));
+            table.operator("~*", type, TEXT).general(call -> isFound(call, RegexOptions.IGNORE_CASE));
+            table.operator("!~*", type, TEXT).general(call -> !isFound(call, RegexOptions.IGNORE_CASE));
         }
     }
 
@@ -76,6 +72,10 @@ final class RegexFunctions {
                 .general(call -> substring(call, SimilarPattern.toRegex(call.text(1), call.text(2))));
     }
 
+    private boolean isFound(FunctionArguments call, RegexOptions options) {
+        return cache.get(call.text(1), options).isFoundIn(call.text(0), call.context());
+    }
+
     private SqlRegexMatcher matcher(FunctionArguments call, RegexOptions options) {
         return cache.get(call.text(1), options).matcher(call.text(0), call.context());
     }
@@ -86,8 +86,7 @@ final class RegexFunctions {
     }
 
     private boolean like(FunctionArguments call) {
-        return matcher(call, RegexFlags.of(call, 2).withoutGlobal("regexp_like"))
-                .hasMatch();
+        return isFound(call, RegexFlags.of(call, 2).withoutGlobal("regexp_like"));
     }
 
     private int count(FunctionArguments call) {

@@ -12,9 +12,19 @@ import io.headgate.sql.function.FunctionTableBuilder;
 import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The functions on code points, Unicode escapes and normal forms. */
 final class UnicodeFunctions {
+    /**
+     * A run without the characters that Unicode 15 and 16 added and that take part in normalization. PostgreSQL 15 has
+     * the tables of Unicode 14, so it leaves them alone and moves nothing across them.
+     */
+    private static final Pattern KNOWN_RUN = Pattern.compile("[^\\x{897}\\x{105C0}-\\x{105FF}\\x{10D40}-\\x{10D8F}"
+            + "\\x{10EFC}-\\x{10EFF}\\x{11380}-\\x{113FF}\\x{11F00}-\\x{11F5F}\\x{16100}-\\x{1613F}\\x{16D40}-\\x{16D7F}"
+            + "\\x{1CC00}-\\x{1CEBF}\\x{1E030}-\\x{1E08F}\\x{1E4D0}-\\x{1E4FF}\\x{1E5D0}-\\x{1E5FF}]++");
+
     private UnicodeFunctions() {}
 
     static void register(FunctionTableBuilder table) {
@@ -100,7 +110,9 @@ final class UnicodeFunctions {
         if (text.length() > SqlLimits.MAX_COMBINING_MARKS) {
             checkCost(text, form, call.context());
         }
-        return Normalizer.normalize(text, form);
+        return KNOWN_RUN
+                .matcher(text)
+                .replaceAll(run -> Matcher.quoteReplacement(Normalizer.normalize(run.group(), form)));
     }
 
     /** Checks the limits on the length of the result and on runs of combining marks. */

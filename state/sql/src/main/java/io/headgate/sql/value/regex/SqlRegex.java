@@ -7,7 +7,7 @@ import io.headgate.sql.value.ValueContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A compiled regular expression. Immutable. */
+/** A compiled regular expression. Thread-safe. */
 public final class SqlRegex {
     /** A lookaround constraint with the paths of its body. */
     record CompiledLookaround(PatternPart body, boolean isAhead) {}
@@ -21,6 +21,7 @@ public final class SqlRegex {
     /** The characters with which a match can begin after the start of the text; null if it may be empty. */
     final @Nullable CodePointSet firstCharacters;
 
+    private final @Nullable LazyDfa dfa;
     private final int groupCount;
     private final int size;
 
@@ -36,13 +37,22 @@ public final class SqlRegex {
         ignoresCase = pattern.options().ignoresCase();
         firstCharacters = forward.firstCharacters(root).orElse(null);
         groupCount = pattern.groupCount();
-        size = automaton.size();
+        dfa = LazyDfa.of(forward, root).orElse(null);
+        size = automaton.size() + (dfa == null ? 0 : LazyDfa.SIZE);
     }
 
     /** Compiles a pattern, or throws {@code 2201B} if it is invalid and class {@code 54} if it exceeds a limit. */
     public static SqlRegex compile(String pattern, RegexOptions options) {
         checkSize(pattern.length());
         return new SqlRegex(PatternParser.parse(pattern, options));
+    }
+
+    /** Returns whether a text has a match. Faster than finding it. */
+    public boolean isFoundIn(String text, ValueContext context) {
+        LazyDfa.Verdict verdict = dfa == null ? LazyDfa.Verdict.UNDECIDED : dfa.search(text, context);
+        return verdict == LazyDfa.Verdict.UNDECIDED
+                ? matcher(text, context).hasMatch()
+                : verdict == LazyDfa.Verdict.MATCH;
     }
 
     public SqlRegexMatcher matcher(String text, ValueContext context) {
@@ -54,7 +64,7 @@ public final class SqlRegex {
         return groupCount;
     }
 
-    /** Returns the number of states and edges, to which the heap of this object is proportional. */
+    /** Returns roughly the number of states and edges, to which the heap of this object is proportional. */
     int size() {
         return size;
     }

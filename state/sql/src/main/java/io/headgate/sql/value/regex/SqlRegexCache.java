@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Recently compiled regular expressions, so that a pattern is not compiled for every row. Thread-safe. */
 public final class SqlRegexCache {
     /**
-     * The total of pattern lengths and automaton sizes: room for the largest expression, or thousands of usual ones.
+     * The total of pattern lengths and automaton sizes: room for the largest expression, or hundreds of usual ones.
      */
     private static final int CAPACITY = 2 * SqlLimits.MAX_REGEX_SIZE;
 

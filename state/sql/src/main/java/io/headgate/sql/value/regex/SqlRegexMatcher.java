@@ -25,7 +25,7 @@ public final class SqlRegexMatcher {
     }
 
     /** Returns whether the text has a match, without determining which. */
-    public boolean hasMatch() {
+    boolean hasMatch() {
         return regex.root.traits().hasBackReferences() ? find(0) : search(0, /* acceptsAny= */ true);
     }
 
