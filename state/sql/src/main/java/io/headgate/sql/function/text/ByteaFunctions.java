@@ -78,7 +78,7 @@ final class ByteaFunctions {
 
     private static String encode(byte[] bytes, String format) {
         return TextLimit.checked(
-                switch (AsciiCase.lower(format)) {
+                switch (LocaleCCase.lower(format)) {
                     case "hex" -> HexFormat.of().formatHex(bytes);
                     case "escape" -> ByteaFormat.escape(bytes, octet -> octet > 0 && octet < 128);
                     case "base64" -> Base64Lines.encode(bytes);
@@ -87,7 +87,7 @@ final class ByteaFunctions {
     }
 
     private static byte[] decode(String text, String format) {
-        return switch (AsciiCase.lower(format)) {
+        return switch (LocaleCCase.lower(format)) {
             case "hex" -> ByteaFormat.HEX.decode(text);
             case "escape" -> ByteaFormat.ESCAPE.decode(text);
             case "base64" -> Base64Lines.decode(text);

@@ -54,7 +54,7 @@ final class LikeFunctions {
     }
 
     private static boolean ilike(FunctionArguments call) {
-        return LikeMatcher.matches(AsciiCase.lower(call.text(0)), AsciiCase.lower(call.text(1)), call.context());
+        return LikeMatcher.matches(LocaleCCase.lower(call.text(0)), LocaleCCase.lower(call.text(1)), call.context());
     }
 
     /** Rewrites a pattern so that its escape character is the backslash. */

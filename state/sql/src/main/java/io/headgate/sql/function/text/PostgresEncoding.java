@@ -86,7 +86,7 @@ enum PostgresEncoding {
         name.chars()
                 .filter(unit -> unit < 128 && Character.isLetterOrDigit(unit))
                 .forEach(key::appendCodePoint);
-        return AsciiCase.lower(key.toString());
+        return LocaleCCase.lower(key.toString());
     }
 
     /** Decodes bytes. {@code SQL_ASCII} declares no encoding, so they must be valid in that of the database. */

@@ -41,7 +41,7 @@ final class QuoteFunctions {
             int end = isQuoted ? quotedEnd(text, start) : unquotedEnd(text, start);
             String part = isQuoted
                     ? text.substring(start + 1, end - 1).replace("\"\"", "\"")
-                    : AsciiCase.lower(text.substring(start, end));
+                    : LocaleCCase.lower(text.substring(start, end));
             if (part.isEmpty()) {
                 throw invalid(text);
             }

@@ -16,9 +16,9 @@ final class TextEditFunctions {
     private TextEditFunctions() {}
 
     static void register(FunctionTableBuilder table) {
-        table.function("lower", TEXT).unary(AsciiCase::lower);
-        table.function("upper", TEXT).unary(AsciiCase::upper);
-        table.function("initcap", TEXT).unary(AsciiCase::initcap);
+        table.function("lower", TEXT).unary(LocaleCCase::lower);
+        table.function("upper", TEXT).unary(LocaleCCase::upper);
+        table.function("initcap", TEXT).unary(LocaleCCase::initcap);
         table.function("reverse", TEXT)
                 .unary((String text) -> new StringBuilder(text).reverse().toString());
         table.function("repeat", TEXT, INT4).binary(TextEditFunctions::repeat);

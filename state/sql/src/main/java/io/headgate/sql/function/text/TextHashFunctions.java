@@ -23,9 +23,9 @@ final class TextHashFunctions {
         for (String bits : List.of("224", "256", "384", "512")) {
             table.function("sha" + bits, BYTEA).unary((byte[] bytes) -> digest("SHA-" + bits, bytes));
         }
-        table.function("hashtext", TEXT).unary((String text) -> (int) JenkinsHash.of(utf8(text), 0));
+        table.function("hashtext", TEXT).unary((String text) -> (int) Lookup3Hash.of(utf8(text), 0));
         table.function("hashtextextended", TEXT, INT8)
-                .binary((String text, Long seed) -> JenkinsHash.of(utf8(text), seed));
+                .binary((String text, Long seed) -> Lookup3Hash.of(utf8(text), seed));
         table.function("gen_random_uuid")
                 .general(call -> randomUuid(call.context().random()));
     }

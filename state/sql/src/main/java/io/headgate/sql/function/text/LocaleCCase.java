@@ -1,8 +1,8 @@
 package io.headgate.sql.function.text;
 
 /** The case mappings of locale C, which change only ASCII letters. */
-final class AsciiCase {
-    private AsciiCase() {}
+final class LocaleCCase {
+    private LocaleCCase() {}
 
     static String lower(String text) {
         return shift(text, 'A', 'a');

@@ -8,13 +8,13 @@ import java.util.Arrays;
  * Bob Jenkins's lookup3 (2006, public domain), with the initial state and the layout of the last block that give the
  * results of PostgreSQL on a little-endian machine.
  */
-final class JenkinsHash {
+final class Lookup3Hash {
     private static final int BLOCK_BYTES = 12;
     private static final int INITIAL = 0x9E3779B9 + 3_923_095;
     private static final int[] MIX_ROTATIONS = {4, 6, 8, 16, 19, 4};
     private static final int[] FINAL_ROTATIONS = {14, 11, 25, 16, 4, 14, 24};
 
-    private JenkinsHash() {}
+    private Lookup3Hash() {}
 
     /** Returns 64 bits, of which the lower half is the 32-bit hash if the seed is 0. */
     static long of(byte[] bytes, long seed) {
