@@ -76,7 +76,7 @@ final class RowFinder {
         var ids = new ArrayList<Bytes>();
         @Nullable Object[][] next = new Object[1][];
         while (ids.size() < limit && cursor.fill(next, 1) > 0) {
-            ids.add((Bytes) Objects.requireNonNull(next[0][positions.length]));
+            ids.add(Bytes.wrap((byte[]) Objects.requireNonNull(next[0][positions.length])));
         }
         return ids;
     }

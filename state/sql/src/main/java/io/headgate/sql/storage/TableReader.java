@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads some columns of a table, through its rows or an index. Immutable, and so part of a plan. */
 public final class TableReader {
-    /** The column number that stands for a row's key, whose value is a {@link Bytes}. */
+    /** The column number that stands for a row's key, whose value is a {@code bytea}. */
     public static final int ROW_ID = -1;
 
     private final TableDefinition table;
@@ -199,7 +199,7 @@ public final class TableReader {
             for (int i = from; i < to; i++) {
                 ColumnDecoder decoder = decoders[i];
                 if (decoder == null) {
-                    values[i] = rowKey();
+                    values[i] = rowKey().toArray();
                 } else {
                     values[i] = keyColumns == null ? decoder.read(row) : fromKey(keyColumns.get(i));
                 }

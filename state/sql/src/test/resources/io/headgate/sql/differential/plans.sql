@@ -91,3 +91,4 @@ update l set id = id + 1000 where id > 395 returning id;
 update l set k = k + 1 where k > 33;
 select k, count(*) from l where k > 33 group by k;
 with gone as (delete from r where id < 7 returning *) insert into l (id, k) select -id, k from gone returning id, (select count(*) from r);
+delete from l using r where l.s = r.s and r.id > 598 and l.id < 50 returning l.id;

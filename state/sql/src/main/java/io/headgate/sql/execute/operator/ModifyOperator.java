@@ -52,8 +52,8 @@ public record ModifyOperator(Operator input, TableDefinition table, RowWrite wri
                 @Override
                 protected int transform(@Nullable Object[][] rows, int count) {
                     for (int i = 0; i < count; i++) {
-                        if (rowId.evaluate(rows[i], execution) instanceof Bytes key) {
-                            writer.lock(key, isExclusive);
+                        if (rowId.evaluate(rows[i], execution) instanceof byte[] key) {
+                            writer.lock(Bytes.wrap(key), isExclusive);
                         }
                     }
                     return count;

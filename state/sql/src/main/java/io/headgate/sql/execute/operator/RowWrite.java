@@ -67,7 +67,7 @@ public interface RowWrite {
 
     static RowWrite update(Evaluator rowId, Evaluator[] oldRow, Evaluator[] newRow) {
         return (input, writer, execution) -> writer.update(
-                (Bytes) Objects.requireNonNull(rowId.evaluate(input, execution)),
+                key(rowId, input, execution),
                 Evaluator.all(oldRow, input, execution),
                 Evaluator.all(newRow, input, execution));
     }
@@ -75,8 +75,11 @@ public interface RowWrite {
     static RowWrite delete(Evaluator rowId, Evaluator[] oldRow) {
         return (input, writer, execution) -> {
             @Nullable Object[] deleted = Evaluator.all(oldRow, input, execution);
-            var key = (Bytes) Objects.requireNonNull(rowId.evaluate(input, execution));
-            return writer.delete(key, deleted) ? deleted : null;
+            return writer.delete(key(rowId, input, execution), deleted) ? deleted : null;
         };
+    }
+
+    private static Bytes key(Evaluator rowId, @Nullable Object[] input, Execution execution) {
+        return Bytes.wrap((byte[]) Objects.requireNonNull(rowId.evaluate(input, execution)));
     }
 }
