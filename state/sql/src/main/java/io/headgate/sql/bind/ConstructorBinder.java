@@ -69,7 +69,7 @@ final class ConstructorBinder {
             } else {
                 values.add(level.bind(item));
             }
-            checkWidth(values.size(), item);
+            checkWidth(values.size(), item.position());
         }
         return values;
     }
@@ -87,12 +87,12 @@ final class ConstructorBinder {
         return values;
     }
 
-    static void checkWidth(int columns, SqlExpression last) {
+    static void checkWidth(int columns, int position) {
         if (columns > SqlLimits.MAX_RESULT_COLUMNS) {
             throw new SqlException(
                             SqlState.TOO_MANY_COLUMNS,
                             "a row or select list can have at most " + SqlLimits.MAX_RESULT_COLUMNS + " entries")
-                    .at(last.position());
+                    .at(position);
         }
     }
 

@@ -44,7 +44,7 @@ final class FunctionSourceBinder {
                 item.ordinality() ? new PlanVariable("ordinality", Types.INT8, ValueCodec.NO_MODIFIER) : null;
         var plan = new LogicalPlan.ProjectSet(LogicalPlan.SINGLE_ROW, calls, ordinality);
         List<PlanVariable> outputs = plan.outputs();
-        ConstructorBinder.checkWidth(outputs.size(), written.getLast().expression());
+        ConstructorBinder.checkWidth(outputs.size(), item.position());
         FromEntry entry = FromEntry.ofQuery(
                 level,
                 BoundQuery.of(plan, outputs.stream().map(PlanVariable::name).toList(), outputs),

@@ -44,8 +44,7 @@ final class SelectBinder {
             var grouped = new GroupedValues(level, groups);
             list.entries().forEach(grouped::rewrite);
             level.windows().rewrite(grouped::rewrite);
-            Expr groupCondition = grouped.rewrite(
-                    having, select.having() == null ? 0 : select.having().position());
+            Expr groupCondition = grouped.rewrite(having, select.having() == null ? 0 : select.having().position());
             plan = PlanSteps.filter(grouped.aggregate(plan), groupCondition);
         }
         return tail.finish(level.windows().above(plan), from::lock);

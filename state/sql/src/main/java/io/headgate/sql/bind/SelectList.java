@@ -88,7 +88,7 @@ final class SelectList {
                             ? new ConstructorBinder(level).expand(expression)
                             : List.of(output(target)));
             outputs.forEach(output -> add(output, expression.position()));
-            ConstructorBinder.checkWidth(columns.size(), expression);
+            ConstructorBinder.checkWidth(columns.size(), expression.position());
         }
     }
 
@@ -120,7 +120,8 @@ final class SelectList {
      */
     Entry key(SqlExpression expression, Clause clause) {
         try {
-            Entry column = switch (expression) {
+            level.statement().count(1);
+Entry column = switch (expression) {
                 case SqlExpression.ColumnReference(List<String> parts, int _)
                 when parts.size() == 1 -> named(parts.getFirst(), clause);
                 case SqlExpression.NumberLiteral _,
@@ -151,7 +152,7 @@ final class SelectList {
         if (entry == null) {
             entry = new Entry(null, typed, position);
             entries.add(entry);
-            level.statement().count(1);
+            ConstructorBinder.checkWidth(entries.size(), position);
         }
         return asKey(entry);
     }

@@ -25,8 +25,12 @@ final class SharedOperands {
     /** Returns an expression that may be used any number of times inside {@link #around}. */
     Expr repeatable(Expr operand) {
         if (operand instanceof Expr.RowOf row) {
-            return new Expr.RowOf(Exprs.map(row.fields(), this::repeatable), row.type());
+            return new Expr.RowOf(Exprs.map(row.fields(), this::repeatableValue), row.type());
         }
+        return repeatableValue(operand);
+    }
+
+    private Expr repeatableValue(Expr operand) {
         return remainingBudget(operand, MAX_REPEATED_NODES) >= 0 ? operand : variable("operand", operand);
     }
 

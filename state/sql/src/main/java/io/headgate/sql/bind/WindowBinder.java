@@ -48,7 +48,8 @@ final class WindowBinder {
     private final QueryLevel level;
     private final SequencedMap<String, Definition> named = new LinkedHashMap<>();
     private final Map<List<Object>, Use> usesByIdentity = new LinkedHashMap<>();
-    private final Set<Expr> results = new HashSet<>();
+    /** The result of each call, with the position of its window. */
+    private final Map<Expr, Integer> results = new HashMap<>();
     private final Map<Ordering, List<WindowCall>> nodes = new LinkedHashMap<>();
 
     WindowBinder(QueryLevel level) {
@@ -61,7 +62,7 @@ final class WindowBinder {
 
     /** Returns whether an expression uses the result of a window function of this level. */
     boolean occursIn(Expr value) {
-        return hasCalls() && Exprs.contains(value, part -> part instanceof PlanVariable && results.contains(part));
+        return hasCalls() && Exprs.contains(value, part -> part instanceof PlanVariable && results.containsKey(part));
     }
 
     /** Binds the {@code WINDOW} clause. */
@@ -84,7 +85,7 @@ final class WindowBinder {
         WindowFrame frame = Objects.requireNonNullElse(window.frame(), FrameBinder.DEFAULT);
         var bound = new WindowCall(PlanVariable.of(call.function().name(), call), call, filter, frame);
         Use use = usesByIdentity.computeIfAbsent(identity(bound, window), _ -> new Use(bound, window));
-        results.add(use.call().result());
+        results.putIfAbsent(use.call().result(), over.position());
         return use.call().result();
     }
 
@@ -102,17 +103,19 @@ final class WindowBinder {
         }
     }
 
-    /** Rewrites the arguments of the calls. The function gets the position for errors too. */
+    /** Rewrites the arguments of the calls. The function also gets the position for its errors. */
     void rewrite(BiFunction<Expr, Integer, Expr> rewriter) {
-        UnaryOperator<Expr> rewrite = expr -> rewriter.apply(expr, 0);
-        nodes.values()
-                .forEach(calls -> calls.replaceAll(call -> new WindowCall(
-                        call.result(), Exprs.map(call.call(), rewrite), rewrite.apply(call.filter()), call.frame())));
+        for (List<WindowCall> calls : nodes.values()) {
+            calls.replaceAll(call -> {
+                UnaryOperator<Expr> rewrite = expr -> rewriter.apply(expr, results.getOrDefault(call.result(), 0));
+                return new WindowCall(call.result(), Exprs.map(call.call(), rewrite), rewrite.apply(call.filter()), call.frame());
+            });
+        }
     }
 
     /** Stacks the windows on the input. The last one decides the order of the rows, so the order is PostgreSQL's. */
     LogicalPlan above(LogicalPlan input) {
-        LogicalPlan plan = withUnrepeatableKeys(input);
+        LogicalPlan plan = withComputedKeys(input);
         for (Ordering ordering :
                 nodes.keySet().stream().sorted(WindowBinder::compare).toList()) {
             plan = new LogicalPlan.Window(
@@ -124,8 +127,8 @@ final class WindowBinder {
         return plan;
     }
 
-    /** Evaluates once the keys that several windows and the select list could not each evaluate for themselves. */
-    private LogicalPlan withUnrepeatableKeys(LogicalPlan input) {
+    /** Evaluates each key once for all windows and the select list: it may be volatile or return a set. */
+    private LogicalPlan withComputedKeys(LogicalPlan input) {
         var computed = new ArrayList<Assignment>();
         for (Ordering ordering : nodes.keySet()) {
             for (Key key : allKeys(ordering)) {

@@ -17,14 +17,7 @@ import java.util.stream.IntStream;
  */
 public record Overload(
         FunctionSignature function, List<DataType> parameters, List<Integer> positions, boolean isExpanded) {
-    /** Returns the overload for a call that passes all parameters in their order. */
-    static Overload positional(FunctionSignature function, List<DataType> parameters) {
-        return new Overload(
-                function,
-                parameters,
-                IntStream.range(0, parameters.size()).boxed().toList(),
-                false);
-    }
+    
 
     /**
      * Fits a function to the number and the names of a call's arguments.
