@@ -1,5 +1,7 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.ExprKey;
+import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.bind.typing.FunctionResolver;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
@@ -151,7 +153,7 @@ final class AggregateBinder {
                         SqlState.GROUPING_ERROR,
                         "outer-level aggregate cannot contain a lower-level variable in its direct arguments");
             }
-            if (!inner.commonTables().isEmpty() && ExprSearch.hasSubquery(value)) {
+            if (!inner.withClause().isEmpty() && ExprSearch.hasSubquery(value)) {
                 throw SqlException.unsupported("a subquery in an outer-level aggregate under WITH");
             }
         }

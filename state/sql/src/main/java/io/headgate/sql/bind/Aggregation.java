@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.AggregateCall;

@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.typing.CastRules;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;

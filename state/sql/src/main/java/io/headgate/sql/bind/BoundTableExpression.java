@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.PlanVariable;

@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.bind.typing.FunctionResolver;
 import io.headgate.sql.bind.typing.Overload;
 import io.headgate.sql.error.SqlException;

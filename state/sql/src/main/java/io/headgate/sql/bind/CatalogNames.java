@@ -1,6 +1,6 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.error.SqlException;
@@ -28,7 +28,7 @@ final class CatalogNames {
         try {
             DataType type = catalog.type(name.name().schema(), name.name().name())
                     .filter(found -> !name.array() || found.hasArray())
-                    .map(Casts::requireSupported)
+                    .map(CastBuilder::requireSupported)
                     .orElseThrow(() -> new SqlException(
                             SqlState.UNDEFINED_OBJECT,
                             "type \"" + name.name() + (name.array() ? "[]" : "") + "\" does not exist"));

@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;

@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.SharedOperands;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Binds {@code CASE}, and the constructs that look like functions but are not. */
 final class ConditionalBinder {
     private final QueryLevel level;
-    private final Casts casts;
+    private final CastBuilder casts;
 
     ConditionalBinder(QueryLevel level) {
         this.level = level;
@@ -41,8 +42,8 @@ final class ConditionalBinder {
         for (int i = 0; i < conditions.size(); i++) {
             branches.add(new Expr.When(conditions.get(i), unified.get(i + 1)));
         }
-        return shared.around(
-                new Expr.Case(branches, unified.getFirst(), Casts.typeOf(unified), Casts.commonModifier(unified)));
+        return shared.around(new Expr.Case(
+                branches, unified.getFirst(), CastBuilder.typeOf(unified), CastBuilder.commonModifier(unified)));
     }
 
     private Expr condition(@Nullable Expr operand, SqlExpression when) {
@@ -65,14 +66,14 @@ final class ConditionalBinder {
             case COALESCE -> {
                 List<Expr> unified = casts.unify(arguments, "COALESCE");
                 rejectSetsSince(setReturningCalls, "COALESCE");
-                yield new Expr.Coalesce(unified, Casts.typeOf(unified), Casts.commonModifier(unified));
+                yield new Expr.Coalesce(unified, CastBuilder.typeOf(unified), CastBuilder.commonModifier(unified));
             }
             case GREATEST, LEAST -> {
                 List<Expr> unified = casts.unify(arguments, form.kind().name());
-                DataType type = Casts.typeOf(unified);
+                DataType type = CastBuilder.typeOf(unified);
                 SelectList.requireOrder(type, "a comparison function");
                 boolean isGreatest = form.kind() == SqlExpression.SpecialForm.Kind.GREATEST;
-                yield new Expr.Extremum(isGreatest, unified, type, Casts.commonModifier(unified));
+                yield new Expr.Extremum(isGreatest, unified, type, CastBuilder.commonModifier(unified));
             }
         };
     }

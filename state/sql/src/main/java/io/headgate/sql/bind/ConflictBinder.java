@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.ExprKey;
 import io.headgate.sql.catalog.IndexDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;

@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Binds the constructors of arrays and rows, and lists of values in which {@code *} stands for several. */
 final class ConstructorBinder {
     private final QueryLevel level;
-    private final Casts casts;
+    private final CastBuilder casts;
 
     ConstructorBinder(QueryLevel level) {
         this.level = level;
@@ -47,8 +48,8 @@ final class ConstructorBinder {
                     .withHint("Cast it, as in ARRAY[]::integer[].");
         }
         List<Expr> unified = casts.unify(elements, "ARRAY");
-        DataType common = Casts.typeOf(unified);
-        return new Expr.ArrayOf(unified, isNested ? common : common.array(), Casts.commonModifier(unified));
+        DataType common = CastBuilder.typeOf(unified);
+        return new Expr.ArrayOf(unified, isNested ? common : common.array(), CastBuilder.commonModifier(unified));
     }
 
     Expr row(SqlExpression.RowConstructor row) {

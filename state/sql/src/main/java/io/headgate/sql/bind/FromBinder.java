@@ -1,5 +1,7 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.IndexDefinition;
 import io.headgate.sql.catalog.SequenceDefinition;
@@ -128,7 +130,7 @@ final class FromBinder {
     private FromSource table(FromItem.Table table) {
         FromItem.Alias alias = Objects.requireNonNullElse(
                 table.alias(), new FromItem.Alias(table.name().name(), List.of()));
-        BoundQuery common = table.name().schema() == null ? CommonTables.scan(table.name(), level) : null;
+        BoundQuery common = table.name().schema() == null ? WithClause.scan(table.name(), level) : null;
         if (common != null) {
             return FromSource.of(FromEntry.ofQuery(level, common, alias), common.plan());
         }

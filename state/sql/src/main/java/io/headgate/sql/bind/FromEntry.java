@@ -1,5 +1,8 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.PlanSteps;
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.error.SqlException;

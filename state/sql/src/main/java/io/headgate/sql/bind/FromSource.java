@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  *
  * @param plan must be called once, after the whole query is bound: a later reference can add to the item's outputs
  * @param items the names that it brings into scope; the last is the item itself
- * @param members the entries of the item and of all items inside it
+ * @param members the entries of the tables, subqueries and functions in it, which an outer join can make null
  */
 record FromSource(Supplier<LogicalPlan> plan, List<FromScope.Item> items, List<FromEntry> members) {
     static FromSource of(FromEntry entry, LogicalPlan plan) {

@@ -1,5 +1,7 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.bind.typing.FunctionResolver;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;

@@ -1,5 +1,8 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.AnyValue;
+import io.headgate.sql.bind.algebra.ExprKey;
+import io.headgate.sql.bind.algebra.PlanSteps;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
@@ -84,7 +87,10 @@ final class GroupedValues {
             calls.add(new AggregateCall(call.result(), direct, call.isDistinct(), call.order(), call.filter()));
         }
         calls.addAll(dependents.values());
-        return new LogicalPlan.Aggregate(PlanSteps.expandSets(input, keys), keys, groups.sets(), calls, setIndex);
+        // Without keys and calls the result does not depend on the input, which PostgreSQL then does not evaluate.
+        LogicalPlan rows =
+                keys.isEmpty() && calls.isEmpty() ? LogicalPlan.SINGLE_ROW : PlanSteps.expandSets(input, keys);
+        return new LogicalPlan.Aggregate(rows, keys, groups.sets(), calls, setIndex);
     }
 
     private Expr rewrite(Expr expr, boolean isInSubquery) {

@@ -91,7 +91,6 @@ record GroupingSets(List<SelectList.Entry> keys, List<List<Integer>> sets) {
                 row.fields().forEach(field -> set.or(set(field)));
             } else {
                 set.set(indexes.computeIfAbsent(list.key(key, Clause.GROUP_BY), _ -> indexes.size()));
-                
             }
             return set;
         }

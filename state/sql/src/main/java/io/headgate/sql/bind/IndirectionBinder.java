@@ -1,6 +1,9 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.algebra.SharedOperands;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.catalog.LegacyJson;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Binds subscripts and field selections, for reading a part of a value and for assigning to one. */
 final class IndirectionBinder {
     private final QueryLevel level;
-    private final Casts casts;
+    private final CastBuilder casts;
 
     IndirectionBinder(QueryLevel level) {
         this.level = level;

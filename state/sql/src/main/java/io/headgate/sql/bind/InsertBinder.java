@@ -1,5 +1,7 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.PlanSteps;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;

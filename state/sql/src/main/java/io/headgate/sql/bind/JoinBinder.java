@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.text.TextReference;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -72,29 +72,27 @@ final class JoinBinder {
         FromItem.Alias alias = join.alias();
         var entry = new FromEntry(level, alias == null ? null : alias.name(), FromEntry.aliased(columns, alias), null);
         var items = new ArrayList<FromScope.Item>();
-        var ownEntries = new ArrayList<>(List.of(entry));
+
         concat(left.items(), right.items()).stream()
                 .filter(FromScope.Item::showsName)
                 .forEach(item -> items.add(item.nameOnly()));
         if (join.usingAlias() != null) {
             var usingAlias = new FromItem.Alias(join.usingAlias(), List.of());
-            ownEntries.add(new FromEntry(level, usingAlias.name(), FromEntry.aliased(merged, usingAlias), null));
-            FromScope.Item item = FromScope.Item.of(ownEntries.getLast()).nameOnly();
+            var usingEntry = new FromEntry(level, usingAlias.name(), FromEntry.aliased(merged, usingAlias), null);
+            FromScope.Item item = FromScope.Item.of(usingEntry).nameOnly();
             FromScope.checkDistinctNames(items, List.of(item));
             items.add(item);
         }
         if (alias != null) {
             items.clear();
+            statement.record(
+                    () -> new TextReference.AliasedJoin(tablePositions(join).toList()));
         }
         items.add(FromScope.Item.of(entry));
-        Supplier<LogicalPlan> plan = () -> {
-            LogicalPlan joined = plan(left.plan().get(), right.plan().get(), condition);
-            for (FromEntry own : ownEntries) {
-                joined = own.withDerivedValues(joined);
-            }
-            return joined;
-        };
-        return new FromSource(plan, items, concat(concat(left.members(), right.members()), ownEntries));
+        return new FromSource(
+                () -> plan(left.plan().get(), right.plan().get(), condition),
+                items,
+                concat(left.members(), right.members()));
     }
 
     private LogicalPlan plan(LogicalPlan left, LogicalPlan right, Expr condition) {
@@ -125,17 +123,22 @@ final class JoinBinder {
                         SqlState.DUPLICATE_COLUMN,
                         "column name \"" + name + "\" appears more than once in USING clause");
             }
-            Expr one = joined(left, name, "left");
-            Expr other = joined(right, name, "right");
-            merged.add(new FromEntry.Column(name, mergedValue(one, other), null, null));
-            equalities.add(statement.operators().infix("=", one, other));
+            FromEntry.Column one = joined(left, name, "left");
+            FromEntry.Column other = joined(right, name, "right");
+            Expr value = mergedValue(one.value(), other.value());
+            merged.add(Stream.of(one, other)
+                    .filter(side ->
+                            side.value() instanceof PlanVariable && side.value().equals(value))
+                    .findFirst()
+                    .orElseGet(() -> new FromEntry.Column(name, value, null, null)));
+            equalities.add(statement.operators().infix("=", one.value(), other.value()));
         }
         return equalities.isEmpty()
                 ? Expr.TRUE
                 : equalities.size() == 1 ? equalities.getFirst() : new Expr.And(equalities);
     }
 
-    private Expr joined(FromEntry side, String name, String sideName) {
+    private FromEntry.Column joined(FromEntry side, String name, String sideName) {
         List<FromEntry.Column> columns = side.columns(name);
         if (columns.size() != 1) {
             throw columns.isEmpty()
@@ -151,13 +154,13 @@ final class JoinBinder {
         if (stored != null) {
             statement.record(() -> new TextReference.JoinColumn(stored));
         }
-        return columns.getFirst().value();
+        return columns.getFirst();
     }
 
     private Expr mergedValue(Expr leftColumn, Expr rightColumn) {
         List<Expr> unified = level.casts().unify(List.of(leftColumn, rightColumn), "JOIN/USING");
-        DataType type = Casts.typeOf(unified);
-        int modifier = Casts.commonModifier(unified);
+        DataType type = CastBuilder.typeOf(unified);
+        int modifier = CastBuilder.commonModifier(unified);
         Expr left = level.casts().relabel(unified.getFirst(), modifier);
         Expr right = level.casts().relabel(unified.getLast(), modifier);
         return switch (join.kind()) {
@@ -165,6 +168,14 @@ final class JoinBinder {
             case LEFT -> left;
             case RIGHT -> right;
             case FULL -> new Expr.Coalesce(List.of(left, right), type, modifier);
+        };
+    }
+
+    private static Stream<Integer> tablePositions(FromItem item) {
+        return switch (item) {
+            case FromItem.Table table -> Stream.of(table.name().position());
+            case FromItem.Join inner -> Stream.concat(tablePositions(inner.left()), tablePositions(inner.right()));
+            case FromItem.Subquery _, FromItem.Functions _ -> Stream.empty();
         };
     }
 

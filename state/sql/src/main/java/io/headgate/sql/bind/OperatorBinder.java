@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.SharedOperands;
 import io.headgate.sql.bind.typing.OperatorResolver;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;

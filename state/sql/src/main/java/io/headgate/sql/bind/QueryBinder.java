@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -53,8 +54,8 @@ final class QueryBinder {
 
     private BoundQuery bind(SqlQuery query) {
         return level.statement().nested(() -> {
-            level.commonTables().declare(query.with());
-            return level.commonTables().around(body(query));
+            level.withClause().declare(query.with());
+            return level.withClause().around(body(query));
         });
     }
 
@@ -94,7 +95,7 @@ final class QueryBinder {
                     rows.get(row).set(column, unified.get(row));
                 }
                 outputs.add(new PlanVariable(
-                        "column" + (column + 1), Casts.typeOf(unified), Casts.commonModifier(unified)));
+                        "column" + (column + 1), CastBuilder.typeOf(unified), CastBuilder.commonModifier(unified)));
             } catch (SqlException e) {
                 throw e.at(values.rows().getLast().getFirst().position());
             }

@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -15,7 +16,7 @@ final class QueryLevel {
     private final @Nullable QueryLevel parent;
     private final int depth;
     private final FromScope scope = new FromScope();
-    private final CommonTables commonTables = new CommonTables(this);
+    private final WithClause withClause = new WithClause(this);
     private final Aggregation aggregation = new Aggregation(this);
     private final WindowBinder windows = new WindowBinder(this);
 
@@ -60,8 +61,8 @@ final class QueryLevel {
         return scope;
     }
 
-    CommonTables commonTables() {
-        return commonTables;
+    WithClause withClause() {
+        return withClause;
     }
 
     Aggregation aggregation() {
@@ -72,7 +73,7 @@ final class QueryLevel {
         return windows;
     }
 
-    Casts casts() {
+    CastBuilder casts() {
         return statement.casts();
     }
 

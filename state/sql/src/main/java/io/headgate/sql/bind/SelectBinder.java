@@ -1,5 +1,7 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.PlanSteps;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.syntax.tree.SqlQuery;
@@ -44,7 +46,8 @@ final class SelectBinder {
             var grouped = new GroupedValues(level, groups);
             list.entries().forEach(grouped::rewrite);
             level.windows().rewrite(grouped::rewrite);
-            Expr groupCondition = grouped.rewrite(having, select.having() == null ? 0 : select.having().position());
+            Expr groupCondition = grouped.rewrite(
+                    having, select.having() == null ? 0 : select.having().position());
             plan = PlanSteps.filter(grouped.aggregate(plan), groupCondition);
         }
         return tail.finish(level.windows().above(plan), from::lock);

@@ -1,6 +1,10 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.ExprKey;
+import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.text.TextReference;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -121,7 +125,7 @@ final class SelectList {
     Entry key(SqlExpression expression, Clause clause) {
         try {
             level.statement().count(1);
-Entry column = switch (expression) {
+            Entry column = switch (expression) {
                 case SqlExpression.ColumnReference(List<String> parts, int _)
                 when parts.size() == 1 -> named(parts.getFirst(), clause);
                 case SqlExpression.NumberLiteral _,
@@ -175,7 +179,7 @@ Entry column = switch (expression) {
         // The fields of an anonymous row are checked when two rows are compared.
         if (type == Types.VOID
                 || (!type.isSame(Types.RECORD)
-                        && !Casts.requireSupported(type).codec().isOrdered())) {
+                        && !CastBuilder.requireSupported(type).codec().isOrdered())) {
             throw new SqlException(
                     SqlState.UNDEFINED_FUNCTION, "could not identify " + operation + " for type " + type);
         }

@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 /** Binds a chain of set operations. The types are resolved for one pair at a time, from the left. */
 final class SetOperationBinder {
     private final QueryLevel level;
-    private final Casts casts;
+    private final CastBuilder casts;
 
     /** The operands of the operation that is being collected: a run of equal unions becomes one node. */
     private List<LogicalPlan> operands = new ArrayList<>();
@@ -76,7 +77,8 @@ final class SetOperationBinder {
                         List.of(column.value(), right.outputs().get(i).value()), construct);
                 leftValues.add(pair.getFirst());
                 rightValues.add(pair.getLast());
-                outputs.add(new PlanVariable(column.name(), Casts.typeOf(pair), Casts.commonModifier(pair)));
+                outputs.add(
+                        new PlanVariable(column.name(), CastBuilder.typeOf(pair), CastBuilder.commonModifier(pair)));
                 if (!branch.all() || branch.operator() != SqlQuery.SetOperator.UNION) {
                     SelectList.requireOrder(outputs.getLast().type(), "an equality operator");
                 }

@@ -1,6 +1,9 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.ExprKey;
+import io.headgate.sql.bind.text.TextReference;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.bind.typing.FunctionResolver;
 import io.headgate.sql.bind.typing.OperatorResolver;
 import io.headgate.sql.bind.typing.UntypedValues;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class StatementState {
     private final BindContext context;
     private final UntypedValues untyped;
-    private final Casts casts;
+    private final CastBuilder casts;
     private final OperatorResolver operators;
     private final FunctionResolver functions;
 
@@ -66,7 +69,7 @@ final class StatementState {
         this.references = references;
         untyped = new UntypedValues(
                 context.values(), (position, value) -> record(() -> new TextReference.Literal(position, value)));
-        casts = new Casts(context.functions(), untyped);
+        casts = new CastBuilder(context.functions(), untyped);
         operators = new OperatorResolver(context.functions(), casts);
         functions = new FunctionResolver(context.functions(), casts);
     }
@@ -79,7 +82,7 @@ final class StatementState {
         return untyped;
     }
 
-    Casts casts() {
+    CastBuilder casts() {
         return casts;
     }
 

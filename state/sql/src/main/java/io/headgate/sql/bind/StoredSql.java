@@ -1,9 +1,12 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.text.TextEdits;
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.BoundStatement;
@@ -121,6 +124,7 @@ public final class StoredSql {
     /** Returns the text with qualified names, {@code *} expanded, and literals that depend on no setting. */
     public String qualified() {
         var edits = new TextEdits(text);
+        var hidden = new HashSet<Integer>();
         for (TextReference reference : references) {
             switch (reference) {
                 case TextReference.Relation(int position, CatalogRelation relation, boolean _) ->
@@ -128,6 +132,7 @@ public final class StoredSql {
                 case TextReference.Column column
                 when column.isSpelled() -> edits.replace(column.position(), spelling(column, column.name()));
                 case TextReference.Star star -> expand(star, edits);
+                case TextReference.AliasedJoin join -> hidden.addAll(join.tables());
                 case TextReference.NaturalJoin join -> fixColumns(join, edits);
                 case TextReference.Type(int position, DataType type)
                 when isUserType(type) -> {
@@ -141,6 +146,9 @@ public final class StoredSql {
                 default -> {}
             }
         }
+        all(TextReference.Relation.class)
+                .filter(table -> hidden.contains(table.position()))
+                .forEach(table -> fixColumns(table, edits));
         return edits.apply();
     }
 
@@ -264,6 +272,21 @@ public final class StoredSql {
                 .map(column -> spelling(column, column.name()))
                 .collect(Collectors.joining(", "));
         edits.replace(star.position(), edits.is(star.position(), "table") ? "SELECT " + list + " FROM" : list);
+    }
+
+    /** The columns under a join's alias cannot be qualified, so a subquery keeps later ones from mixing with them. */
+    private static void fixColumns(TextReference.Relation table, TextEdits edits) {
+        CatalogRelation relation = table.relation();
+        boolean canChange = relation instanceof TableDefinition || relation instanceof ViewDefinition;
+        if (canChange && !edits.follows(table.position(), "only")) {
+            String columns = relation.columns().stream()
+                    .map(column -> qualifiedName(relation.name(), column.name()))
+                    .collect(Collectors.joining(", "));
+            String alias = table.hasAlias() ? "" : " " + Identifiers.quote(relation.name());
+            edits.replace(
+                    table.position(),
+                    "(SELECT " + columns + " FROM " + qualifiedName(relation.schema(), relation.name()) + ")" + alias);
+        }
     }
 
     /** A natural join would change its meaning if both sides got a column of one name. */

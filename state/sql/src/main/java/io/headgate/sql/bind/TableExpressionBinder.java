@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.typing.Casts;
+import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
@@ -49,7 +50,7 @@ final class TableExpressionBinder {
     }
 
     private Expr convert(Expr value, @Nullable DataType target, int modifier) {
-        Casts casts = level.casts();
+        CastBuilder casts = level.casts();
         if (kind.isCondition()) {
             return casts.argument(value, Types.BOOL, kind == TableExpressionKind.CHECK ? "CHECK" : "WHERE");
         }

@@ -1,5 +1,7 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.algebra.PlanSteps;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
@@ -16,13 +18,12 @@ import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.syntax.tree.WindowSpecification;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ final class WindowBinder {
     private final Map<List<Object>, Use> usesByIdentity = new LinkedHashMap<>();
     /** The result of each call, with the position of its window. */
     private final Map<Expr, Integer> results = new HashMap<>();
+
     private final Map<Ordering, List<WindowCall>> nodes = new LinkedHashMap<>();
 
     WindowBinder(QueryLevel level) {
@@ -108,7 +110,8 @@ final class WindowBinder {
         for (List<WindowCall> calls : nodes.values()) {
             calls.replaceAll(call -> {
                 UnaryOperator<Expr> rewrite = expr -> rewriter.apply(expr, results.getOrDefault(call.result(), 0));
-                return new WindowCall(call.result(), Exprs.map(call.call(), rewrite), rewrite.apply(call.filter()), call.frame());
+                return new WindowCall(
+                        call.result(), Exprs.map(call.call(), rewrite), rewrite.apply(call.filter()), call.frame());
             });
         }
     }

@@ -3,7 +3,13 @@ package io.headgate.sql.bind;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.TestDatabase;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,23 +26,24 @@ class BinderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "select 1, ^missing",
-        "select * from ^missing",
-        "select 1::^missing",
-        "select 1 + ^'x'",
-        "select coalesce(1, 2, ^'x')",
-        "select true ^+ 1",
-        "select abs(^missing(1))",
-        "select 1 where ^2",
-        "select 1 order by 1, ^2",
-        "select count(*), ^a from t",
-        "select 1 union select ^true",
-        "select ^$1 is null, $1::int",
-        "insert into t values (1), (^true)",
-        "update t set ^b = 1",
-        "with ^w (a, b) as (select 1) select 1"
-    })
+    @ValueSource(
+            strings = {
+                "select 1, ^missing",
+                "select * from ^missing",
+                "select 1::^missing",
+                "select 1 + ^'x'",
+                "select coalesce(1, 2, ^'x')",
+                "select true ^+ 1",
+                "select abs(^missing(1))",
+                "select 1 where ^2",
+                "select 1 order by 1, ^2",
+                "select count(*), ^a from t",
+                "select 1 union select ^true",
+                "select ^$1 is null, $1::int",
+                "insert into t values (1), (^true)",
+                "update t set ^b = 1",
+                "with ^w (a, b) as (select 1) select 1"
+            })
     void anErrorPointsAtItsCause(String marked) {
         client.run("create table t (a int)");
         SqlException error = catchThrowableOfType(SqlException.class, () -> client.run(marked.replace("^", "")));
@@ -45,7 +52,8 @@ class BinderTest {
 
     @Test
     void longListsAreOrdinary() {
-        assertThat(client.run("select 7 in (" + joined(50_000, "%d", ", ") + ")")).containsExactly("t");
+        assertThat(client.run("select 7 in (" + joined(50_000, "%d", ", ") + ")"))
+                .containsExactly("t");
         assertThat(client.run("select count(*) from (values " + joined(10_000, "(%d, 'a')", ", ") + ") v"))
                 .containsExactly("10000");
         assertThat(client.run("select count(*) from (" + joined(2_000, "select %d", " union ") + ") u"))
@@ -53,19 +61,21 @@ class BinderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "(%s between false and true)",
-        "(%s between symmetric true and false)",
-        "(%s in (b, not b))",
-        "nullif(%s, false)",
-        "case %s when false then false when true then true end"
-    })
+    @ValueSource(
+            strings = {
+                "(%s between false and true)",
+                "(%s between symmetric true and false)",
+                "(%s in (b, not b))",
+                "nullif(%s, false)",
+                "case %s when false then false when true then true end"
+            })
     void anOperandThatIsUsedTwiceDoesNotDoubleTheStatement(String construct) {
         String nested = "b";
         for (int i = 0; i < 60; i++) {
             nested = construct.replace("%s", nested);
         }
-        assertThat(client.run("select " + nested + " from unnest(array[true]) b")).containsExactly("t");
+        assertThat(client.run("select " + nested + " from unnest(array[true]) b"))
+                .containsExactly("t");
     }
 
     @Test
@@ -74,7 +84,8 @@ class BinderTest {
         int last = 0;
         SqlException error = null;
         while (error == null && last < 20) {
-            String create = "create view v%d as select 1 from v%d a, v%<d b, v%<d c, v%<d d".formatted(last + 1, last++);
+            String create =
+                    "create view v%d as select 1 from v%d a, v%<d b, v%<d c, v%<d d".formatted(last + 1, last++);
             error = catchThrowableOfType(SqlException.class, () -> client.run(create));
         }
         assertThat(error).extracting(SqlException::state).isEqualTo(SqlState.STATEMENT_TOO_COMPLEX);
@@ -86,9 +97,11 @@ class BinderTest {
                         "select from " + joined(SqlLimits.MAX_FROM_ITEMS + 1, "abs(1) a%d", ", "),
                         joined(SqlLimits.MAX_DEPTH, "select %d union select 0", " except "),
                         "select " + joined(SqlLimits.MAX_DEPTH + 1, "rank() over (order by %d)", ", "),
-                        "with recursive " + IntStream.range(0, SqlLimits.MAX_DEPTH)
-                                .mapToObj(i -> "w%d as (table w%d), ".formatted(i, i + 1))
-                                .collect(Collectors.joining()) + "w" + SqlLimits.MAX_DEPTH + " as (select) select",
+                        "with recursive "
+                                + IntStream.range(0, SqlLimits.MAX_DEPTH)
+                                        .mapToObj(i -> "w%d as (table w%d), ".formatted(i, i + 1))
+                                        .collect(Collectors.joining())
+                                + "w" + SqlLimits.MAX_DEPTH + " as (select) select",
                         "select 1 group by " + joined(13, "rollup (1 + %d)", ", ")))
                 .map(client::failure)
                 .containsOnly(SqlState.STATEMENT_TOO_COMPLEX);

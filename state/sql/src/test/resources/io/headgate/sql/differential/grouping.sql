@@ -12,6 +12,7 @@ select site, (select count(*) from hits i where i.site = o.site) from hits o gro
 select site from hits a join hits b using (site) group by a.site order by 1;
 select site from hits a full join hits b using (site) group by site order by 1;
 select 1 from hits having true;
+select 1 from hits where 1 / (id - id) = 1 having true;
 select count(*) from hits where false group by ();
 select site from hits group by site having sum(bytes) > 20 order by max(id) desc;
 select distinct count(*) from hits group by site order by count(*);
@@ -34,7 +35,7 @@ select site, route, grouping(site, route), sum(bytes) from hits group by rollup 
 select site, route, grouping(route), count(site) from hits group by cube (site, route) order by grouping(site), 3, 1, 2;
 select site, route, count(*) from hits group by route, grouping sets ((site), (), rollup ((site, route))) order by 1, 2, 3;
 select site, count(*) from hits group by distinct rollup (site), rollup (site) having grouping(site) = 0 order by 1;
-select 1 as one, 1 + 1, (select grouping(o.site)) from hits o group by rollup (one, site) order by 1, 3;
+select 1 as one, 1 + 1, (select grouping(o.site)) from hits o group by grouping sets ((one, site), ()) order by 3;
 select grouping(route) from hits group by site;
 select 1 from hits where grouping(site) = 0 group by site;
 

@@ -54,7 +54,6 @@ update jobs set cost = 1 from lateral (select jobs.id) s;
 update jobs set cost = 1 from (select jobs.id) s;
 update jobs j set cost = 1 where jobs.id = 1;
 delete from jobs j using generate_series(4, 5) g where j.id = g returning g, j.cost, (select count(*) from jobs where id < j.id);
-update pg_class set relname = 'a' where missing;
 
 -- Data-modifying WITH.
 with gone as (delete from jobs where id > 6 returning name), kept as (insert into jobs (name) select min(name) from gone)

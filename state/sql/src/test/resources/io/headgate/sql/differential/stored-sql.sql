@@ -1,7 +1,7 @@
 create type state as enum ('up', 'down');
 create sequence numbers;
 create table nodes (id int primary key check (nodes.id > 0), name text, state state default 'up', n int default nextval('numbers'));
-create table sites (id int, site text, unused int);
+create table sites (id int, site text);
 insert into nodes values (1, 'a'), (2, 'b');
 insert into sites values (1, 'east');
 create view everything as select * from nodes;
@@ -13,7 +13,8 @@ create view aliased as select b, j.site from (nodes n (a, b) join sites on a = s
 -- New columns neither appear in a view nor capture its names.
 alter table nodes add column site text;
 alter table sites add column name text;
-alter table sites drop column unused;
+alter table sites drop column name;
+alter table sites add column name text;
 select * from everything order by id;
 select * from listed order by id;
 select * from placed;

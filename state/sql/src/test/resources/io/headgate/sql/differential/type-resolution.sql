@@ -10,6 +10,7 @@ select 'abc'::varchar(2), 'a'::char(3), 1.25::numeric(3, 1), '{abc,d}'::varchar(
 select '1'::interval minute, interval '1:2' minute to second, '12:00:00.789'::time(1), 65::"char", 'abc'::char;
 select array[1, 2]::text[], array['1', '2']::int[], array[]::date[], array[[1.26], [2]]::numeric(3, 1)[];
 select '{1,2}'::int[]::bigint[]::text, '{1}'::text::int[], row(1, 'a')::text, 1::oid::int8, true::int, 1::boolean;
+select 1::int2::oid, 1259::int2::regclass;
 select 1::date;
 select 1::missing;
 select 1::missing.int4;

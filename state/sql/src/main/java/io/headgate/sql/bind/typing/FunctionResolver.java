@@ -16,9 +16,9 @@ import java.util.List;
 /** Chooses among the overloads of a function, and converts the arguments to its parameters. */
 public final class FunctionResolver {
     private final FunctionTable functions;
-    private final Casts casts;
+    private final CastBuilder casts;
 
-    public FunctionResolver(FunctionTable functions, Casts casts) {
+    public FunctionResolver(FunctionTable functions, CastBuilder casts) {
         this.functions = functions;
         this.casts = casts;
     }
@@ -130,7 +130,7 @@ public final class FunctionResolver {
 
     private static DataType result(FunctionSignature function, PolymorphicTypes actual) {
         if (function.outputs().size() < 2) {
-            return Casts.requireSupported(actual.resolve(function.result()));
+            return CastBuilder.requireSupported(actual.resolve(function.result()));
         }
         return DataType.record(function.outputs().stream()
                 .map(output -> new DataType.Field(output.name(), actual.resolve(output.type())))

@@ -25,12 +25,12 @@ public final class OperatorResolver {
     private static final Set<String> JSON_OPERATORS = Set.of("->", "->>", "#>", "#>>");
 
     private final FunctionTable functions;
-    private final Casts casts;
+    private final CastBuilder casts;
 
     /** Ranking visits every overload, and a long statement tends to repeat a few usages. */
     private final Map<Usage, List<FunctionSignature>> ranked = new HashMap<>();
 
-    public OperatorResolver(FunctionTable functions, Casts casts) {
+    public OperatorResolver(FunctionTable functions, CastBuilder casts) {
         this.functions = functions;
         this.casts = casts;
     }
@@ -81,7 +81,7 @@ public final class OperatorResolver {
         FunctionBody body = functions
                 .body(function)
                 .orElseThrow(() -> SqlException.unsupported("operator " + describe(name, function.parameters())));
-        var callTypes = new CallTypes(types, Casts.requireSupported(result), /* isVariadicArray= */ false);
+        var callTypes = new CallTypes(types, CastBuilder.requireSupported(result), /* isVariadicArray= */ false);
         return new Expr.Call(function, body, operands, callTypes, Expr.Notation.OPERATOR, name);
     }
 

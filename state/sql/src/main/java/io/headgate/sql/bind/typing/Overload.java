@@ -5,7 +5,6 @@ import io.headgate.sql.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * A function or operator as a candidate for one call.
@@ -17,7 +16,6 @@ import java.util.stream.IntStream;
  */
 public record Overload(
         FunctionSignature function, List<DataType> parameters, List<Integer> positions, boolean isExpanded) {
-    
 
     /**
      * Fits a function to the number and the names of a call's arguments.

@@ -40,7 +40,7 @@ public final class UntypedValues {
     public void declareParameters(List<@Nullable DataType> types) {
         acceptsParameters = true;
         for (DataType type : types) {
-            parameterTypes.add(type == null ? Types.UNKNOWN : Casts.requireSupported(type));
+            parameterTypes.add(type == null ? Types.UNKNOWN : CastBuilder.requireSupported(type));
         }
     }
 

@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.algebra;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
@@ -16,14 +16,14 @@ import java.util.List;
  * <p>A small operand is repeated, so that the planner can match it with an index. Any other is evaluated once into a
  * variable: repeating it would double the size of the statement with each level of nesting.
  */
-final class SharedOperands {
+public final class SharedOperands {
     /** The nodes of the largest operand that is repeated. */
     private static final int MAX_REPEATED_NODES = 16;
 
     private final List<Assignment> shared = new ArrayList<>();
 
     /** Returns an expression that may be used any number of times inside {@link #around}. */
-    Expr repeatable(Expr operand) {
+    public Expr repeatable(Expr operand) {
         if (operand instanceof Expr.RowOf row) {
             return new Expr.RowOf(Exprs.map(row.fields(), this::repeatableValue), row.type());
         }
@@ -35,13 +35,13 @@ final class SharedOperands {
     }
 
     /** Like {@link #repeatable}, but a volatile operand is evaluated only once. */
-    Expr evaluatedOnce(Expr operand) {
+    public Expr evaluatedOnce(Expr operand) {
         return operand instanceof PlanVariable || operand instanceof Expr.Constant || operand instanceof Expr.Parameter
                 ? operand
                 : variable("operand", operand);
     }
 
-    Expr around(Expr body) {
+    public Expr around(Expr body) {
         Expr result = body;
         for (Assignment each : shared.reversed()) {
             result = new Expr.Let(each.variable(), each.value(), result);
@@ -50,7 +50,7 @@ final class SharedOperands {
     }
 
     /** Returns a variable for an operand. Its name tells a printer which construct it comes from. */
-    Expr variable(String name, Expr operand) {
+    public Expr variable(String name, Expr operand) {
         if (shared.size() == SqlLimits.MAX_DEPTH) {
             throw new SqlException(
                     SqlState.STATEMENT_TOO_COMPLEX,

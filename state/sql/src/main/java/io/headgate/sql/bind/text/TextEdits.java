@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.text;
 
 import io.headgate.sql.syntax.SqlLexer;
 import io.headgate.sql.syntax.SqlToken;
@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Collects replacements of names and literals in SQL text, and applies them. */
-final class TextEdits {
+public final class TextEdits {
     private record Edit(int end, String replacement) {}
 
     private final String text;
@@ -22,7 +22,7 @@ final class TextEdits {
 
     private final SortedMap<Integer, String> insertions = new TreeMap<>();
 
-    TextEdits(String text) {
+    public TextEdits(String text) {
         this.text = text;
         tokens = SqlLexer.tokens(text);
         for (int i = 0; i < tokens.size(); i++) {
@@ -31,7 +31,7 @@ final class TextEdits {
     }
 
     /** Replaces a token, with the tokens that dots join to it. */
-    void replace(int position, String replacement) {
+    public void replace(int position, String replacement) {
         int end = lastToken(position).end();
         // A star or a quoted name needs no space around it, but its replacement may.
         String before = position > 1 && isPartOfWord(text.charAt(position - 2)) ? " " : "";
@@ -40,33 +40,33 @@ final class TextEdits {
     }
 
     /** Returns whether the token at a position is a keyword or symbol. */
-    boolean is(int position, String symbol) {
+    public boolean is(int position, String symbol) {
         Integer index = tokenByPosition.get(position);
         return index != null && tokens.get(index).is(symbol);
     }
 
     /** Returns whether a string literal starts at a position. The parser derives some from keywords. */
-    boolean isString(int position) {
+    public boolean isString(int position) {
         Integer index = tokenByPosition.get(position);
         return index != null && tokens.get(index).kind() == SqlToken.Kind.STRING;
     }
 
     /** Returns whether a keyword precedes the token at a position. */
-    boolean follows(int position, String keyword) {
+    public boolean follows(int position, String keyword) {
         int index = Objects.requireNonNull(tokenByPosition.get(position));
         return index > 0 && tokens.get(index - 1).is(keyword);
     }
 
     /** Returns the last part of the name that starts at a position. */
-    String lastPart(int position) {
+    public String lastPart(int position) {
         return lastToken(position).text();
     }
 
-    void insert(int offset, String insertion) {
+    public void insert(int offset, String insertion) {
         insertions.put(offset, insertion);
     }
 
-    String apply() {
+    public String apply() {
         var result = new StringBuilder();
         int offset = 0;
         while (offset <= text.length()) {

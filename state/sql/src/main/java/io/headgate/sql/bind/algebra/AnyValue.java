@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.algebra;
 
 import io.headgate.sql.function.Accumulator;
 import io.headgate.sql.function.CallTypes;
@@ -16,7 +16,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The aggregate for a column that has one value in each group. As a further key, its type would need an order. */
-final class AnyValue implements Accumulator {
+public final class AnyValue implements Accumulator {
     private static final FunctionSignature SIGNATURE = new FunctionSignature(
             /* oid= */ 0,
             "any_value",
@@ -41,7 +41,7 @@ final class AnyValue implements Accumulator {
         context = arguments.context();
     }
 
-    static AggregateCall of(Expr column) {
+    public static AggregateCall of(Expr column) {
         var call = new Expr.Call(
                 SIGNATURE,
                 new FunctionBody.Aggregate(AnyValue::new, /* skipsNulls= */ true),

@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.algebra;
 
 import io.headgate.sql.logical.Assignment;
 import io.headgate.sql.logical.Expr;
@@ -15,11 +15,11 @@ import java.util.List;
  * {@code INSERT} or a set operation: there, a literal or parameter without a type is left to the consumer, and is not
  * part of the plan.
  */
-record BoundQuery(LogicalPlan plan, List<Output> outputs) {
+public record BoundQuery(LogicalPlan plan, List<Output> outputs) {
     /** A result column. */
-    record Output(String name, Expr value) {}
+    public record Output(String name, Expr value) {}
 
-    static BoundQuery of(LogicalPlan plan, List<String> names, List<PlanVariable> variables) {
+    public static BoundQuery of(LogicalPlan plan, List<String> names, List<PlanVariable> variables) {
         var outputs = new ArrayList<Output>();
         for (int i = 0; i < names.size(); i++) {
             outputs.add(new Output(names.get(i), variables.get(i)));
@@ -27,15 +27,15 @@ record BoundQuery(LogicalPlan plan, List<Output> outputs) {
         return new BoundQuery(plan, outputs);
     }
 
-    List<String> names() {
+    public List<String> names() {
         return outputs.stream().map(Output::name).toList();
     }
 
-    List<Expr> values() {
+    public List<Expr> values() {
         return outputs.stream().map(Output::value).toList();
     }
 
-    List<DataType.Field> fields() {
+    public List<DataType.Field> fields() {
         return outputs.stream()
                 .map(output -> new DataType.Field(
                         output.name(), output.value().type(), output.value().modifier()))
@@ -43,14 +43,14 @@ record BoundQuery(LogicalPlan plan, List<Output> outputs) {
     }
 
     /** Returns the query with other values, which are computed from the present ones. */
-    BoundQuery projecting(List<Expr> values) {
+    public BoundQuery projecting(List<Expr> values) {
         if (values.equals(values()) && values.stream().allMatch(PlanVariable.class::isInstance)) {
             return this;
         }
         return project(plan, names(), values);
     }
 
-    static BoundQuery project(LogicalPlan input, List<String> names, List<Expr> values) {
+    public static BoundQuery project(LogicalPlan input, List<String> names, List<Expr> values) {
         var assignments = new ArrayList<Assignment>();
         for (int i = 0; i < values.size(); i++) {
             assignments.add(new Assignment(PlanVariable.of(names.get(i), values.get(i)), values.get(i)));

@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.LogicalPlan;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Under {@code RECURSIVE} a query can refer to any other, so each is bound when it is first needed. Whether one is
  * recursive shows when its last branch is bound.
  */
-final class CommonTables {
+final class WithClause {
     private enum Stage {
         UNBOUND,
         NOT_A_UNION,
@@ -61,7 +62,7 @@ final class CommonTables {
 
     private boolean isRecursive;
 
-    CommonTables(QueryLevel level) {
+    WithClause(QueryLevel level) {
         this.level = level;
     }
 
@@ -102,10 +103,10 @@ final class CommonTables {
     /** Returns the rows of the common table that a name refers to from a level, or null if there is none. */
     static @Nullable BoundQuery scan(QualifiedName name, QueryLevel from) {
         for (QueryLevel each = from; each != null; each = each.parent()) {
-            Member member = each.commonTables().visible.get(name.name());
+            Member member = each.withClause().visible.get(name.name());
             if (member != null) {
                 try {
-                    return each.commonTables().scan(member, from);
+                    return each.withClause().scan(member, from);
                 } catch (SqlException e) {
                     throw e.at(name.position());
                 }
@@ -184,7 +185,7 @@ final class CommonTables {
     private BoundQuery union(Member member, SqlQuery.SetOperation operation) {
         member.stage = Stage.INITIAL_TERM;
         QueryLevel inner = level.child();
-        inner.commonTables().declare(operation.with());
+        inner.withClause().declare(operation.with());
         var operations = new SetOperationBinder(inner);
         List<SqlQuery.Branch> branches = operation.branches();
         BoundQuery initial = operations.bind(operation.first(), branches.subList(0, branches.size() - 1));
@@ -196,7 +197,7 @@ final class CommonTables {
         if (workingTable == null) {
             member.stage = Stage.NOT_A_UNION;
             BoundQuery plain = operations.combine(initial, step, last, /* continuesUnion= */ false);
-            return inner.commonTables().around(QueryBinder.withTail(plain, operation.tail(), inner));
+            return inner.withClause().around(QueryBinder.withTail(plain, operation.tail(), inner));
         }
         if (!operation.tail().equals(SqlQuery.Tail.NONE)) {
             throw SqlException.unsupported("ORDER BY, LIMIT, OFFSET or a locking clause in a recursive query");
@@ -205,7 +206,7 @@ final class CommonTables {
         checkTypes(member, terms.outputs());
         var plan = new LogicalPlan.RecursiveUnion(
                 terms.left().plan(), terms.right().plan(), workingTable, last.all(), terms.outputs());
-        return inner.commonTables().around(BoundQuery.of(plan, initial.names(), terms.outputs()));
+        return inner.withClause().around(BoundQuery.of(plan, initial.names(), terms.outputs()));
     }
 
     private static void checkTypes(Member member, List<PlanVariable> overall) {

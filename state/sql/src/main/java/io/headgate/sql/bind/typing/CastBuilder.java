@@ -19,14 +19,14 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Converts expressions to other types. */
-public final class Casts {
+public final class CastBuilder {
     private static final int NO_MODIFIER = ValueCodec.NO_MODIFIER;
 
     private final FunctionTable functions;
     private final CastRules rules;
     private final UntypedValues untyped;
 
-    public Casts(FunctionTable functions, UntypedValues untyped) {
+    public CastBuilder(FunctionTable functions, UntypedValues untyped) {
         this.functions = functions;
         this.untyped = untyped;
         rules = new CastRules(functions);
@@ -179,8 +179,14 @@ public final class Casts {
         FunctionBody body = functions
                 .body(function)
                 .orElseThrow(() -> SqlException.unsupported("a cast from " + value.type() + " to " + type));
-        var types = new CallTypes(List.of(value.type()), type, /* isVariadicArray= */ false);
-        return new Expr.Call(function, body, List.of(value), types, notation(context), "");
+        // The cast from smallint to an object identifier type is the function to integer.
+        DataType result = function.result() == Types.INT4 ? Types.INT4 : type;
+        var types = new CallTypes(List.of(value.type()), result, /* isVariadicArray= */ false);
+        return convert(
+                new Expr.Call(function, body, List.of(value), types, notation(context), ""),
+                type,
+                NO_MODIFIER,
+                context);
     }
 
     private Expr eachElement(Expr array, DataType type, int modifier, CastSignature.Context context) {

@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.algebra;
 
 import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.logical.Expr;
@@ -11,11 +11,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Finds parts of bound expressions. */
-final class ExprSearch {
+public final class ExprSearch {
     private ExprSearch() {}
 
     /** Like {@link Exprs#contains}, but also searches the plans of subqueries. */
-    static boolean anywhere(Expr expr, Predicate<Expr> test) {
+    public static boolean anywhere(Expr expr, Predicate<Expr> test) {
         return Exprs.contains(
                 expr,
                 part -> test.test(part) || (part instanceof Expr.Subquery subquery && anywhere(subquery.plan(), test)));
@@ -36,27 +36,27 @@ final class ExprSearch {
     }
 
     /** Passes every part of an expression and of its subqueries to a visitor. */
-    static void visit(Expr expr, Consumer<Expr> visitor) {
+    public static void visit(Expr expr, Consumer<Expr> visitor) {
         boolean _ = anywhere(expr, part -> {
             visitor.accept(part);
             return false;
         });
     }
 
-    static boolean returnsSet(Expr expr) {
+    public static boolean returnsSet(Expr expr) {
         return Exprs.contains(
                 expr, part -> part instanceof Expr.Call call && call.function().returnsSet());
     }
 
-    static boolean hasSubquery(Expr expr) {
+    public static boolean hasSubquery(Expr expr) {
         return Exprs.contains(expr, Expr.Subquery.class::isInstance);
     }
 
-    static boolean isVolatile(Expr expr) {
+    public static boolean isVolatile(Expr expr) {
         return anywhere(expr, part -> ownVolatility(part) == FunctionSignature.Volatility.VOLATILE);
     }
 
-    static FunctionSignature.Volatility volatility(Expr expr) {
+    public static FunctionSignature.Volatility volatility(Expr expr) {
         if (isVolatile(expr)) {
             return FunctionSignature.Volatility.VOLATILE;
         }

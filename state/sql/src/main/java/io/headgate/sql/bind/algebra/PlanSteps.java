@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.algebra;
 
 import io.headgate.sql.logical.Assignment;
 import io.headgate.sql.logical.Expr;
@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 
 /** Adds nodes to a plan, unless they would do nothing. */
-final class PlanSteps {
+public final class PlanSteps {
     private PlanSteps() {}
 
-    static LogicalPlan filter(LogicalPlan input, Expr condition) {
+    public static LogicalPlan filter(LogicalPlan input, Expr condition) {
         return condition.equals(Expr.TRUE) ? input : new LogicalPlan.Filter(input, condition);
     }
 
     /** Adds variables to the outputs of the input. */
-    static LogicalPlan extend(LogicalPlan input, List<Assignment> added) {
+    public static LogicalPlan extend(LogicalPlan input, List<Assignment> added) {
         if (added.isEmpty()) {
             return input;
         }
@@ -33,7 +33,7 @@ final class PlanSteps {
      * Moves the set-returning calls of the assignments into nodes above the input, and puts their results in their
      * place. Calls advance together, except that one runs after the calls in its own arguments.
      */
-    static LogicalPlan expandSets(LogicalPlan input, List<Assignment> assignments) {
+    public static LogicalPlan expandSets(LogicalPlan input, List<Assignment> assignments) {
         var layers = new ArrayList<List<LogicalPlan.SetCall>>();
         var layerOfResult = new IdentityHashMap<Expr, Integer>();
         assignments.replaceAll(each -> ExprSearch.returnsSet(each.value())

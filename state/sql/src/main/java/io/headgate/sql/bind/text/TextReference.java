@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.text;
 
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.logical.Expr;
@@ -7,14 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A place in SQL text whose meaning depends on the catalog or on the session. Positions count from 1. */
-sealed interface TextReference {
+public sealed interface TextReference {
     /**
      * A column of a table or view.
      *
      * @param isAliased whether the text calls it by an alias, which stays when the column is renamed
      */
     record StoredColumn(int relation, int number, boolean isAliased) {
-        StoredColumn aliased() {
+        public StoredColumn aliased() {
             return new StoredColumn(relation, number, true);
         }
     }
@@ -39,6 +39,9 @@ sealed interface TextReference {
 
     /** A column that {@code USING} or {@code NATURAL} compares. */
     record JoinColumn(StoredColumn stored) implements TextReference {}
+
+    /** A join with an alias, with the positions of the tables whose names that hides. */
+    record AliasedJoin(List<Integer> tables) implements TextReference {}
 
     /** A natural join, with the offset after its right side. */
     record NaturalJoin(int position, int end, List<String> columns) implements TextReference {}

@@ -1,4 +1,4 @@
-package io.headgate.sql.bind;
+package io.headgate.sql.bind.algebra;
 
 import io.headgate.sql.logical.AggregateCall;
 import io.headgate.sql.logical.Expr;
@@ -19,8 +19,8 @@ import java.util.Map;
  * The structure of an expression, for finding one that means the same: in {@code GROUP BY}, {@code ORDER BY} or an
  * index. It ignores how calls and casts were written, and numbers the variables that the expression defines itself.
  */
-record ExprKey(List<Object> tokens) {
-    static ExprKey of(Expr expr, ValueContext context) {
+public record ExprKey(List<Object> tokens) {
+    public static ExprKey of(Expr expr, ValueContext context) {
         var walk = new Walk(context);
         walk.add(expr);
         return new ExprKey(walk.tokens);
