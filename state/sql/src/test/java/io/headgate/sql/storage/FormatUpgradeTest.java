@@ -1,0 +1,139 @@
+package io.headgate.sql.storage;
+
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
+import io.headgate.store.Store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.sql.session.TestDatabase;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Works on the keys that a release with format 1 wrote. */
+class FormatUpgradeTest {
+    private final TestDatabase database = new TestDatabase();
+    private final Store store = database.store();
+    private boolean isFleetUpgraded;
+    private final TestDatabase.Client client = new TestNode(database, () -> isFleetUpgraded).client();
+
+    @BeforeEach
+    void load() throws IOException {
+        try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("format-1.txt"))) {
+            new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.startsWith("#")).forEach(line -> {
+                List<Bytes> pair = Stream.of(line.split(" ", -1)).map(HexFormat.of()::parseHex).map(Bytes::wrap).toList();
+                store.put(pair.getFirst(), pair.getLast());
+            });
+        }
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    private int format() {
+        return CatalogCodec.format(store.get(StoreKeys.CATALOG).orElseThrow().value());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rowsViewsAndSequencesAreKept(boolean upgrades) {
+        isFleetUpgraded = upgrades;
+        client.run("create table later (id serial primary key, v varchar(3) check (v <> '') references words)");
+
+        assertThat(format()).isEqualTo(upgrades ? 2 : 1);
+        assertThat(client.run("select * from kinds")).containsExactly("1|t|5000000000|1.5|-0.25|1200|12.50|aé|x  |\\x00ff|1969-12-31|01:02:03.5|2020-01-01 10:00:00+00"
+                + "|a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11|{\"b\":1,\"a\":[2]}|{\"k\":\"v\"}|7");
+        assertThat(client.run("select * from counted")).containsExactly("2");
+        assertThat(client.run("select w from short_words order by w")).containsExactly("a", "\ufffd");
+        assertThat(client.run("select nextval('tickets')")).containsExactly("510");
+        assertThat(client.run("insert into kinds default values returning id, late")).containsExactly("101|7");
+        assertThat(client.run("insert into notes default values returning id, body")).containsExactly("101|none");
+    }
+
+    @Test
+    void keysAreWrittenAsTheyWere() {
+        List<Bytes> before = keys();
+
+        client.run("with gone as (delete from kinds returning *) select count(*) from gone");
+        assertThat(keys()).hasSize(before.size() - 2);
+        client.run("insert into kinds (id, b, l, r, d, n, m, v, c, y, dt, u) values (1, true, 5000000000, 1.5, -0.25, 1200.0,"
+                + " 12.5, 'aé', 'x', '\\x00ff', '1969-12-31', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11')");
+
+        assertThat(keys()).isEqualTo(before);
+    }
+
+    private List<Bytes> keys() {
+        return store.range(KeyRange.ALL, 0).stream().map(KeyValue::key).toList();
+    }
+
+    @Test
+    void textIsOrderedByCodePointThoughItsKeysAreNot() {
+        assertThat(client.run("select n from words order by word")).containsExactly("1", "null", "2", "3");
+        assertThat(client.run("select n from words where word > '\ufffd'")).containsExactly("3");
+        assertThat(client.run("select n from words where word > 'z' and word < '😀'")).containsExactly("2");
+    }
+
+    @Test
+    void timesWithNanosecondsAreFoundAndChangedByTheirRoundedValues() {
+        String rounded = "'2020-01-01 00:00:00.123457'";
+
+        assertThat(client.run("select what from events where at = " + rounded)).containsExactly("z");
+        assertThat(client.run("select what from events where seen <= '2020-01-02' order by seen, what")).containsExactly("a", "z");
+        assertThat(client.failure("insert into events values (" + rounded + ")")).isEqualTo(SqlState.UNIQUE_VIOLATION);
+        client.run("insert into notes (at) values (" + rounded + ")");
+        client.run("update events set what = upper(what)");
+        assertThat(client.run("select what from events where seen = '2020-01-02' order by 1")).containsExactly("A", "Z");
+        long before = TestNode.storageKeys(store);
+        client.run("delete from events");
+
+        assertThat(TestNode.storageKeys(store)).isEqualTo(before - 2 - 2 - 2);
+    }
+
+    @Test
+    void jsonColumnsWorkAsJsonAndAsJsonb() {
+        client.run("update kinds set j = '[1]'::jsonb, jb = jb || '{\"n\": 1}'");
+
+        assertThat(client.run("select distinct json_array_length(j), jb ->> 'n', jsonb_typeof(jb), j from kinds where jb @> '{\"k\": \"v\"}' and j = '[1]'"))
+                .containsExactly("1|1|object|[1]");
+        isFleetUpgraded = true;
+        client.run("alter table kinds alter jb type jsonb, alter j type json");
+        assertThat(client.run("select pg_typeof(jb), jb from kinds")).containsExactly("jsonb|{\"k\": \"v\", \"n\": 1}");
+    }
+
+    @Test
+    void rejectedExpressionsHinderOnlyTheStatementsThatNeedThem() {
+        assertThat(client.run("select * from lenient")).containsExactly("1|97|  ");
+        assertThat(client.failure("select * from only_h2")).isEqualTo(SqlState.UNDEFINED_FUNCTION);
+        assertThat(client.failure("insert into lenient values (2, 1, '')")).isEqualTo(SqlState.UNDEFINED_FUNCTION);
+
+        client.run("delete from lenient");
+        client.run("alter table lenient drop constraint lenient_a_check");
+        client.run("insert into lenient values (2, 1, '')");
+        client.run("drop view only_h2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"create table t (a int[])", "create schema s", "create index on words (n) where n > 0", "comment on table words is 'x'", "create sequence s cycle"})
+    void newDefinitionsWaitForTheLastOlderNode(String statement) {
+        assertThat(client.failure(statement)).isEqualTo(SqlState.FEATURE_NOT_SUPPORTED);
+
+        isFleetUpgraded = true;
+        client.run(statement);
+
+        assertThat(format()).isEqualTo(2);
+    }
+
+    @Test
+    void laterFormatIsRejectedAndSystemTablesStayReadable() {
+        store.put(StoreKeys.CATALOG, Bytes.wrap(new byte[] {99}));
+
+        assertThat(client.failure("select * from words")).isEqualTo(SqlState.FEATURE_NOT_SUPPORTED);
+        assertThat(client.run("select count(*) > 0 from pg_type")).containsExactly("t");
+    }
+}

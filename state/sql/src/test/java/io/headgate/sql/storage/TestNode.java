@@ -1,0 +1,72 @@
+package io.headgate.sql.storage;
+
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.Store;
+
+import io.headgate.sql.session.TestDatabase;
+
+/** An engine with a clock that only pauses advance, and whose background work runs when a test asks for it. */
+final class TestNode implements SqlEnvironment {
+    private final TestDatabase database;
+    private final SqlEngine engine;
+    private final Random random = new Random(1);
+    private long nanos;
+    private long stopAtNanos = Long.MAX_VALUE;
+    private Runnable backgroundTask = () -> {};
+
+    TestNode(TestDatabase database, BooleanSupplier isFleetUpgraded) {
+        this.database = database;
+        engine = new SqlEngine(database.store(), List::of, this, isFleetUpgraded);
+    }
+
+    TestNode(TestDatabase database) {
+        this(database, () -> true);
+    }
+
+    TestDatabase.Client client() {
+        return database.client(engine, new SqlUser("admin", /* mayWrite= */ true, /* mayReadAll= */ true));
+    }
+
+    /** Runs the background work until it is done, or has waited for so long. */
+    void maintain(Duration atMost) {
+        stopAtNanos = nanos + atMost.toNanos();
+        backgroundTask.run();
+        stopAtNanos = Long.MAX_VALUE;
+        Thread.interrupted();
+    }
+
+    /** Returns the number of rows, index entries, jobs and claims in a store. */
+    static long storageKeys(Store store) {
+        return Stream.of("t", "i", "w", "b").mapToLong(kind -> store.range(KeyRange.prefix(Bytes.of("/headgate/sql/" + kind)), 0).size()).sum();
+    }
+
+    @Override
+    public long nanoTime() {
+        return nanos;
+    }
+
+    @Override
+    public long wallMillis() {
+        return 1_700_000_000_000L + nanos / 1_000_000;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
+    @Override
+    public void pause(long duration) {
+        nanos += duration;
+        if (nanos >= stopAtNanos) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public Thread background(String name, Runnable task) {
+        backgroundTask = task;
+        return Thread.ofVirtual().unstarted(() -> {});
+    }
+}
