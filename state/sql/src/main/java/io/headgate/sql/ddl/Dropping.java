@@ -94,7 +94,7 @@ final class Dropping {
 
     void remove(List<SchemaObject> objects, boolean cascade) {
         SchemaCatalog before = edit.catalog();
-        var graph = new DependencyGraph(edit);
+        var graph = new ObjectDependencies(edit);
         var doomed = new LinkedHashSet<>(graph.withParts(objects));
         List<SchemaObject> users = graph.users(doomed);
         if (!users.isEmpty() && !cascade) {

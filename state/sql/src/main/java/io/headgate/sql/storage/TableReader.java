@@ -4,8 +4,8 @@ import io.headgate.sql.catalog.IndexDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.storage.format.ByteSource;
 import io.headgate.sql.storage.format.ColumnDecoder;
+import io.headgate.sql.storage.format.EncodedRow;
 import io.headgate.sql.storage.format.IndexLayout;
-import io.headgate.sql.storage.format.RowSource;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.transaction.KeyScan;
 import io.headgate.sql.storage.transaction.TransactionKeys;
@@ -123,7 +123,7 @@ public final class TableReader {
         private final int snapshot;
         private final @Nullable Predicate<@Nullable Object[]> filter;
         private final KeyScan scan;
-        private final RowSource row = new RowSource(table);
+        private final EncodedRow row = new EncodedRow(table);
         private final ByteSource key = new ByteSource();
         private final @Nullable Object[] filtered = new Object[decoders.length];
 

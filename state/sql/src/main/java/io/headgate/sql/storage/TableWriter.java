@@ -5,7 +5,7 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.storage.format.ByteSink;
+import io.headgate.sql.storage.format.EncodingBuffer;
 import io.headgate.sql.storage.format.RowCodec;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.transaction.StagedStorage;
@@ -203,7 +203,7 @@ public final class TableWriter implements AutoCloseable {
     }
 
     private Bytes rowKey(long number) {
-        ByteSink key = rows.newKey();
+        EncodingBuffer key = rows.newKey();
         key.int64(number);
         return key.toBytes();
     }

@@ -2,7 +2,7 @@ package io.headgate.sql.storage;
 
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.storage.format.ColumnDecoder;
-import io.headgate.sql.storage.format.RowSource;
+import io.headgate.sql.storage.format.EncodedRow;
 import io.headgate.store.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** Decodes rows with all their columns. Confined to one thread. */
 final class WholeRows {
     private final List<ColumnDecoder> decoders;
-    private final RowSource source;
+    private final EncodedRow source;
 
     WholeRows(TableDefinition table) {
         decoders = table.columns().stream().map(ColumnDecoder::new).toList();
-        source = new RowSource(table);
+        source = new EncodedRow(table);
     }
 
     @Nullable

@@ -1,11 +1,16 @@
 package io.headgate.sql.storage;
 
-import io.headgate.store.Limits;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.CopyFromClient;
 import io.headgate.sql.session.TestDatabase;
+import io.headgate.store.Limits;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +34,9 @@ class BulkLoadTest {
 
     /** Copies rows from the highest id down, which is against the order of their keys. */
     private void copy(String table, int first, int count) {
-        try (CopyFromClient copy = client.session().prepare("copy " + table + " from stdin", List.of()).copyIn()) {
+        try (CopyFromClient copy = client.session()
+                .prepare("copy " + table + " from stdin", List.of())
+                .copyIn()) {
             for (int id = first + count - 1; id >= first; id--) {
                 copy.write(StandardCharsets.UTF_8.encode(id + "\t" + PADDING + id + "\n"));
             }
@@ -38,7 +45,8 @@ class BulkLoadTest {
     }
 
     private SqlState copyFailure(String table, int first, int count) {
-        return catchThrowableOfType(SqlException.class, () -> copy(table, first, count)).state();
+        return catchThrowableOfType(SqlException.class, () -> copy(table, first, count))
+                .state();
     }
 
     private void assertKeysAfterMaintenance(long count) {
@@ -58,7 +66,8 @@ class BulkLoadTest {
         assertThat(client.run("select count(*) from t")).containsExactly("" + (ROWS - 1));
         assertThat(other.run("select count(*) from t")).containsExactly("0");
         client.run("commit");
-        assertThat(other.run("select id from t where v in ('changed', $1) order by id", PADDING + 7)).containsExactly("1", "7");
+        assertThat(other.run("select id from t where v in ('changed', $1) order by id", PADDING + 7))
+                .containsExactly("1", "7");
         assertKeysAfterMaintenance(2L * (ROWS - 1));
     }
 
@@ -168,7 +177,8 @@ class BulkLoadTest {
         client.run("create table t (id int, v text)");
         copy("t", 0, ROWS);
 
-        assertThat(client.failure("alter table t alter id type bigint using 1 / id")).isEqualTo(SqlState.DIVISION_BY_ZERO);
+        assertThat(client.failure("alter table t alter id type bigint using 1 / id"))
+                .isEqualTo(SqlState.DIVISION_BY_ZERO);
         client.run("alter table t alter id type numeric using id * 0.5, add n serial");
 
         assertThat(client.run("select min(id), max(n) from t")).containsExactly("0.0|" + ROWS);

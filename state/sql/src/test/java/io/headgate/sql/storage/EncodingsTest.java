@@ -1,14 +1,29 @@
 package io.headgate.sql.storage;
 
-import io.headgate.store.Bytes;
-
 import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.Deferral;
+import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.IndexKey;
+import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.session.TestDatabase;
+import io.headgate.sql.storage.format.ByteSource;
+import io.headgate.sql.storage.format.IndexLayout;
+import io.headgate.sql.storage.format.RowCodec;
+import io.headgate.sql.storage.format.StorageId;
+import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
+import io.headgate.sql.value.ValueContext;
+import io.headgate.store.Bytes;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
 /** Compares the encodings of keys and rows with the order and the values of their types. */
@@ -19,7 +34,9 @@ class EncodingsTest {
             new Sample(Types.INT8, "-9223372036854775808|0|9223372036854775807"),
             new Sample(Types.FLOAT4, "-Infinity|-1.5|-0|0|1e-40|NaN"),
             new Sample(Types.FLOAT8, "-1e308|-0|0|0.1|Infinity|NaN"),
-            new Sample(Types.NUMERIC, "-Infinity|-100|-1.01|-1|0.00|0|0.001|1|1.0|10|123456789012345678901.5|Infinity|NaN"),
+            new Sample(
+                    Types.NUMERIC,
+                    "-Infinity|-100|-1.01|-1|0.00|0|0.001|1|1.0|10|123456789012345678901.5|Infinity|NaN"),
             new Sample(Types.TEXT, "|a|a |ab|é|\ufffd|😀|a😀|a\ufffd"),
             new Sample(Types.BPCHAR, "|a|a |a\t|b"),
             new Sample(Types.BYTEA, "\\x|\\x00|\\x0000|\\x00ff|\\x01|\\xff"),
@@ -49,9 +66,25 @@ class EncodingsTest {
 
     private static TableDefinition table(DataType type, boolean isDescending, boolean nullsFirst, int format) {
         var key = new IndexKey(2, null, type, isDescending, nullsFirst, null);
-        var index = new IndexDefinition(8, "s", "i", 4, IndexDefinition.Kind.PLAIN, List.of(key), List.of(), null, false, Deferral.NOT_DEFERRABLE, IndexDefinition.Options.DEFAULT, 2, format, true);
-        List<ColumnDefinition> columns = List.of(ColumnDefinition.of(2, "a", type, -1), ColumnDefinition.of(4, "b", type, -1));
-        return new TableDefinition(4, "s", "t", 1, columns, 5, List.of(index), List.of(), List.of(), TableDefinition.Options.DEFAULT);
+        var index = new IndexDefinition(
+                8,
+                "s",
+                "i",
+                4,
+                IndexDefinition.Kind.PLAIN,
+                List.of(key),
+                List.of(),
+                null,
+                false,
+                Deferral.NOT_DEFERRABLE,
+                IndexDefinition.Options.DEFAULT,
+                2,
+                format,
+                true);
+        List<ColumnDefinition> columns =
+                List.of(ColumnDefinition.of(2, "a", type, -1), ColumnDefinition.of(4, "b", type, -1));
+        return new TableDefinition(
+                4, "s", "t", 1, columns, 5, List.of(index), List.of(), List.of(), TableDefinition.Options.DEFAULT);
     }
 
     @HegelTest(testCases = 1_000)
@@ -66,7 +99,8 @@ class EncodingsTest {
         Object b = value(tc, sample);
         Comparator<Object> values = sample.type().codec()::compare;
         Comparator<Object> directed = isDescending ? values.reversed() : values;
-        Comparator<@Nullable Object> order = nullsFirst ? Comparator.nullsFirst(directed) : Comparator.nullsLast(directed);
+        Comparator<@Nullable Object> order =
+                nullsFirst ? Comparator.nullsFirst(directed) : Comparator.nullsLast(directed);
 
         int ofKeys = layout.prefix(Collections.singletonList(a)).compareTo(layout.prefix(Collections.singletonList(b)));
         assertThat(ofKeys == 0).isEqualTo(order.compare(a, b) == 0);
@@ -80,8 +114,10 @@ class EncodingsTest {
             boolean isAbove = values.compare(a, b) > (isInclusive ? -1 : 0);
             boolean isBelow = values.compare(a, b) < (isInclusive ? 1 : 0);
             boolean isExact = isOrdered && layout.isExact();
-            assertThat(layout.range(List.of(), b, isInclusive, null, false).contains(entry)).isIn(isAbove, isAbove || !isExact);
-            assertThat(layout.range(List.of(), null, false, b, isInclusive).contains(entry)).isIn(isBelow, isBelow || !isExact);
+            assertThat(layout.range(List.of(), b, isInclusive, null, false).contains(entry))
+                    .isIn(isAbove, isAbove || !isExact);
+            assertThat(layout.range(List.of(), null, false, b, isInclusive).contains(entry))
+                    .isIn(isBelow, isBelow || !isExact);
         }
     }
 
@@ -96,10 +132,12 @@ class EncodingsTest {
         assertThat(text(sample, read[0])).isEqualTo(text(sample, row[0]));
         assertThat(text(sample, read[1])).isEqualTo(text(sample, row[1]));
 
-        Bytes entry = layout.entryKey(Collections.singletonList(row[0]), StorageId.of(table).key(new byte[] {0, 7}));
+        Bytes entry = layout.entryKey(
+                Collections.singletonList(row[0]), StorageId.of(table).key(new byte[] {0, 7}));
         assertThat(layout.rowSuffix(new ByteSource().reset(entry), Bytes.EMPTY)).containsExactly(0, 7);
         if (layout.readableKey(2) == 0) {
-            assertThat(text(sample, layout.read(new ByteSource().reset(entry), 0))).isEqualTo(text(sample, row[0]));
+            assertThat(text(sample, layout.read(new ByteSource().reset(entry), 0)))
+                    .isEqualTo(text(sample, row[0]));
         }
     }
 

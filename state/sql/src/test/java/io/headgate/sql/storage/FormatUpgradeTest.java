@@ -1,13 +1,22 @@
 package io.headgate.sql.storage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.TestDatabase;
+import io.headgate.sql.storage.format.CatalogCodec;
+import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.Store;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.headgate.sql.session.TestDatabase;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,10 +33,16 @@ class FormatUpgradeTest {
     @BeforeEach
     void load() throws IOException {
         try (InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("format-1.txt"))) {
-            new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.startsWith("#")).forEach(line -> {
-                List<Bytes> pair = Stream.of(line.split(" ", -1)).map(HexFormat.of()::parseHex).map(Bytes::wrap).toList();
-                store.put(pair.getFirst(), pair.getLast());
-            });
+            new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .forEach(line -> {
+                        List<Bytes> pair = Stream.of(line.split(" ", -1))
+                                .map(HexFormat.of()::parseHex)
+                                .map(Bytes::wrap)
+                                .toList();
+                        store.put(pair.getFirst(), pair.getLast());
+                    });
         }
     }
 
@@ -47,13 +62,17 @@ class FormatUpgradeTest {
         client.run("create table later (id serial primary key, v varchar(3) check (v <> '') references words)");
 
         assertThat(format()).isEqualTo(upgrades ? 2 : 1);
-        assertThat(client.run("select * from kinds")).containsExactly("1|t|5000000000|1.5|-0.25|1200|12.50|aé|x  |\\x00ff|1969-12-31|01:02:03.5|2020-01-01 10:00:00+00"
-                + "|a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11|{\"b\":1,\"a\":[2]}|{\"k\":\"v\"}|7");
+        assertThat(client.run("select * from kinds"))
+                .containsExactly(
+                        "1|t|5000000000|1.5|-0.25|1200|12.50|aé|x  |\\x00ff|1969-12-31|01:02:03.5|2020-01-01 10:00:00+00"
+                                + "|a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11|{\"b\":1,\"a\":[2]}|{\"k\":\"v\"}|7");
         assertThat(client.run("select * from counted")).containsExactly("2");
         assertThat(client.run("select w from short_words order by w")).containsExactly("a", "\ufffd");
         assertThat(client.run("select nextval('tickets')")).containsExactly("510");
-        assertThat(client.run("insert into kinds default values returning id, late")).containsExactly("101|7");
-        assertThat(client.run("insert into notes default values returning id, body")).containsExactly("101|none");
+        assertThat(client.run("insert into kinds default values returning id, late"))
+                .containsExactly("101|7");
+        assertThat(client.run("insert into notes default values returning id, body"))
+                .containsExactly("101|none");
     }
 
     @Test
@@ -62,8 +81,9 @@ class FormatUpgradeTest {
 
         client.run("with gone as (delete from kinds returning *) select count(*) from gone");
         assertThat(keys()).hasSize(before.size() - 2);
-        client.run("insert into kinds (id, b, l, r, d, n, m, v, c, y, dt, u) values (1, true, 5000000000, 1.5, -0.25, 1200.0,"
-                + " 12.5, 'aé', 'x', '\\x00ff', '1969-12-31', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11')");
+        client.run(
+                "insert into kinds (id, b, l, r, d, n, m, v, c, y, dt, u) values (1, true, 5000000000, 1.5, -0.25, 1200.0,"
+                        + " 12.5, 'aé', 'x', '\\x00ff', '1969-12-31', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11')");
 
         assertThat(keys()).isEqualTo(before);
     }
@@ -76,7 +96,8 @@ class FormatUpgradeTest {
     void textIsOrderedByCodePointThoughItsKeysAreNot() {
         assertThat(client.run("select n from words order by word")).containsExactly("1", "null", "2", "3");
         assertThat(client.run("select n from words where word > '\ufffd'")).containsExactly("3");
-        assertThat(client.run("select n from words where word > 'z' and word < '😀'")).containsExactly("2");
+        assertThat(client.run("select n from words where word > 'z' and word < '😀'"))
+                .containsExactly("2");
     }
 
     @Test
@@ -84,11 +105,14 @@ class FormatUpgradeTest {
         String rounded = "'2020-01-01 00:00:00.123457'";
 
         assertThat(client.run("select what from events where at = " + rounded)).containsExactly("z");
-        assertThat(client.run("select what from events where seen <= '2020-01-02' order by seen, what")).containsExactly("a", "z");
-        assertThat(client.failure("insert into events values (" + rounded + ")")).isEqualTo(SqlState.UNIQUE_VIOLATION);
+        assertThat(client.run("select what from events where seen <= '2020-01-02' order by seen, what"))
+                .containsExactly("a", "z");
+        assertThat(client.failure("insert into events values (" + rounded + ")"))
+                .isEqualTo(SqlState.UNIQUE_VIOLATION);
         client.run("insert into notes (at) values (" + rounded + ")");
         client.run("update events set what = upper(what)");
-        assertThat(client.run("select what from events where seen = '2020-01-02' order by 1")).containsExactly("A", "Z");
+        assertThat(client.run("select what from events where seen = '2020-01-02' order by 1"))
+                .containsExactly("A", "Z");
         long before = TestNode.storageKeys(store);
         client.run("delete from events");
 
@@ -99,7 +123,9 @@ class FormatUpgradeTest {
     void jsonColumnsWorkAsJsonAndAsJsonb() {
         client.run("update kinds set j = '[1]'::jsonb, jb = jb || '{\"n\": 1}'");
 
-        assertThat(client.run("select distinct json_array_length(j), jb ->> 'n', jsonb_typeof(jb), j from kinds where jb @> '{\"k\": \"v\"}' and j = '[1]'"))
+        assertThat(
+                        client.run(
+                                "select distinct json_array_length(j), jb ->> 'n', jsonb_typeof(jb), j from kinds where jb @> '{\"k\": \"v\"}' and j = '[1]'"))
                 .containsExactly("1|1|object|[1]");
         isFleetUpgraded = true;
         client.run("alter table kinds alter jb type jsonb, alter j type json");
@@ -119,7 +145,14 @@ class FormatUpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"create table t (a int[])", "create schema s", "create index on words (n) where n > 0", "comment on table words is 'x'", "create sequence s cycle"})
+    @ValueSource(
+            strings = {
+                "create table t (a int[])",
+                "create schema s",
+                "create index on words (n) where n > 0",
+                "comment on table words is 'x'",
+                "create sequence s cycle"
+            })
     void newDefinitionsWaitForTheLastOlderNode(String statement) {
         assertThat(client.failure(statement)).isEqualTo(SqlState.FEATURE_NOT_SUPPORTED);
 

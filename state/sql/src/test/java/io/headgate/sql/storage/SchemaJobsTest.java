@@ -1,11 +1,19 @@
 package io.headgate.sql.storage;
 
-import io.headgate.store.Bytes;
-import io.headgate.store.Store;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.StoredCatalog;
+import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.TestDatabase;
+import io.headgate.sql.storage.format.CatalogCodec;
+import io.headgate.sql.storage.format.SchemaJob;
+import io.headgate.sql.storage.format.StorageId;
+import io.headgate.sql.storage.format.StoreKeys;
+import io.headgate.store.Bytes;
+import io.headgate.store.Store;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +40,8 @@ class SchemaJobsTest {
         assertThat(client.failure("create index on t ((1 / (id - 2100)))")).isEqualTo(SqlState.DIVISION_BY_ZERO);
         client.run("create index on t ((v + 1)) where id > 100");
 
-        assertThat(client.run("select count(*) from t where v + 1 = 100 and id > 100")).containsExactly("20");
+        assertThat(client.run("select count(*) from t where v + 1 = 100 and id > 100"))
+                .containsExactly("20");
         node.maintain(LONG);
         assertThat(TestNode.storageKeys(store)).isEqualTo(2_100 + 2_000);
         client.run("drop table t");
@@ -42,7 +51,8 @@ class SchemaJobsTest {
 
     /** Leaves the only secondary index as a node does that stops right after the commit of CREATE INDEX. */
     private void interruptBuild() {
-        StoredCatalog catalog = CatalogCodec.decode(store.get(StoreKeys.CATALOG).orElseThrow().value());
+        StoredCatalog catalog =
+                CatalogCodec.decode(store.get(StoreKeys.CATALOG).orElseThrow().value());
         TableDefinition table = catalog.all(TableDefinition.class).getFirst();
         IndexDefinition index = table.indexes().getLast();
         store.delete(StorageId.of(index).range());
@@ -66,7 +76,8 @@ class SchemaJobsTest {
         client.run("delete from t where id = 1");
         node.maintain(LONG);
 
-        assertThat(client.run("select indisvalid from pg_index where indexrelid = 'i'::regclass")).containsExactly("t");
+        assertThat(client.run("select indisvalid from pg_index where indexrelid = 'i'::regclass"))
+                .containsExactly("t");
         assertThat(client.failure("insert into t values (3, 5)")).isEqualTo(SqlState.UNIQUE_VIOLATION);
     }
 
@@ -83,7 +94,14 @@ class SchemaJobsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"create index on t (v)", "alter table t add check (v < 5)", "alter table t add primary key (id)", "alter table t add n int not null", "truncate t"})
+    @ValueSource(
+            strings = {
+                "create index on t (v)",
+                "alter table t add check (v < 5)",
+                "alter table t add primary key (id)",
+                "alter table t add n int not null",
+                "truncate t"
+            })
     void changeOfATableMissesNoConcurrentRow(String change) {
         client.run("create table t (id int, v int)");
         client.run("begin isolation level repeatable read");

@@ -1,10 +1,18 @@
 package io.headgate.sql.storage;
 
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlUser;
+import io.headgate.sql.session.TestDatabase;
+import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Store;
-
-import io.headgate.sql.session.TestDatabase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** An engine with a clock that only pauses advance, and whose background work runs when a test asks for it. */
 final class TestNode implements SqlEnvironment {
@@ -38,7 +46,10 @@ final class TestNode implements SqlEnvironment {
 
     /** Returns the number of rows, index entries, jobs and claims in a store. */
     static long storageKeys(Store store) {
-        return Stream.of("t", "i", "w", "b").mapToLong(kind -> store.range(KeyRange.prefix(Bytes.of("/headgate/sql/" + kind)), 0).size()).sum();
+        return Stream.of("t", "i", "w", "b")
+                .mapToLong(kind -> store.range(KeyRange.prefix(Bytes.of("/headgate/sql/" + kind)), 0)
+                        .size())
+                .sum();
     }
 
     @Override

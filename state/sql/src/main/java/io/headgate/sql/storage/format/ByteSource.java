@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A position in a part of a byte array, from which it reads what {@link ByteSink} wrote. Reusable. */
+/** A position in a part of a byte array, from which it reads what {@link EncodingBuffer} wrote. Reusable. */
 public final class ByteSource {
     private ByteBuffer copy = ByteBuffer.allocate(0);
     private byte[] array = copy.array();

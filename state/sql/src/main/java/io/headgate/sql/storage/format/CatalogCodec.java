@@ -80,7 +80,7 @@ public final class CatalogCodec {
     }
 
     private static final class Writer {
-        private final ByteSink out = new ByteSink();
+        private final EncodingBuffer out = new EncodingBuffer();
 
         Bytes encode(StoredCatalog catalog) {
             out.int8(FORMAT);

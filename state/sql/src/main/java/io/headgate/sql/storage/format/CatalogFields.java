@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class CatalogFields {
     private CatalogFields() {}
 
-    static void writeBytes(ByteSink out, Bytes bytes) {
+    static void writeBytes(EncodingBuffer out, Bytes bytes) {
         out.int32(bytes.size());
         out.bytes(bytes.toArray());
     }
@@ -24,7 +24,7 @@ final class CatalogFields {
         return Bytes.wrap(in.bytes(in.int32()));
     }
 
-    static void writeText(ByteSink out, String text) {
+    static void writeText(EncodingBuffer out, String text) {
         writeBytes(out, Bytes.of(text));
     }
 
@@ -32,7 +32,7 @@ final class CatalogFields {
         return in.utf8(in.int32());
     }
 
-    static <T> void writeList(ByteSink out, Collection<T> values, Consumer<T> writer) {
+    static <T> void writeList(EncodingBuffer out, Collection<T> values, Consumer<T> writer) {
         out.int32(values.size());
         values.forEach(writer);
     }
@@ -50,7 +50,7 @@ final class CatalogFields {
         }
     }
 
-    static void writeTexts(ByteSink out, List<String> texts) {
+    static void writeTexts(EncodingBuffer out, List<String> texts) {
         writeList(out, texts, text -> writeText(out, text));
     }
 
@@ -58,7 +58,7 @@ final class CatalogFields {
         return list(in, () -> text(in));
     }
 
-    static void writeOptionalText(ByteSink out, @Nullable String text) {
+    static void writeOptionalText(EncodingBuffer out, @Nullable String text) {
         writeOptionalBytes(out, text == null ? null : Bytes.of(text));
     }
 
@@ -66,7 +66,7 @@ final class CatalogFields {
         return in.bool() ? text(in) : null;
     }
 
-    static void writeOptionalBytes(ByteSink out, @Nullable Bytes bytes) {
+    static void writeOptionalBytes(EncodingBuffer out, @Nullable Bytes bytes) {
         out.bool(bytes != null);
         if (bytes != null) {
             writeBytes(out, bytes);

@@ -30,13 +30,13 @@ public final class ColumnDecoder {
         return in;
     }
 
-    public @Nullable Object read(RowSource row) {
+    public @Nullable Object read(EncodedRow row) {
         ByteSource in = row.find(number);
         return in == null ? missing : decode(in);
     }
 
     /** Reads a value from which {@link IndexLayout} derives exactly the key that was stored for it. */
-    public @Nullable Object readForKey(RowSource row) {
+    public @Nullable Object readForKey(EncodedRow row) {
         if (kind != StoredKind.TIME && kind != StoredKind.TIMESTAMP) {
             return read(row);
         }

@@ -98,8 +98,8 @@ public final class IndexLayout {
         return begin(values).toBytes();
     }
 
-    private ByteSink begin(List<@Nullable Object> values) {
-        ByteSink key = storage.newKey();
+    private EncodingBuffer begin(List<@Nullable Object> values) {
+        EncodingBuffer key = storage.newKey();
         for (int i = 0; i < values.size(); i++) {
             KeyEncoder.write(key, values.get(i), keys.get(i), kinds[i], format);
         }
@@ -107,7 +107,7 @@ public final class IndexLayout {
     }
 
     public Bytes entryKey(List<@Nullable Object> values, Bytes rowKey) {
-        ByteSink key = begin(values);
+        EncodingBuffer key = begin(values);
         if (!isWholeKey(values)) {
             key.bytes(StoreKeys.suffix(rowKey));
         }
@@ -178,7 +178,7 @@ public final class IndexLayout {
     private KeyRange boundary(
             List<@Nullable Object> equal, @Nullable Object bound, boolean isInclusive, int direction) {
         int place = equal.size();
-        ByteSink key = begin(equal);
+        EncodingBuffer key = begin(equal);
         if (bound == null || !canBound(place, bound)) {
             key.int8(KeyEncoder.VALUE ^ flip(place));
             return KeyRange.prefix(key.toBytes());

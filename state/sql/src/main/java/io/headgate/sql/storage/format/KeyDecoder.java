@@ -88,7 +88,7 @@ final class KeyDecoder {
     }
 
     private static Bytes unescaped(ByteSource in, int flip) {
-        var out = new ByteSink();
+        var out = new EncodingBuffer();
         for (int octet = octet(in, flip); octet != 0 || octet(in, flip) != 0; octet = octet(in, flip)) {
             out.int8(octet);
         }

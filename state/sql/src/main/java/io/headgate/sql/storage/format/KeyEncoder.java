@@ -43,7 +43,7 @@ final class KeyEncoder {
 
     private KeyEncoder() {}
 
-    static void write(ByteSink out, @Nullable Object value, IndexKey key, StoredKind kind, int format) {
+    static void write(EncodingBuffer out, @Nullable Object value, IndexKey key, StoredKind kind, int format) {
         int from = out.size();
         if (value == null) {
             out.int8(key.nullsFirst() == key.isDescending() ? HIGH_NULL : LOW_NULL);
@@ -56,7 +56,7 @@ final class KeyEncoder {
         }
     }
 
-    private static void writeValue(ByteSink out, Object value, StoredKind kind, DataType type, int format) {
+    private static void writeValue(EncodingBuffer out, Object value, StoredKind kind, DataType type, int format) {
         switch (kind) {
             case BOOL -> out.bool((Boolean) value);
             case INT2, INT4, INT8 -> integer(out, ((Number) value).longValue());
@@ -90,11 +90,11 @@ final class KeyEncoder {
         }
     }
 
-    private static void integer(ByteSink out, long value) {
+    private static void integer(EncodingBuffer out, long value) {
         out.int64(value ^ Long.MIN_VALUE);
     }
 
-    private static void timestamp(ByteSink out, Object value, int format) {
+    private static void timestamp(EncodingBuffer out, Object value, int format) {
         if (format > 1) {
             integer(out, (Long) value);
             return;
@@ -104,7 +104,7 @@ final class KeyEncoder {
         out.int64(time.nanos());
     }
 
-    private static void text(ByteSink out, String text, int format) {
+    private static void text(EncodingBuffer out, String text, int format) {
         if (format > 1) {
             escaped(out, text.getBytes(StandardCharsets.UTF_8));
             return;
@@ -125,26 +125,26 @@ final class KeyEncoder {
         terminate(out);
     }
 
-    private static void escaped(ByteSink out, byte[] bytes) {
+    private static void escaped(EncodingBuffer out, byte[] bytes) {
         for (byte each : bytes) {
             escaped(out, each);
         }
         terminate(out);
     }
 
-    private static void escaped(ByteSink out, int octet) {
+    private static void escaped(EncodingBuffer out, int octet) {
         out.int8(octet);
         if (octet == 0) {
             out.int8(0xff);
         }
     }
 
-    private static void terminate(ByteSink out) {
+    private static void terminate(EncodingBuffer out) {
         out.int8(0);
         out.int8(0);
     }
 
-    private static void numeric(ByteSink out, NumericValue value) {
+    private static void numeric(EncodingBuffer out, NumericValue value) {
         if (value.isNaN()) {
             out.int8(0xff);
         } else if (value.isInfinite()) {
@@ -162,7 +162,7 @@ final class KeyEncoder {
     }
 
     /** Writes a positive number as 0.ddd times a power of ten. */
-    private static void digits(ByteSink out, BigDecimal number) {
+    private static void digits(EncodingBuffer out, BigDecimal number) {
         String digits = number.unscaledValue().toString();
         out.int32((digits.length() - number.scale()) ^ Integer.MIN_VALUE);
         int end = digits.length();
@@ -200,7 +200,7 @@ final class KeyEncoder {
         return out.toString();
     }
 
-    private static void array(ByteSink out, ArrayValue array, DataType element, int format) {
+    private static void array(EncodingBuffer out, ArrayValue array, DataType element, int format) {
         StoredKind kind = StoredKind.of(element);
         for (Object value : array.elements()) {
             out.int8(value == null ? HIGH_NULL : VALUE);

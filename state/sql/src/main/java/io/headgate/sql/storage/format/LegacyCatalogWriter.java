@@ -24,7 +24,7 @@ import java.util.Objects;
 
 /** Writes catalog format 1 for nodes of older releases, and rejects the definitions that it cannot express. */
 final class LegacyCatalogWriter {
-    private final ByteSink out = new ByteSink();
+    private final EncodingBuffer out = new EncodingBuffer();
     private final StoredCatalog catalog;
     private final List<SequenceDefinition> sequences;
 

@@ -50,7 +50,7 @@ enum LegacyType {
     }
 
     /** Writes a column's type, and returns false if format 1 has none that behaves alike. */
-    static boolean write(ByteSink out, ColumnDefinition column) {
+    static boolean write(EncodingBuffer out, ColumnDefinition column) {
         LegacyType found = Arrays.stream(values())
                 .filter(each -> each.type.isSame(column.type()))
                 .findFirst()

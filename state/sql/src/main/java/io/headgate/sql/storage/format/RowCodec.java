@@ -61,7 +61,7 @@ public final class RowCodec {
 
     /** Encodes values that are in the order of the columns. */
     public Bytes encode(@Nullable Object[] row) {
-        var out = new ByteSink();
+        var out = new EncodingBuffer();
         out.int8(VERSION);
         out.varint(columns.isEmpty() ? 0 : columns.getLast().number());
         int number = 1;
@@ -79,7 +79,7 @@ public final class RowCodec {
         return out.toBytes();
     }
 
-    private static void write(ByteSink out, @Nullable Object value, StoredKind kind, DataType type) {
+    private static void write(EncodingBuffer out, @Nullable Object value, StoredKind kind, DataType type) {
         if (value == null) {
             out.int8(0);
             return;
@@ -120,17 +120,17 @@ public final class RowCodec {
         }
     }
 
-    private static ByteSink tagged(ByteSink out, int tag) {
+    private static EncodingBuffer tagged(EncodingBuffer out, int tag) {
         out.int8(tag);
         return out;
     }
 
-    private static void sized(ByteSink out, byte[] bytes) {
+    private static void sized(EncodingBuffer out, byte[] bytes) {
         out.varint(bytes.length);
         out.bytes(bytes);
     }
 
-    private static void writeNumeric(ByteSink out, NumericValue number) {
+    private static void writeNumeric(EncodingBuffer out, NumericValue number) {
         if (number.isFinite()) {
             tagged(out, 6).zigzag(number.decimal().scale());
             sized(out, number.decimal().unscaledValue().toByteArray());
@@ -142,7 +142,7 @@ public final class RowCodec {
     }
 
     private static byte[] encodeArray(ArrayValue array, DataType element) {
-        var out = new ByteSink();
+        var out = new EncodingBuffer();
         out.varint(array.dimensions().size());
         for (ArrayValue.Dimension dimension : array.dimensions()) {
             out.zigzag(dimension.lowerBound());

@@ -20,7 +20,7 @@ public sealed interface SchemaJob {
     record Clear(boolean isIndex) implements SchemaJob {}
 
     default Bytes encode() {
-        var out = new ByteSink();
+        var out = new EncodingBuffer();
         switch (this) {
             case Build(var table, var after) -> {
                 out.int8(1);

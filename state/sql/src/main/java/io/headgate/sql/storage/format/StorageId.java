@@ -34,14 +34,14 @@ public record StorageId(boolean isIndex, int number) {
         return number < 0;
     }
 
-    /** Returns a sink with the head that all keys of this storage have. */
-    public ByteSink newKey() {
+    /** Returns a buffer with the head that all keys of this storage have. */
+    public EncodingBuffer newKey() {
         return StoreKeys.begin(isIndex ? 'i' : 't', number);
     }
 
     /** Returns the key with this storage's head and a suffix. */
     public Bytes key(byte[] suffix) {
-        ByteSink key = newKey();
+        EncodingBuffer key = newKey();
         key.bytes(suffix);
         return key.toBytes();
     }

@@ -35,8 +35,8 @@ public final class StoreKeys {
         return begin('b', storageId).toBytes();
     }
 
-    static ByteSink begin(char kind, int storageId) {
-        var key = new ByteSink();
+    static EncodingBuffer begin(char kind, int storageId) {
+        var key = new EncodingBuffer();
         key.bytes(PREFIX_BYTES);
         key.int8(kind);
         key.int32(storageId);

@@ -1,6 +1,6 @@
 package io.headgate.sql.storage.transaction;
 
-import io.headgate.sql.storage.format.RowSource;
+import io.headgate.sql.storage.format.EncodedRow;
 import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
@@ -132,7 +132,7 @@ public final class KeyScan {
     }
 
     /** Points a source to the current row. */
-    public void readValue(RowSource row) {
+    public void readValue(EncodedRow row) {
         row.reset(value);
     }
 }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Finds the objects that depend on others. */
-final class DependencyGraph {
+final class ObjectDependencies {
     private final SchemaEdit edit;
     private final SchemaCatalog catalog;
     private final Map<Integer, List<StoredTexts.Bound>> textsByRelation = new HashMap<>();
@@ -30,7 +30,7 @@ final class DependencyGraph {
     /** The {@code parts} of an object are dropped with it silently, and its {@code users} only with CASCADE. */
     private record Dependents(List<SchemaObject> parts, List<SchemaObject> users) {}
 
-    DependencyGraph(SchemaEdit edit) {
+    ObjectDependencies(SchemaEdit edit) {
         this.edit = edit;
         catalog = edit.catalog();
     }

@@ -4,7 +4,7 @@ import io.headgate.store.Bytes;
 import java.util.Arrays;
 
 /** A growing byte array. Numbers are big-endian. */
-public final class ByteSink {
+public final class EncodingBuffer {
     private byte[] array = new byte[64];
     private int size;
 

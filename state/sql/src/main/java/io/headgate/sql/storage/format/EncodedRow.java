@@ -5,7 +5,7 @@ import io.headgate.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the values in an encoded row, and skips no further than to the last one that is asked for. Reusable. */
-public final class RowSource {
+public final class EncodedRow {
     private final ByteSource in = new ByteSource();
 
     /** The positions of the first {@link #located} values. */
@@ -14,7 +14,7 @@ public final class RowSource {
     private int located;
     private int count;
 
-    public RowSource(TableDefinition table) {
+    public EncodedRow(TableDefinition table) {
         positions = new int[table.nextColumn()];
     }
 
