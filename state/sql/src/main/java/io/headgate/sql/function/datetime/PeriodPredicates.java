@@ -70,6 +70,11 @@ final class PeriodPredicates {
         boolean ignoresDays = type == TIME || type == TIMETZ;
         table.function("in_range", type, type, INTERVAL, BOOL, BOOL).general(call -> {
             IntervalValue offset = call.get(2, IntervalValue.class);
+            if (type == DATE) {
+                // A date beyond the range of timestamps is reported before a negative offset.
+                Timestamps.ofDate(call.int4(0));
+                Timestamps.ofDate(call.int4(1));
+            }
             if (ignoresDays ? offset.micros() < 0 : offset.wholeDays() < 0) {
                 throw new SqlException(
                         SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE,
