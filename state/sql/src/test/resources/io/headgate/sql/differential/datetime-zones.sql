@@ -45,3 +45,7 @@ select make_timestamptz(2020, 7, 1, 12, 0, 0, '2');
 select make_timestamptz(2020, 7, 1, 12, 0, 0, '+16');
 select * from pg_timezone_names where name in ('UTC', 'Asia/Tokyo', 'Asia/Dubai') order by name;
 select * from pg_timezone_abbrevs where abbrev in ('CEST', 'MSK', 'NPT') order by abbrev;
+
+-- The JDK treats these zones as aliases of others, whose early history differs.
+select z, timestamptz '1900-01-01 12:00+00' at time zone z, timestamp '1960-07-01 12:00' at time zone z
+from unnest('{Europe/Amsterdam, Europe/Oslo, Atlantic/Reykjavik, Asia/Kuala_Lumpur}'::text[]) z;

@@ -55,9 +55,9 @@ public final class FieldScanner {
         return matches;
     }
 
-    /** Consumes a word if it comes next in any case. */
+    /** Consumes an ASCII word if it comes next in any case. */
     public boolean acceptIgnoringCase(String word) {
-        boolean matches = text.regionMatches(/* ignoreCase= */ true, position, word, 0, word.length());
+        boolean matches = text.regionMatches(/* ignoreCase= */ true, position, word, 0, word.length()) && text.substring(position, position + word.length()).chars().allMatch(c -> c < 0x80);
         position += matches ? word.length() : 0;
         return matches;
     }

@@ -36,10 +36,10 @@ public final class TimeZones {
     private static final SortedMap<String, SqlTimeZone> ABBREVIATIONS = readAbbreviations();
 
     /** A zone whose rules are loaded on demand, since all of them together take megabytes. */
-    private record Listing(String name, List<RegionZone.Usage> history) {
+    private record Listing(String name, RegionZone.@Nullable Past past, List<RegionZone.Usage> usages) {
         RegionZone load() {
             return new RegionZone(
-                    name, ZoneId.of(JAVA_IDS.getOrDefault(name, name)).getRules(), history);
+                    name, ZoneId.of(JAVA_IDS.getOrDefault(name, name)).getRules(), past, usages);
         }
     }
 
@@ -50,13 +50,13 @@ public final class TimeZones {
         if (name.length() > MAX_NAME_LENGTH) {
             return Optional.empty();
         }
-        String key = name.toUpperCase(Locale.ROOT);
+        String key = upperCase(name);
         Listing listing = REGIONS.get(key);
         return listing != null ? Optional.of(listing.load()) : PosixZone.parse(key);
     }
 
     static Optional<SqlTimeZone> byAbbreviation(String abbreviation) {
-        return Optional.ofNullable(ABBREVIATIONS.get(abbreviation.toUpperCase(Locale.ROOT)));
+        return Optional.ofNullable(ABBREVIATIONS.get(upperCase(abbreviation)));
     }
 
     /** Returns the zone that {@code AT TIME ZONE} means: an abbreviation, or else a name. */
@@ -105,25 +105,39 @@ public final class TimeZones {
         return ABBREVIATIONS.values().stream();
     }
 
+    /** Changes only ASCII letters, as locale C does. */
+    private static String upperCase(String name) {
+        char[] chars = name.toCharArray();
+        for (int i = 0; i < chars.length; i++) {
+            chars[i] = FieldScanner.isLetter(chars[i]) ? Character.toUpperCase(chars[i]) : chars[i];
+        }
+        return new String(chars);
+    }
+
     static SqlException unknown(String name) {
         return new SqlException(SqlState.INVALID_PARAMETER_VALUE, "time zone \"" + name + "\" not recognized");
     }
 
     private static SortedMap<String, Listing> readRegions() {
         Set<String> available = ZoneId.getAvailableZoneIds();
+        var pasts = new HashMap<String, RegionZone.Past>();
+        for (String[] row : FactTable.rows(TimeZones.class, "zone-histories.tsv")) {
+            RegionZone.Past past = RegionZone.Past.parse(row[1]);
+            Stream.of(row[0].split(" ", -1)).forEach(name -> pasts.put(name, past));
+        }
         var regions = new TreeMap<String, Listing>();
         for (String[] row : FactTable.rows(TimeZones.class, "zone-abbreviations.tsv")) {
-            List<RegionZone.Usage> history =
+            List<RegionZone.Usage> usages =
                     Stream.of(row[1].split(" ", -1)).map(TimeZones::usage).toList();
             for (String name : row[0].split(" ", -1)) {
                 if (available.contains(name) || JAVA_IDS.containsKey(name)) {
-                    regions.put(name.toUpperCase(Locale.ROOT), new Listing(name, history));
+                    regions.put(name.toUpperCase(Locale.ROOT), new Listing(name, pasts.get(name), usages));
                 }
             }
         }
         for (String name : available) {
             if (!name.startsWith("SystemV/")) {
-                regions.putIfAbsent(name.toUpperCase(Locale.ROOT), new Listing(name, List.of()));
+                regions.putIfAbsent(name.toUpperCase(Locale.ROOT), new Listing(name, null, List.of()));
             }
         }
         return Collections.unmodifiableSortedMap(regions);
