@@ -87,10 +87,10 @@ public final class DateTimeFunctions {
         table.function("to_char", INTERVAL, TEXT)
                 .general(call -> toChar(TemplateFields.ofInterval(call.get(0, IntervalValue.class)), call));
         table.function("to_date", TEXT, TEXT)
-                .general(call -> TemplateParser.parse(call.text(0), call.text(1), call.context())
+                .general(call -> TemplateInputParser.parse(call.text(0), call.text(1), call.context())
                         .toDate());
         table.function("to_timestamp", TEXT, TEXT)
-                .general(call -> TemplateParser.parse(call.text(0), call.text(1), call.context())
+                .general(call -> TemplateInputParser.parse(call.text(0), call.text(1), call.context())
                         .toInstant(TimestampKind.sessionZone(call)));
         table.function("to_timestamp", FLOAT8).unary(DateTimeFunctions::ofEpochSeconds);
     }

@@ -57,7 +57,8 @@ public final class FieldScanner {
 
     /** Consumes an ASCII word if it comes next in any case. */
     public boolean acceptIgnoringCase(String word) {
-        boolean matches = text.regionMatches(/* ignoreCase= */ true, position, word, 0, word.length()) && text.substring(position, position + word.length()).chars().allMatch(c -> c < 0x80);
+        boolean matches = text.regionMatches(/* ignoreCase= */ true, position, word, 0, word.length())
+                && text.substring(position, position + word.length()).chars().allMatch(c -> c < 0x80);
         position += matches ? word.length() : 0;
         return matches;
     }

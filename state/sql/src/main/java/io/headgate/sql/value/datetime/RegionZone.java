@@ -3,11 +3,14 @@ package io.headgate.sql.value.datetime;
 import io.headgate.sql.value.datetime.SqlTimeZone.Designation;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A zone of the IANA database, such as {@code Europe/Paris}.
@@ -34,7 +37,9 @@ record RegionZone(String name, ZoneRules rules, @Nullable Past past, List<Usage>
                 before = after;
             }
             // A day later, the last transition is over both in UTC and in local time.
-            return new Past(ZoneRules.of(first, first, List.of(), transitions, List.of()), JavaTime.timestamp(since) + Micros.DAY);
+            return new Past(
+                    ZoneRules.of(first, first, List.of(), transitions, List.of()),
+                    JavaTime.timestamp(since) + Micros.DAY);
         }
     }
 
@@ -43,7 +48,8 @@ record RegionZone(String name, ZoneRules rules, @Nullable Past past, List<Usage>
 
     @Override
     public int offsetAt(long instant) {
-        return rulesAt(instant).getOffset(Instant.ofEpochSecond(JavaTime.toEpochSecond(instant)))
+        return rulesAt(instant)
+                .getOffset(Instant.ofEpochSecond(JavaTime.toEpochSecond(instant)))
                 .getTotalSeconds();
     }
 

@@ -6,6 +6,7 @@ import io.headgate.sql.value.FactTable;
 import io.headgate.sql.value.datetime.SqlTimeZone.Designation;
 import java.time.ZoneId;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds time zones by name or abbreviation, ignoring case. */
 public final class TimeZones {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the input of {@code to_date} and {@code to_timestamp} along a template. Unless {@code FX} is given, blanks
  * around fields are skipped, and any separator matches any other. Confined to one thread.
  */
-final class TemplateParser {
+final class TemplateInputParser {
     private static final List<String> MONTHS =
             IntStream.rangeClosed(1, 12).mapToObj(Dates::monthName).toList();
     private static final List<String> DAYS =
@@ -35,7 +35,7 @@ final class TemplateParser {
     /** The item after the current one. */
     private DateTimeTemplate.@Nullable Item following;
 
-    private TemplateParser(String text) {
+    private TemplateInputParser(String text) {
         this.text = text;
         var input = new DateTimeInput("timestamp", text);
         in = new FieldScanner(text, input);
@@ -43,7 +43,7 @@ final class TemplateParser {
     }
 
     static TemplateReading parse(String text, String template, ValueContext context) {
-        var parser = new TemplateParser(text);
+        var parser = new TemplateInputParser(text);
         parser.read(new DateTimeTemplate(template, context));
         return parser.reading;
     }
