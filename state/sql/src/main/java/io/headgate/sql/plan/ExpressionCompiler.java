@@ -97,7 +97,10 @@ final class ExpressionCompiler {
             case Expr.RowOf row -> Containers.row(compile(row.fields()), row.type());
             case Expr.FieldOf field -> Containers.field(compile(field.row()), field.index());
             case Expr.Subscripted subscripted -> new Subscripting(subscripted, this::compile);
-            case Expr.Subquery query -> subquery(query);
+            case Expr.Subquery query ->
+                scope.finder().facts().uses(query, layout::has)
+                        ? subquery(query)
+                        : scope.shared(query, () -> subquery(query));
         };
     }
 

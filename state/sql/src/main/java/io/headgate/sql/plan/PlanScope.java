@@ -1,13 +1,17 @@
 package io.headgate.sql.plan;
 
+import io.headgate.sql.execute.runtime.Evaluator;
 import io.headgate.sql.execute.runtime.Memo;
 import io.headgate.sql.execute.runtime.OuterBinding;
+import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.PlanVariable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,7 @@ final class PlanScope {
     private final @Nullable PlanScope parent;
     private final PlanScope root;
     private final Map<PlanVariable, Integer> slots = new HashMap<>();
+    private final IdentityHashMap<Expr.Subquery, Evaluator> subqueries = new IdentityHashMap<>(0);
     private final boolean isRepeated;
     private boolean isInCommonTable;
 
@@ -109,5 +114,18 @@ final class PlanScope {
             all.addAll(scope.slots.keySet());
         }
         return memo(all);
+    }
+
+    /**
+     * Compiles a subquery that uses no column of a row once, although an index scan needs it both as a bound and in its
+     * filter. Nested subqueries would otherwise double the work at each level.
+     */
+    Evaluator shared(Expr.Subquery query, Supplier<Evaluator> compiler) {
+        Evaluator evaluator = subqueries.get(query);
+        if (evaluator == null) {
+            evaluator = compiler.get();
+            subqueries.put(query, evaluator);
+        }
+        return evaluator;
     }
 }

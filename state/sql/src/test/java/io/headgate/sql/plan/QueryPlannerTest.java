@@ -120,4 +120,14 @@ final class QueryPlannerTest {
         assertThat(client.run("select count(*) from (" + query + ") s where x > 0"))
                 .containsExactly("299");
     }
+
+    @Test
+    void nestedSubqueriesThatBoundAnIndexAreCompiledOnce() {
+        String query = "select 7";
+        for (int i = 0; i < 50; i++) {
+            query = "select id from c where id = (" + query + ")";
+        }
+
+        assertThat(client.run(query)).containsExactly("7");
+    }
 }

@@ -41,7 +41,7 @@ public final class PredicatePushdown {
             case LogicalPlan.Aggregate aggregate
             when aggregate.groupingSets().size() == 1 && !aggregate.keys().isEmpty() ->
                 below(plan, substitute(pending, aggregate.keys(), plan));
-            case LogicalPlan.Sort _ -> below(plan, Conjuncts.extract(pending, _ -> true));
+            case LogicalPlan.Sort _, LogicalPlan.Lock _ -> below(plan, Conjuncts.extract(pending, _ -> true));
             case LogicalPlan.Distinct distinct -> below(plan, onlyOn(pending, distinct.keys(), plan));
             case LogicalPlan.ProjectSet set ->
                 below(plan, onlyOn(pending, set.input().outputs(), plan));
