@@ -162,6 +162,9 @@ public final class CompareScripts {
     private static String counts(Map<Agreement, Integer> counts) {
         return counts.getOrDefault(Agreement.SAME, 0) + " same, "
                 + counts.getOrDefault(Agreement.UNSUPPORTED, 0) + " rejected with 0A000, "
-                + counts.getOrDefault(Agreement.DIFFERENT, 0) + " different";
+                + counts.getOrDefault(Agreement.DIFFERENT, 0) + " different"
+                + (counts.containsKey(Agreement.UNDECIDED)
+                        ? ", " + counts.get(Agreement.UNDECIDED) + " too slow in PostgreSQL"
+                        : "");
     }
 }

@@ -78,9 +78,14 @@ final class EnginePair implements AutoCloseable {
     }
 
     private StatementComparison judge(ScriptStep step, StatementOutcome expected, StatementOutcome actual) {
-        Agreement agreement = new OutcomeMatcher(step, this::probe).matches(expected, actual)
-                ? Agreement.SAME
-                : actual.failedWith(UNSUPPORTED) ? Agreement.UNSUPPORTED : Agreement.DIFFERENT;
+        Agreement agreement;
+        if (new OutcomeMatcher(step, this::probe).matches(expected, actual)) {
+            agreement = Agreement.SAME;
+        } else if (actual.failedWith(UNSUPPORTED)) {
+            agreement = Agreement.UNSUPPORTED;
+        } else {
+            agreement = expected.failedWith(SqlState.QUERY_CANCELED.code()) ? Agreement.UNDECIDED : Agreement.DIFFERENT;
+        }
         return new StatementComparison(step, agreement, expected, actual);
     }
 

@@ -6,7 +6,9 @@ import io.headgate.sql.syntax.SqlLexer;
 import io.headgate.sql.syntax.SqlToken;
 import io.headgate.sql.type.Types;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -77,7 +79,10 @@ final class OutcomeMatcher {
                 .start();
         if (breakingTies(end, expected, "ASC") instanceof Success ascending
                 && breakingTies(end, expected, "DESC") instanceof Success descending) {
-            return agreesBetweenTies(comparable(ascending), comparable(descending), rows);
+            List<List<String>> ties = ties(comparable(ascending), comparable(descending));
+            List<String> expectedRows = comparable(expected);
+            return IntStream.rangeClosed(0, ties.size() - rows.size())
+                    .anyMatch(offset -> fits(rows, ties, offset) && fits(expectedRows, ties, offset));
         }
         return hasSameRows;
     }
@@ -94,29 +99,41 @@ final class OutcomeMatcher {
         return tokens;
     }
 
-    /** Runs the query with all of its columns appended to its {@code ORDER BY}, which ends at an offset. */
+    /** Runs the query up to the end of its {@code ORDER BY}, with all of its columns as further keys. */
     private StatementOutcome breakingTies(int end, Success expected, String direction) {
         String keys = IntStream.rangeClosed(1, expected.columns().size())
                 .mapToObj(column -> ", " + column + " " + direction)
                 .collect(Collectors.joining());
-        return probe.apply(new ScriptStep(
-                step.sql().substring(0, end) + keys + " " + step.sql().substring(end)));
+        return probe.apply(new ScriptStep(step.sql().substring(0, end) + keys));
     }
 
     /**
-     * Takes the rows with ties broken in opposite directions. Wherever both have had the same rows so far, a group
-     * of ties has ended, and the actual rows so far must be those too. Ties that a limit cuts through are not checked.
+     * Returns, for each position, the rows that are tied there. Takes the rows with ties broken in opposite directions:
+     * wherever both have had the same rows so far, a group of ties ends. If {@code DISTINCT ON} chooses among ties,
+     * they never do again, and the remaining positions get an empty list, which allows any row.
      */
-    private static boolean agreesBetweenTies(List<String> ascending, List<String> descending, List<String> actual) {
-        if (ascending.size() != actual.size() || descending.size() != actual.size()) {
-            return false;
+    private static List<List<String>> ties(List<String> ascending, List<String> descending) {
+        var ties = new ArrayList<List<String>>();
+        var balance = new HashMap<String, Integer>();
+        for (int i = 0; i < Math.min(ascending.size(), descending.size()); i++) {
+            tally(balance, ascending.get(i), descending.get(i));
+            if (balance.isEmpty()) {
+                List<String> group = ascending.subList(ties.size(), i + 1);
+                ties.addAll(Collections.nCopies(group.size(), group));
+            }
         }
-        var openTies = new HashMap<String, Integer>();
-        var misplaced = new HashMap<String, Integer>();
-        for (int i = 0; i < actual.size(); i++) {
-            tally(openTies, ascending.get(i), descending.get(i));
-            tally(misplaced, ascending.get(i), actual.get(i));
-            if (openTies.isEmpty() && !misplaced.isEmpty()) {
+        ties.addAll(Collections.nCopies(ascending.size() - ties.size(), List.of()));
+        return ties;
+    }
+
+    /** Returns whether rows can follow so many skipped ones, each taking its own row from the ties at its position. */
+    private static boolean fits(List<String> rows, List<List<String>> ties, int offset) {
+        var unused = new IdentityHashMap<List<String>, List<String>>();
+        for (int i = 0; i < rows.size(); i++) {
+            List<String> group = ties.get(offset + i);
+            if (!group.isEmpty()
+                    && !unused.computeIfAbsent(group, _ -> new ArrayList<>(group))
+                            .remove(rows.get(i))) {
                 return false;
             }
         }

@@ -18,6 +18,8 @@ record StatementComparison(ScriptStep step, Agreement agreement, StatementOutcom
         SAME,
         /** Headgate returned {@code 0A000}, and PostgreSQL did not. */
         UNSUPPORTED,
+        /** PostgreSQL exceeded the time limit, so there is nothing to compare with. */
+        UNDECIDED,
         DIFFERENT
     }
 
