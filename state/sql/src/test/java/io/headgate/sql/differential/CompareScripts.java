@@ -92,9 +92,14 @@ public final class CompareScripts {
 
     private static List<ScriptStep> queries(Dice dice, int count) {
         var statements = new ArrayList<>(QueryGenerator.SETUP);
+        var stored = new StoredValueGenerator();
+        statements.addAll(stored.setup());
         for (int i = 0; i < count; i++) {
             var generator = new QueryGenerator(dice);
-            statements.addAll(dice.oneIn(8) ? generator.change() : List.of(generator.query()));
+            statements.addAll(
+                    dice.oneIn(8)
+                            ? generator.change()
+                            : List.of(dice.oneIn(2) ? stored.query(dice) : generator.query()));
         }
         return statements.stream().map(ScriptStep::new).toList();
     }

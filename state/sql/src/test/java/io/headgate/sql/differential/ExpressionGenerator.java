@@ -20,14 +20,11 @@ import io.headgate.sql.function.number.NumberFunctions;
 import io.headgate.sql.function.text.TextFunctions;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
-import io.headgate.sql.value.FactTable;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -38,7 +35,7 @@ import java.util.stream.Stream;
 
 /**
  * Generates typed expressions from the table of functions, so a function is tested as soon as it has a body. The
- * leaves are the edge cases in {@code literals.tsv}.
+ * leaves are {@link EdgeCases}.
  */
 final class ExpressionGenerator {
     /** Functions whose results depend on the server, its catalog or the time. */
@@ -59,7 +56,7 @@ final class ExpressionGenerator {
     private record Operation(
             String name, String format, List<DataType> parameters, DataType result, boolean isScalar) {}
 
-    private final Map<DataType, List<String>> literals = new LinkedHashMap<>();
+    private final EdgeCases edgeCases = new EdgeCases();
     private final EnginePair pair;
     private final List<Operation> roots;
     private final Map<DataType, List<Operation>> scalarsByResult;
@@ -67,14 +64,10 @@ final class ExpressionGenerator {
     /** Takes a regular expression for the names of the outermost operations. Casts have the name {@code cast}. */
     ExpressionGenerator(String rootNames, EnginePair pair) {
         this.pair = pair;
-        for (String[] row : FactTable.rows(getClass(), "literals.tsv")) {
-            literals.computeIfAbsent(Types.byName(row[0]).orElseThrow(), _ -> new ArrayList<>())
-                    .addAll(List.of(row).subList(1, row.length));
-        }
         List<Operation> all = operations(table())
                 .filter(operation -> !NOT_COMPARABLE.matcher(operation.name()).matches())
                 .flatMap(ExpressionGenerator::instances)
-                .filter(operation -> literals.keySet().containsAll(operation.parameters()))
+                .filter(operation -> edgeCases.types().containsAll(operation.parameters()))
                 .distinct()
                 .toList();
         roots = all.stream()
@@ -113,15 +106,16 @@ final class ExpressionGenerator {
                         operator.function().result(),
                         /* isScalar= */ true));
         Stream<Operation> casts = table.allCasts()
-                .filter(cast -> literals.containsKey(cast.target()))
+                .filter(cast -> edgeCases.types().contains(cast.target()))
                 .map(cast -> cast(cast.source(), cast.target()));
         Stream<Operation> throughText =
-                literals.keySet().stream().flatMap(type -> Stream.of(cast(type, TEXT), cast(TEXT, type)));
+                edgeCases.types().stream().flatMap(type -> Stream.of(cast(type, TEXT), cast(TEXT, type)));
         return Stream.of(functions, operators, casts, throughText).flatMap(stream -> stream);
     }
 
     private static Operation cast(DataType source, DataType target) {
-        return new Operation("cast", "(%s)::" + sqlName(target), List.of(source), target, /* isScalar= */ true);
+        return new Operation(
+                "cast", "(%s)::" + EdgeCases.sqlName(target), List.of(source), target, /* isScalar= */ true);
     }
 
     private static Stream<Operation> calls(FunctionSignature function) {
@@ -171,10 +165,6 @@ final class ExpressionGenerator {
         });
     }
 
-    private static String sqlName(DataType type) {
-        return '"' + type.name() + '"';
-    }
-
     /** Returns a query of one expression. */
     String query(Dice dice) {
         Operation root = dice.pick(roots);
@@ -200,9 +190,6 @@ final class ExpressionGenerator {
                 return nested;
             }
         }
-        String literal = dice.oneIn(30)
-                ? "NULL"
-                : "'" + dice.pick(Objects.requireNonNull(literals.get(type))).replace("'", "''") + "'";
-        return literal + "::" + sqlName(type);
+        return edgeCases.pick(type, dice);
     }
 }

@@ -18,9 +18,11 @@ import org.junit.jupiter.api.TestInstance;
 class GeneratedStatementsTest {
     private final EnginePair pair = new EnginePair();
     private final ExpressionGenerator expressions = new ExpressionGenerator(".*", pair);
+    private final StoredValueGenerator storedValues = new StoredValueGenerator();
 
     GeneratedStatementsTest() throws IOException {
         QueryGenerator.SETUP.forEach(this::assertSame);
+        storedValues.setup().forEach(this::assertSame);
     }
 
     @AfterAll
@@ -37,6 +39,11 @@ class GeneratedStatementsTest {
     @HegelTest(testCases = 600, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void aQueryReturnsTheSameRows(TestCase tc) {
         assertSame(new QueryGenerator(Dice.of(tc)).query());
+    }
+
+    @HegelTest(testCases = 600, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    void storedValuesCompareAsInPostgres(TestCase tc) {
+        assertSame(storedValues.query(Dice.of(tc)));
     }
 
     @HegelTest(testCases = 150, suppressHealthCheck = HealthCheck.TOO_SLOW)
@@ -59,6 +66,7 @@ class GeneratedStatementsTest {
     @HegelTest(testCases = 8_000, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void manyQueriesReturnTheSameRows(TestCase tc) {
         aQueryReturnsTheSameRows(tc);
+        storedValuesCompareAsInPostgres(tc);
     }
 
     private void assertSame(String sql) {
