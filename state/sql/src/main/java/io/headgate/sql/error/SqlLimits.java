@@ -53,6 +53,9 @@ public final class SqlLimits {
     /** Dimensions of an array, as in PostgreSQL. */
     public static final int MAX_ARRAY_DIMENSIONS = 6;
 
+    /** Characters of an ISO 8601 duration, which may repeat its fields without end. */
+    public static final int MAX_ISO_DURATION_LENGTH = 1_000;
+
     /** Attempts to send a commit whose outcome is unknown, each until the store's own timeout. */
     public static final int COMMIT_ATTEMPTS = 5;
 

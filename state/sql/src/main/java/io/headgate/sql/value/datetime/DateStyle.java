@@ -37,7 +37,7 @@ public record DateStyle(Format format, Order order) {
         Set<Order> orders = EnumSet.noneOf(Order.class);
         DateStyle fallback = current;
         for (String item : text.isBlank() ? new String[0] : text.split(",", -1)) {
-            String word = item.strip().replaceAll("^\"(.*)\"$", "$1").toUpperCase(Locale.ROOT);
+            String word = unquote(item.strip()).toUpperCase(Locale.ROOT);
             switch (word) {
                 case "ISO", "SQL" -> formats.add(Format.valueOf(word));
                 case "GERMAN" -> {
@@ -59,6 +59,12 @@ public record DateStyle(Format format, Order order) {
         return new DateStyle(
                 formats.stream().findAny().orElse(fallback.format),
                 orders.stream().findAny().orElse(fallback.order));
+    }
+
+    private static String unquote(String word) {
+        return word.length() > 1 && word.startsWith("\"") && word.endsWith("\"")
+                ? word.substring(1, word.length() - 1)
+                : word;
     }
 
     private static SqlException invalid(String text) {

@@ -1,5 +1,8 @@
 package io.headgate.sql.value.datetime;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +40,12 @@ final class IsoIntervalParser {
     static IntervalValue parse(DateTimeInput input) {
         if (input.text().length() < 2) {
             throw input.malformed();
+        }
+        if (input.text().length() > SqlLimits.MAX_ISO_DURATION_LENGTH) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "ISO 8601 duration is too long (expected: at most " + SqlLimits.MAX_ISO_DURATION_LENGTH
+                            + " characters)");
         }
         var parser = new IsoIntervalParser(input);
         parser.section(DATE);

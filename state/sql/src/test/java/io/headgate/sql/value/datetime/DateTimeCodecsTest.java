@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
 import io.headgate.sql.value.ValueCodec;
@@ -127,6 +129,14 @@ final class DateTimeCodecsTest {
                 assertThat(e.state().code()).startsWith("22");
             }
         }
+    }
+
+    @Test
+    void theLengthOfAnIsoDurationIsLimited() {
+        assertThatThrownBy(() ->
+                        DateTimeCodecs.INTERVAL.parse("P" + "1D".repeat(SqlLimits.MAX_ISO_DURATION_LENGTH), DEFAULTS))
+                .isInstanceOfSatisfying(
+                        SqlException.class, e -> assertThat(e.state()).isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED));
     }
 
     @Test
