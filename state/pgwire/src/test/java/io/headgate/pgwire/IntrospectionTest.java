@@ -1,0 +1,170 @@
+package io.headgate.pgwire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.pgwire.PgAuthenticator.AuthResult;
+import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlUser;
+import io.headgate.sql.spi.SqlColumn;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
+import io.headgate.testkit.PostgresPeer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs psql, pg_dump and pgJDBC against the same schema in Headgate and in PostgreSQL, and compares their output. */
+@Tag("system-sql")
+final class IntrospectionTest {
+    private static final Path SCHEMA = Path.of("src/test/resources/io/headgate/pgwire/harbor.sql");
+
+    /** The dump must create these in the opposite of their alphabetical order. */
+    private static final String VIEWS = """
+            CREATE VIEW tugs (ship, name) AS SELECT id, "Name" FROM ships WHERE kind = 'tug';
+            CREATE VIEW port.arrivals AS SELECT * FROM tugs JOIN port.calls USING (ship) WHERE weather = 'rough';
+            CREATE VIEW by_key AS SELECT id, kind FROM ships GROUP BY id;
+            """;
+
+    private static final String CONTENTS = """
+            TABLE ships ORDER BY id;
+            TABLE port.calls ORDER BY id;
+            TABLE port.arrivals;
+            TABLE by_key ORDER BY id;
+            SELECT sequencename, last_value FROM pg_sequences ORDER BY 1;
+            """;
+
+    private static final String DESCRIPTIONS = """
+            \\d
+            \\d+ ships
+            \\d+ port.calls
+            \\d ships_pkey
+            \\d ships_lower_built_idx
+            \\d port.by_stay
+            \\d tickets
+            \\d port.calls_id_seq
+            \\dt port.*
+            \\di
+            \\ds
+            \\dT+ port.*
+            \\dp ships
+            \\df
+            \\dm
+            \\dD
+            \\dd
+            \\dy
+            \\dRp
+            \\dX
+            \\dP
+            \\det
+            """;
+
+    private final EphemeralMember member = new EphemeralMember();
+    private final SqlEngine engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
+    private final PgWireServer server = new PgWireServer(
+            new ServerSocket(0, 50, InetAddress.getLoopbackAddress()),
+            new PgWireServer.Settings(10, null, false),
+            login -> new AuthResult.Admitted(client -> engine.open(new SqlUser(login.user(), true, true), client)),
+            /* node= */ 1,
+            _ -> {});
+    private final Database headgate = new Database(server.address().getPort(), "headgate");
+    private final Database postgres = new Database(PostgresPeer.port(), "introspection_" + UUID.randomUUID().toString().replace("-", ""));
+
+    private record Database(int port, String name) {
+        String run(String input, String... command) throws IOException, InterruptedException {
+            var environment = Map.of("PGHOST", "127.0.0.1", "PGPORT", Integer.toString(port), "PGUSER", "postgres", "PGDATABASE", name, "PGTZ", "UTC", "LC_ALL", "C.UTF-8");
+            ProgramResult result = ProgramResult.of("psql", environment, input, command);
+            assertThat(result.err()).isEmpty();
+            assertThat(result.exit()).isZero();
+            return result.out();
+        }
+
+        String psql(String script) throws IOException, InterruptedException {
+            return run(script, "psql", "-Xq");
+        }
+
+        /** Returns a dump without its header's versions and random key. */
+        String dump() throws IOException, InterruptedException {
+            return run("", "pg_dump").replaceAll("(?m)^(-- Dumped|\\\\(un)?restrict).*\n", "");
+        }
+    }
+
+    IntrospectionTest() throws IOException {}
+
+    @BeforeEach
+    void createDatabase() throws IOException, InterruptedException {
+        new Database(postgres.port(), "postgres").psql("CREATE DATABASE " + postgres.name());
+    }
+
+    @AfterEach
+    void close() throws IOException, InterruptedException {
+        server.close();
+        engine.close();
+        member.close();
+        new Database(postgres.port(), "postgres").psql("DROP DATABASE " + postgres.name() + " (FORCE)");
+    }
+
+    @Test
+    void psqlPgDumpAndJdbcDescribeTheSchemaAsInPostgres() throws Exception {
+        headgate.psql(Files.readString(SCHEMA));
+        postgres.psql(Files.readString(SCHEMA));
+
+        assertThat(headgate.psql(DESCRIPTIONS)).isEqualTo(postgres.psql(DESCRIPTIONS));
+        assertThat(headgate.dump()).isEqualTo(postgres.dump());
+        assertThat(metadata(headgate)).containsExactlyElementsOf(metadata(postgres));
+    }
+
+    @Test
+    void aDumpIsRestoredInPostgresAndBack() throws Exception {
+        headgate.psql(Files.readString(SCHEMA) + VIEWS);
+        String contents = headgate.psql(CONTENTS);
+
+        postgres.psql(headgate.dump());
+        assertThat(postgres.psql(CONTENTS)).isEqualTo(contents);
+
+        headgate.psql(postgres.run("", "pg_dump", "--clean", "--if-exists"));
+        assertThat(headgate.psql(CONTENTS)).isEqualTo(contents);
+    }
+
+    private static List<String> metadata(Database database) throws SQLException {
+        var lines = new ArrayList<String>();
+        try (Connection connection = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(), "postgres", "")) {
+            DatabaseMetaData metadata = connection.getMetaData();
+            lines.add(metadata.getSQLKeywords());
+            for (ResultSet rows : List.of(
+                    metadata.getTables(null, "p___", "%", null),
+                    metadata.getColumns(null, "public", "ships", "%"),
+                    metadata.getColumns(null, "port", "calls", "%"),
+                    metadata.getPrimaryKeys(null, "port", "calls"),
+                    metadata.getBestRowIdentifier(null, "port", "calls", 0, true),
+                    metadata.getImportedKeys(null, "port", "calls"),
+                    metadata.getExportedKeys(null, "public", "ships"),
+                    metadata.getIndexInfo(null, "public", "ships", false, false),
+                    metadata.getTablePrivileges(null, "public", "ships"),
+                    metadata.getUDTs(null, "port", "%", null),
+                    metadata.getFunctions(null, "public", "%"))) {
+                while (rows.next()) {
+                    for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                        lines.add(rows.getMetaData().getColumnLabel(i) + "=" + rows.getString(i));
+                    }
+                }
+            }
+        }
+        return lines.stream().filter(line -> !line.matches("(?i)(pages|cardinality)=.*")).map(line -> line.replace(database.name(), "headgate")).toList();
+    }
+}
