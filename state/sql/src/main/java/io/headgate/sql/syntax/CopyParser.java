@@ -14,7 +14,7 @@ final class CopyParser {
     static SessionStatement copy(TokenCursor in) {
         var options = new ArrayList<StatementOption>();
         if (in.at("(")) {
-            SqlQuery query = in.parenthesized(QueryParser::query);
+            SqlQuery query = in.parenthesized(SelectParser::query);
             in.expect("to");
             streamAndOptions(in, options);
             return new SessionStatement.CopyTo(null, List.of(), query, List.copyOf(options));

@@ -225,7 +225,7 @@ final class ExpressionParser {
             return negateIf(
                     negated,
                     new SqlExpression.QuantifiedSubquery(
-                            QualifiedName.of("=", position), left, QueryParser.subquery(in), false, position));
+                            QualifiedName.of("=", position), left, SelectParser.subquery(in), false, position));
         }
         return new SqlExpression.InList(left, in.parenthesizedList(ExpressionParser::expression), negated, position);
     }
@@ -257,7 +257,7 @@ final class ExpressionParser {
         boolean all = in.next().is("all");
         return in.atParenthesizedQuery()
                 ? new SqlExpression.QuantifiedSubquery(
-                        operator, left, QueryParser.subquery(in), all, operator.position())
+                        operator, left, SelectParser.subquery(in), all, operator.position())
                 : new SqlExpression.QuantifiedArray(
                         operator, left, in.parenthesized(ExpressionParser::expression), all, operator.position());
     }

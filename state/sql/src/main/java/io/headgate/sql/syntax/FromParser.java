@@ -65,7 +65,7 @@ final class FromParser {
         boolean lateral = in.accept("lateral");
         int position = in.position();
         if (in.atParenthesizedQuery()) {
-            SqlQuery query = QueryParser.subquery(in);
+            SqlQuery query = SelectParser.subquery(in);
             Alias alias = alias(in);
             if (alias == null) {
                 throw TokenCursor.error("subquery in FROM must have an alias", position);

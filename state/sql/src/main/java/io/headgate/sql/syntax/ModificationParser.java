@@ -31,7 +31,7 @@ final class ModificationParser {
                 overriding = in.either("system", "user") ? Overriding.SYSTEM_VALUE : Overriding.USER_VALUE;
                 in.expect("value");
             }
-            source = QueryParser.select(in);
+            source = SelectParser.select(in);
         }
         return new SqlQuery.Insert(
                 with, table, columns, overriding, source, in.at("on") ? onConflict(in) : null, returning(in));
@@ -96,6 +96,6 @@ final class ModificationParser {
     }
 
     private static List<SqlQuery.Target> returning(TokenCursor in) {
-        return in.accept("returning") ? in.list(QueryParser::target) : List.of();
+        return in.accept("returning") ? in.list(SelectParser::target) : List.of();
     }
 }

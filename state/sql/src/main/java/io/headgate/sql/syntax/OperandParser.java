@@ -69,7 +69,7 @@ final class OperandParser {
 
     private static SqlExpression parenthesized(TokenCursor in, int position) {
         if (in.atParenthesizedQuery()) {
-            return indirection(new SqlExpression.Subquery(QueryParser.subquery(in), position), steps(in));
+            return indirection(new SqlExpression.Subquery(SelectParser.subquery(in), position), steps(in));
         }
         List<SqlExpression> items = in.parenthesizedList(ExpressionParser::expression);
         return items.size() == 1
@@ -89,12 +89,12 @@ final class OperandParser {
         }
         if (in.accept("array")) {
             return in.at("(")
-                    ? new SqlExpression.ArraySubquery(QueryParser.subquery(in), position)
+                    ? new SqlExpression.ArraySubquery(SelectParser.subquery(in), position)
                     : array(in, position);
         }
         if (in.at("exists", "(")) {
             in.next();
-            return new SqlExpression.Exists(QueryParser.subquery(in), position);
+            return new SqlExpression.Exists(SelectParser.subquery(in), position);
         }
         if (in.at("row", "(")) {
             return overlapsOrRow(in, row(in));

@@ -201,13 +201,13 @@ final class SchemaParser {
         var options = new ArrayList<>(OptionParser.with(in));
         in.expect("as");
         int position = in.position();
-        SqlQuery query = QueryParser.select(in);
+        SqlQuery query = SelectParser.select(in);
         String text = in.textFrom(position);
         if (recursive) {
             String self = Identifiers.quote(name.name());
             String list = columns.stream().map(Identifiers::quote).collect(Collectors.joining(", "));
             text = "WITH RECURSIVE " + self + " (" + list + ") AS (" + text + ") SELECT " + list + " FROM " + self;
-            query = QueryParser.select(new TokenCursor(text));
+            query = SelectParser.select(new TokenCursor(text));
         }
         if (in.accept("with")) {
             options.add(new StatementOption(

@@ -78,7 +78,7 @@ final class SessionParser {
         String name = in.name();
         List<TypeName> types = in.at("(") ? in.parenthesizedList(TypeParser::type) : List.of();
         in.expect("as");
-        if (!(QueryParser.statement(in) instanceof SqlQuery query)) {
+        if (!(SelectParser.statement(in) instanceof SqlQuery query)) {
             throw in.unsupported("PREPARE of SELECT INTO");
         }
         return new SessionStatement.Prepare(name, types, query, in.textFrom(position));
@@ -115,7 +115,7 @@ final class SessionParser {
         boolean hold = !in.accept("without", "hold") && in.accept("with", "hold");
         in.expect("for");
         return new SessionStatement.DeclareCursor(
-                name, options.contains("binary"), scroll, hold, QueryParser.select(in));
+                name, options.contains("binary"), scroll, hold, SelectParser.select(in));
     }
 
     static SessionStatement fetch(TokenCursor in, boolean move) {

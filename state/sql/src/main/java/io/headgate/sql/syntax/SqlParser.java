@@ -43,7 +43,7 @@ public final class SqlParser {
 
     /** Returns a query that reads or writes. */
     public static SqlQuery query(String text) {
-        return whole(text, QueryParser::query);
+        return whole(text, SelectParser::query);
     }
 
     public static TypeName typeName(String text) {
@@ -65,8 +65,8 @@ public final class SqlParser {
     }
 
     private static ParsedStatement statement(TokenCursor in) {
-        if (QueryParser.atStatement(in)) {
-            return QueryParser.statement(in);
+        if (SelectParser.atStatement(in)) {
+            return SelectParser.statement(in);
         }
         String word = in.word();
         if (UNSUPPORTED_STATEMENTS.contains(word)) {
@@ -119,7 +119,7 @@ public final class SqlParser {
                 options.add(new StatementOption("verbose", null, List.of(), position));
             }
         }
-        if (!QueryParser.atStatement(in)
+        if (!SelectParser.atStatement(in)
                 && !Set.of("execute", "declare", "create", "refresh").contains(in.word())) {
             throw in.syntaxError();
         }

@@ -43,7 +43,7 @@ final class TableParser {
         NewTable table = clauses(in, name, persistence, ifNotExists);
         in.expect("as");
         in.reject("CREATE TABLE AS EXECUTE", "execute");
-        SqlQuery query = QueryParser.select(in);
+        SqlQuery query = SelectParser.select(in);
         boolean withData = !in.accept("with", "no", "data");
         if (withData) {
             in.accept("with", "data");

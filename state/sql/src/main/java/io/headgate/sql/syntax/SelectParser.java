@@ -19,7 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Parses one query with its set operations. Each subquery has a parser of its own. */
-final class QueryParser {
+final class SelectParser {
     private static final Set<String> FIRST_WORDS =
             KeywordCategory.words("select values table with insert update delete merge");
     private static final Set<String> AFTER_TARGETS = KeywordCategory.words("""
@@ -32,7 +32,7 @@ final class QueryParser {
 
     private @Nullable NewTable into;
 
-    private QueryParser(TokenCursor in) {
+    private SelectParser(TokenCursor in) {
         this.in = in;
     }
 
@@ -42,7 +42,7 @@ final class QueryParser {
 
     /** Parses a query that reads or writes, or {@code SELECT INTO}. */
     static ParsedStatement statement(TokenCursor in) {
-        var parser = new QueryParser(in);
+        var parser = new SelectParser(in);
         parser.intoAllowed = true;
         SqlQuery query = parser.readOrWrite();
         return parser.into == null ? query : new SchemaStatement.CreateTableAs(parser.into, List.of(), query, true);
@@ -50,17 +50,17 @@ final class QueryParser {
 
     /** Parses a query that reads or writes. */
     static SqlQuery query(TokenCursor in) {
-        return new QueryParser(in).readOrWrite();
+        return new SelectParser(in).readOrWrite();
     }
 
     /** Parses a query that reads. */
     static SqlQuery select(TokenCursor in) {
-        var parser = new QueryParser(in);
+        var parser = new SelectParser(in);
         return parser.read(parser.with());
     }
 
     static SqlQuery subquery(TokenCursor in) {
-        return in.parenthesized(QueryParser::select);
+        return in.parenthesized(SelectParser::select);
     }
 
     static Target target(TokenCursor in) {
@@ -93,7 +93,7 @@ final class QueryParser {
         }
         boolean recursive =
                 in.at("recursive") && !in.peek(1).is("as") && !in.peek(1).is("(") && in.accept("recursive");
-        return new With(recursive, in.list(QueryParser::commonTable));
+        return new With(recursive, in.list(SelectParser::commonTable));
     }
 
     private static SqlQuery.CommonTable commonTable(TokenCursor in) {
@@ -106,7 +106,7 @@ final class QueryParser {
             materialized = !in.accept("not");
             in.expect("materialized");
         }
-        SqlQuery query = in.parenthesized(QueryParser::query);
+        SqlQuery query = in.parenthesized(SelectParser::query);
         in.reject("the SEARCH clause", "search");
         in.reject("the CYCLE clause", "cycle");
         return new SqlQuery.CommonTable(name, columns, materialized, query, position);
@@ -173,7 +173,7 @@ final class QueryParser {
         List<SqlExpression> distinctOn =
                 distinct && in.accept("on") ? in.parenthesizedList(ExpressionParser::expression) : List.of();
         boolean noTargets = !distinct && (in.atStatementEnd() || in.at(")") || AFTER_TARGETS.contains(in.word()));
-        List<Target> targets = noTargets ? List.of() : in.list(QueryParser::target);
+        List<Target> targets = noTargets ? List.of() : in.list(SelectParser::target);
         if (in.accept("into")) {
             into = intoTable();
         }
@@ -184,10 +184,10 @@ final class QueryParser {
         if (in.accept("group")) {
             in.expect("by");
             groupByDistinct = in.acceptEither("distinct", "all");
-            groupBy = in.list(QueryParser::groupingElement);
+            groupBy = in.list(SelectParser::groupingElement);
         }
         SqlExpression having = ExpressionParser.after(in, "having");
-        List<SqlQuery.NamedWindow> windows = in.accept("window") ? in.list(QueryParser::namedWindow) : List.of();
+        List<SqlQuery.NamedWindow> windows = in.accept("window") ? in.list(SelectParser::namedWindow) : List.of();
         return new SqlQuery.Select(
                 null, distinct, distinctOn, targets, from, where, groupBy, groupByDistinct, having, windows, Tail.NONE);
     }
@@ -214,7 +214,7 @@ final class QueryParser {
             return rollup ? new GroupingElement.Rollup(keys) : new GroupingElement.Cube(keys);
         }
         return in.accept("grouping", "sets")
-                ? new GroupingElement.Sets(in.parenthesizedList(QueryParser::groupingElement))
+                ? new GroupingElement.Sets(in.parenthesizedList(SelectParser::groupingElement))
                 : new GroupingElement.Key(ExpressionParser.expression(in));
     }
 
