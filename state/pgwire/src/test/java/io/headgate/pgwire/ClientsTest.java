@@ -169,7 +169,7 @@ final class ClientsTest {
                 3,"c, ""d\"""
                 goes on
                 """);
-        assertThat(ran.err()).contains("line 1: missing data for column \"length\"");
+        assertThat(ran.err()).contains("missing data for column \"length\"", "COPY ships, line 1");
     }
 
     @Test
@@ -285,8 +285,8 @@ final class ClientsTest {
                 "-tA",
                 "-c",
                 "select count(*) from ships; insert into ships values (2, null, null); rollback;"
-                        + " insert into ships values (3, null, null); begin; insert into ships values (4, null, null)");
-        assertThat(ran.err()).isEmpty();
+                        + " insert into ships values (3, null, null); begin; insert into ships values  (4, null, null)");
+        assertThat(ran.err()).isEqualTo("WARNING:  there is no transaction in progress\n");
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             // The last transaction was left open.

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.pgwire.PgAuthenticator.AuthResult;
 import io.headgate.sql.session.SqlEngine;
 import io.headgate.sql.session.SqlUser;
-import io.headgate.sql.spi.SqlColumn;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.testkit.PostgresPeer;
@@ -83,11 +82,24 @@ final class IntrospectionTest {
             /* node= */ 1,
             _ -> {});
     private final Database headgate = new Database(server.address().getPort(), "headgate");
-    private final Database postgres = new Database(PostgresPeer.port(), "introspection_" + UUID.randomUUID().toString().replace("-", ""));
+    private final Database postgres = new Database(
+            PostgresPeer.port(), "introspection_" + UUID.randomUUID().toString().replace("-", ""));
 
     private record Database(int port, String name) {
         String run(String input, String... command) throws IOException, InterruptedException {
-            var environment = Map.of("PGHOST", "127.0.0.1", "PGPORT", Integer.toString(port), "PGUSER", "postgres", "PGDATABASE", name, "PGTZ", "UTC", "LC_ALL", "C.UTF-8");
+            var environment = Map.of(
+                    "PGHOST",
+                    "127.0.0.1",
+                    "PGPORT",
+                    Integer.toString(port),
+                    "PGUSER",
+                    "postgres",
+                    "PGDATABASE",
+                    name,
+                    "PGTZ",
+                    "UTC",
+                    "LC_ALL",
+                    "C.UTF-8");
             ProgramResult result = ProgramResult.of("psql", environment, input, command);
             assertThat(result.err()).isEmpty();
             assertThat(result.exit()).isZero();
@@ -143,7 +155,8 @@ final class IntrospectionTest {
 
     private static List<String> metadata(Database database) throws SQLException {
         var lines = new ArrayList<String>();
-        try (Connection connection = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(), "postgres", "")) {
+        try (Connection connection = DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(), "postgres", "")) {
             DatabaseMetaData metadata = connection.getMetaData();
             lines.add(metadata.getSQLKeywords());
             for (ResultSet rows : List.of(
@@ -165,6 +178,9 @@ final class IntrospectionTest {
                 }
             }
         }
-        return lines.stream().filter(line -> !line.matches("(?i)(pages|cardinality)=.*")).map(line -> line.replace(database.name(), "headgate")).toList();
+        return lines.stream()
+                .filter(line -> !line.matches("(?i)(pages|cardinality)=.*"))
+                .map(line -> line.replace(database.name(), "headgate"))
+                .toList();
     }
 }

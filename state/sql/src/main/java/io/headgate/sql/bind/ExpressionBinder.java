@@ -179,7 +179,7 @@ final class ExpressionBinder {
             return call;
         }
         int modifier = type.codec().encodeModifier(List.of(value.precision())).orElseThrow();
-        return new Expr.Cast(call, type, modifier, Expr.Cast.Method.MODIFIER, Expr.Notation.IMPLICIT_CAST);
+        return new Expr.Cast(call, type, modifier, Expr.Cast.Method.MODIFIER, Expr.Notation.FUNCTION);
     }
 
     /** Marks a call with the keyword that stands for it, for printing. */

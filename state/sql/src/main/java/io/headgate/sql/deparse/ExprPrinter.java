@@ -166,7 +166,8 @@ public final class ExprPrinter {
 
     private void cast(Expr cast, Expr source, boolean isShown) {
         boolean setsModifier = cast instanceof Expr.Cast plain && plain.method() == Expr.Cast.Method.MODIFIER;
-        if (setsModifier && isKeyword(source) && notation(cast) == Expr.Notation.IMPLICIT_CAST) {
+        if (setsModifier && notation(cast) == Expr.Notation.FUNCTION) {
+            // The precision in CURRENT_TIMESTAMP(3).
             write(source, false);
             out.append('(').append(cast.modifier()).append(')');
             return;

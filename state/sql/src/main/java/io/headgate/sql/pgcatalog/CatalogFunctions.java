@@ -178,9 +178,7 @@ public final class CatalogFunctions {
                                 && !stored.isTemporary()
                                 && !stored.options().isUnlogged()));
         table.function("pg_partition_ancestors", Types.REGCLASS).setReturning(_ -> Collections.emptyIterator());
-        define(table, "pg_get_ruledef", _ -> {
-            throw SqlException.unsupported("pg_get_ruledef");
-        });
+        define(table, "row_security_active", _ -> false);
     }
 
     private static void comments(FunctionTableBuilder table) {

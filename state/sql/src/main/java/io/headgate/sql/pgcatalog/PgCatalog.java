@@ -31,6 +31,7 @@ public final class PgCatalog {
             entry("pg_sequence", RelationRows::sequences),
             entry("pg_rewrite", RelationRows::rules),
             entry("pg_tables", RelationRows::tableNames),
+            entry("pg_statio_all_tables", RelationRows::ioStatistics),
             entry("pg_views", RelationRows::viewNames),
             entry("pg_indexes", RelationRows::indexNames),
             entry("pg_constraint", ConstraintRows::constraints),
@@ -53,6 +54,10 @@ public final class PgCatalog {
             entry("tables", StandardRows::tables),
             entry("views", StandardRows::views),
             entry("columns", StandardRows::columns),
+            entry("view_table_usage", StandardRows::viewTables),
+            entry("view_column_usage", StandardRows::viewColumns),
+            entry("table_privileges", StandardRows::privileges),
+            entry("role_table_grants", StandardRows::privileges),
             entry("sequences", StandardRows::sequences),
             entry("table_constraints", StandardConstraintRows::constraints),
             entry("check_constraints", StandardConstraintRows::checks),
@@ -111,16 +116,23 @@ public final class PgCatalog {
         String name = row[2];
         var columns = new ArrayList<ColumnDefinition>();
         for (String column : row[4].split(" ", -1)) {
-            String[] parts = column.split(":", -1);
-            // The row types of the catalogs themselves are not listed.
-            DataType type = Types.byOid(Integer.parseInt(parts[1])).orElse(Types.RECORD);
-            columns.add(ColumnDefinition.of(columns.size() + 1, parts[0], type, ValueCodec.NO_MODIFIER)
-                    .withNotNull(parts.length > 2));
+            columns.add(column(columns.size() + 1, column));
         }
         String query = QUERIES.get(name);
         return query == null
                 ? new ComputedRelation(oid, row[1], name, row[3].equals("v"), columns, source(row[1], name))
                 : new ViewDefinition(oid, row[1], name, columns, query, List.of());
+    }
+
+    /** Parses {@code name:type}, which {@code (modifier)} and {@code !} for not null may follow. */
+    private static ColumnDefinition column(int number, String text) {
+        String[] parts = text.split("[:()!]", -1);
+        // The row types of the catalogs themselves are not listed.
+        DataType type = Types.byOid(Integer.parseInt(parts[1])).orElse(Types.RECORD);
+        int modifier = text.contains("(") ? Integer.parseInt(parts[2]) : ValueCodec.NO_MODIFIER;
+        // No query could use a column of type anyarray, and pg_dump reads one. They are all null.
+        return ColumnDefinition.of(number, parts[0], type == Types.ANYARRAY ? Types.TEXT.array() : type, modifier)
+                .withNotNull(text.endsWith("!"));
     }
 
     private static Consumer<CatalogScan> source(String schema, String name) {

@@ -190,6 +190,18 @@ final class RelationRows {
         }
     }
 
+    /** Sequelize reads this view for the oids of tables. The counters are null: there are no blocks to count. */
+    static void ioStatistics(CatalogScan scan) {
+        for (CatalogRelation relation : scan.tablesAndViews()) {
+            if (kind(relation) == 'r') {
+                scan.add()
+                        .set("relid", relation.oid())
+                        .set("schemaname", relation.schema())
+                        .set("relname", relation.name());
+            }
+        }
+    }
+
     static void viewNames(CatalogScan scan) {
         for (CatalogRelation relation : scan.tablesAndViews()) {
             if (kind(relation) == 'v') {

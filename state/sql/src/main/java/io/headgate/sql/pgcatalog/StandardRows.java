@@ -8,7 +8,11 @@ import io.headgate.sql.catalog.SchemaDefinition;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.catalog.VirtualTable;
 import io.headgate.sql.type.DataType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -24,6 +28,16 @@ final class StandardRows {
     private static final int LOW_HALF = 0xFFFF;
     private static final Map<String, Integer> BITS =
             Map.of("int2", 16, "int4", 32, "int8", 64, "float4", 24, "float8", 53);
+
+    private static final List<String> PRIVILEGES =
+            List.of("INSERT", "SELECT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES", "TRIGGER");
+
+    /** The columns of one table or view that a view reads. */
+    private record ViewUsage(ViewDefinition view, CatalogRelation table, Collection<Integer> columns) {
+        CatalogRow add(CatalogScan scan) {
+            return scan.add().name("view", view.schema(), view.name()).name("table", table.schema(), table.name());
+        }
+    }
 
     private StandardRows() {}
 
@@ -73,6 +87,36 @@ final class StandardRows {
         }
     }
 
+    static void viewTables(CatalogScan scan) {
+        for (ViewUsage usage : viewUsages(scan)) {
+            usage.add(scan);
+        }
+    }
+
+    static void viewColumns(CatalogScan scan) {
+        for (ViewUsage usage : viewUsages(scan)) {
+            usage.columns()
+                    .forEach(number -> usage.add(scan)
+                            .set("column_name", usage.table().column(number).name()));
+        }
+    }
+
+    static void privileges(CatalogScan scan) {
+        String user = scan.snapshot().user();
+        for (CatalogRelation relation : scan.tablesAndViews()) {
+            boolean isWritable = scan.snapshot().mayWrite() && !(relation instanceof VirtualTable);
+            for (String privilege : isWritable ? PRIVILEGES : List.of("SELECT")) {
+                scan.add()
+                        .set("grantor", user)
+                        .set("grantee", user)
+                        .name("table", relation.schema(), relation.name())
+                        .set("privilege_type", privilege)
+                        .flag("is_grantable", true)
+                        .flag("with_hierarchy", privilege.equals("SELECT"));
+            }
+        }
+    }
+
     static void columns(CatalogScan scan) {
         for (CatalogRelation relation : scan.tablesAndViews()) {
             for (ColumnDefinition column : relation.columns()) {
@@ -118,6 +162,21 @@ final class StandardRows {
         return catalog.relation(sequence.ownerTable()).stream()
                 .flatMap(table -> table.columns().stream())
                 .anyMatch(column -> column.identitySequence() == sequence.oid());
+    }
+
+    private static List<ViewUsage> viewUsages(CatalogScan scan) {
+        var usages = new ArrayList<ViewUsage>();
+        for (ViewDefinition view : scan.relations(ViewDefinition.class)) {
+            scan.printer().analyze(view).ifPresent(query -> {
+                for (int oid : query.relationOids()) {
+                    scan.catalog()
+                            .relation(oid)
+                            .filter(RelationRows::hasRowType)
+                            .ifPresent(table -> usages.add(new ViewUsage(view, table, query.columnNumbers(oid))));
+                }
+            });
+        }
+        return usages;
     }
 
     private static void identity(CatalogRow row, ColumnDefinition column, SchemaCatalog catalog) {

@@ -81,6 +81,9 @@ FROM information_schema.key_column_usage WHERE table_schema = 'app';
 SELECT constraint_name, table_name, column_name FROM information_schema.constraint_column_usage WHERE constraint_schema IN ('public', 'app');
 SELECT constraint_name, unique_constraint_name, match_option, update_rule, delete_rule FROM information_schema.referential_constraints;
 SELECT sequence_name, data_type, numeric_precision, minimum_value, increment, cycle_option FROM information_schema.sequences;
+SELECT view_name, table_name, column_name FROM information_schema.view_column_usage WHERE view_schema = 'app';
+SELECT view_name, table_name FROM information_schema.view_table_usage WHERE view_schema = 'app';
+SELECT privilege_type, is_grantable, with_hierarchy FROM information_schema.table_privileges WHERE table_name = 'ships';
 SELECT (information_schema._pg_expandarray(indkey)).* FROM pg_index WHERE indexrelid = 'app.calls_pkey'::regclass;
 
 SELECT 'SHIPS'::regclass, '"app".calls'::regclass, 'varchar(3)[]'::regtype, 'app.mood[]'::regtype, 'now'::regproc,
