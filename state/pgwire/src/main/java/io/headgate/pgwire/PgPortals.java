@@ -16,12 +16,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The portals and the unnamed statement of a connection. Named statements belong to the session, because SQL can use
+ * The portals and the unnamed statement of a connection. Named statements, and named portals on queries, belong to the session, because SQL can use
  * them too. Confined to the connection's thread.
  */
 final class PgPortals {
     private final SqlSession session;
     private final Map<String, PgPortal> portals = new HashMap<>(4);
+    
+    /** The result formats of the portals that are cursors of the session. */
+    private final Map<String, PgFormats> cursorFormats = new HashMap<>(4);
+
     private @Nullable SqlStatement unnamed;
 
     PgPortals(SqlSession session) {
@@ -71,7 +75,13 @@ final class PgPortals {
             bind.resultFormats().check(statement.columns().size());
         }
         @Nullable Object[] values = statement.decode(bind.values(), bind.parameterFormats()::isBinary);
-        portals.put(name, new PgPortal(statement, Arrays.<@Nullable Object>asList(values), bind.resultFormats()));
+        List<@Nullable Object> parameters = Arrays.<@Nullable Object>asList(values);
+        if (!name.isEmpty() && statement.declareCursor(name, parameters)) {
+            cursorFormats.keySet().removeIf(other -> session.cursor(other, 1).isEmpty());
+            cursorFormats.put(name, bind.resultFormats());
+        } else {
+            portals.put(name, new PgPortal(statement, parameters, bind.resultFormats()));
+        }
     }
 
     /** Returns a portal, or else one that fetches {@code maxRows} (0 for all) from the cursor with that name. */
@@ -81,9 +91,16 @@ final class PgPortals {
             return portal;
         }
         return session.cursor(name, maxRows > 0 ? maxRows : Long.MAX_VALUE)
-                .map(fetch -> new PgPortal(fetch, List.of(), PgFormats.TEXT))
+                .map(fetch -> new PgPortal(fetch, List.of(), cursorFormats.getOrDefault(name, PgFormats.TEXT)))
                 .orElseThrow(
                         () -> new SqlException(SqlState.INVALID_CURSOR_NAME, "portal \"" + name + "\" does not exist"));
+    }
+
+    /** Ends the use of a portal that {@link #portal} has returned. */
+    void release(String name, PgPortal portal) {
+        if (!portals.containsKey(name)) {
+            portal.close();
+        }
     }
 
     void close(Target target, String name) {
@@ -91,8 +108,11 @@ final class PgPortals {
             PgPortal portal = portals.remove(name);
             if (portal != null) {
                 portal.close();
-            }
-        } else if (name.isEmpty()) {
+ } else if (!name.isEmpty()) {
+ cursorFormats.remove(name);
+ session.closeCursor(name);
+ }
+ } else if (name.isEmpty()) {
             unnamed = null;
         } else {
             session.deallocate(name);
@@ -108,5 +128,6 @@ final class PgPortals {
     void closeAll() {
         portals.values().forEach(PgPortal::close);
         portals.clear();
+ cursorFormats.clear();
     }
 }

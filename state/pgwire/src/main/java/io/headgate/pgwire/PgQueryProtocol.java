@@ -300,7 +300,8 @@ final class PgQueryProtocol implements AutoCloseable {
                 out.complete(result.tag());
             } else {
                 out.suspended();
-            }
+ }
+ portals.release(execute.portal(), portal);
         }
     }
 

@@ -23,7 +23,7 @@ final class ClientSession implements SqlSession {
     private final SessionContext context;
     private final TransactionControl transactions;
     private final StatementRunner runner;
-    private final Commands commands;
+    private final SqlCommands commands;
     private final Runnable onClose;
     private boolean isClosed;
 
@@ -32,7 +32,7 @@ final class ClientSession implements SqlSession {
         context = new SessionContext(node, user, client);
         transactions = context.transactions();
         runner = new StatementRunner(context);
-        commands = new Commands(runner);
+        commands = new SqlCommands(runner);
     }
 
     @Override
@@ -51,7 +51,7 @@ final class ClientSession implements SqlSession {
             var statements = new ArrayList<SqlStatement>();
             for (ScriptStatement each : SqlParser.statements(text)) {
 
-                Command command = commands.of(each.statement(), text, /* parameterTypes= */ null);
+                SqlCommand command = commands.of(each.statement(), text, /* parameterTypes= */ null);
                 statements.add(new ClientStatement(runner, command, each.statement(), text, Origin.SCRIPT));
             }
             return statements;
@@ -68,7 +68,7 @@ final class ClientSession implements SqlSession {
                         SqlState.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
             }
             ParsedStatement tree = parsed.isEmpty() ? null : parsed.getFirst().statement();
-            Command command = tree == null ? Commands.EMPTY : commands.of(tree, sql, parameterTypes);
+            SqlCommand command = tree == null ? SqlCommands.EMPTY : commands.of(tree, sql, parameterTypes);
             var statement = new ClientStatement(runner, command, tree, sql, Origin.PREPARED);
             statement.analyze();
             return statement;
@@ -95,12 +95,17 @@ final class ClientSession implements SqlSession {
     public Optional<SqlStatement> cursor(String name, long count) {
         return context.cursors().find(name).map(_ -> {
             var fetch = new SessionStatement.Fetch(name, SessionStatement.Direction.FORWARD, count, /* move= */ false);
-            return new ClientStatement(runner, new FetchCommand(context, fetch), fetch, "", Origin.PREPARED);
+            return new ClientStatement(runner, new FetchCommand(context, fetch, "SELECT"), fetch, "", Origin.PREPARED);
         });
     }
 
     @Override
-    public DataType type(int oid) {
+ public void closeCursor(String name) {
+ context.cursors().find(name).ifPresent(DeclaredCursor::discard);
+ }
+
+ @Override
+ public DataType type(int oid) {
         return Types.byOid(oid)
                 .or(() -> runner.inspect(() -> context.catalog().type(oid)))
                 .orElseThrow(() -> new SqlException(
@@ -142,9 +147,9 @@ final class ClientSession implements SqlSession {
     @Override
     public void commitImplicitTransaction() {
         if (transactions.block() == Block.IMPLICIT) {
-            Command commit = _ -> {
+            SqlCommand commit = _ -> {
                 transactions.commit(context);
-                return RowSource.done("COMMIT");
+                return CommandOutput.done("COMMIT");
             };
             runner.execute(commit, "", new Object[0]).close();
         }

@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.syntax.tree.ParsedStatement;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.SessionStatement;
@@ -10,7 +11,7 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A statement as the client sees it: a {@link Command} with its text. */
+/** A statement as the client sees it: a {@link SqlCommand} with its text. */
 final class ClientStatement implements SqlStatement {
     /** The ways in which a statement reaches the session. */
     enum Origin {
@@ -21,7 +22,7 @@ final class ClientStatement implements SqlStatement {
     }
 
     private final StatementRunner runner;
-    private final Command command;
+    private final SqlCommand command;
     private final @Nullable ParsedStatement tree;
     private final String text;
     private final Origin origin;
@@ -29,7 +30,7 @@ final class ClientStatement implements SqlStatement {
 
     /** @param tree null for an empty statement */
     ClientStatement(
-            StatementRunner runner, Command command, @Nullable ParsedStatement tree, String text, Origin origin) {
+            StatementRunner runner, SqlCommand command, @Nullable ParsedStatement tree, String text, Origin origin) {
         this.runner = runner;
         this.command = command;
         this.tree = tree;
@@ -37,7 +38,7 @@ final class ClientStatement implements SqlStatement {
         this.origin = origin;
     }
 
-    Command command() {
+    SqlCommand command() {
         return command;
     }
 
@@ -102,6 +103,19 @@ final class ClientStatement implements SqlStatement {
     public SqlResult execute(List<@Nullable Object> parameters) {
         clearCancellation();
         return runner.execute(command, text, parameters.toArray());
+    }
+
+    @Override
+    public boolean declareCursor(String name, List<@Nullable Object> parameters) {
+        SessionContext context = runner.context();
+        if (!(command instanceof QueryCommand query && query.onlyReads() && context.transactions().isInBlock())) {
+            return false;
+        }
+        var declaration = new SessionStatement.DeclareCursor(
+                name, /* binary= */ false, /* scroll= */ false, /* hold= */ false, (SqlQuery) Objects.requireNonNull(tree));
+        clearCancellation();
+        runner.execute(new DeclareCommand(context, declaration, query), text, parameters.toArray()).close();
+        return true;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import java.nio.ByteBuffer;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.VirtualTable;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** {@code COPY TO STDOUT}, which runs a query and encodes its rows. */
-final class CopyToCommand implements Command {
+final class CopyToCommand implements SqlCommand {
     private final SessionContext context;
     private final SessionStatement.CopyTo statement;
 
@@ -44,7 +45,7 @@ final class CopyToCommand implements Command {
     }
 
     @Override
-    public RowSource start(@Nullable Object[] parameters) {
+    public CommandOutput start(@Nullable Object[] parameters) {
         QualifiedName name = statement.table();
         CatalogRelation table = name == null ? null : RelationNames.resolve(name, context);
         SqlQuery tree = table == null ? Objects.requireNonNull(statement.query()) : selectFrom(table);
@@ -108,8 +109,17 @@ final class CopyToCommand implements Command {
         public byte @Nullable [] next() {
             byte[] first = header;
             header = null;
-            if (first != null || isEnded) {
-                return first;
+            if (first == null || !options.isBinary()) {
+                return first != null ? first : nextRow();
+            }
+            // Clients expect the binary header in one message with the first row.
+            byte[] row = Objects.requireNonNull(nextRow());
+            return ByteBuffer.allocate(first.length + row.length).put(first).put(row).array();
+        }
+
+        private byte @Nullable [] nextRow() {
+            if (isEnded) {
+                return null;
             }
             isEnded = !rows.next();
             if (isEnded) {

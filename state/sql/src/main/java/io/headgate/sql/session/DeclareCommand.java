@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code DECLARE}. */
 record DeclareCommand(SessionContext context, SessionStatement.DeclareCursor statement, QueryCommand query)
-        implements Command {
+        implements SqlCommand {
 
     DeclareCommand(
             SessionContext context,
@@ -29,7 +29,7 @@ record DeclareCommand(SessionContext context, SessionStatement.DeclareCursor sta
     }
 
     @Override
-    public RowSource start(@Nullable Object[] parameters) {
+    public CommandOutput start(@Nullable Object[] parameters) {
         StatementScope declaring = context.scope();
         StatementScope scope = context.newScope(declaring.text);
         context.setScope(scope);
@@ -42,7 +42,7 @@ record DeclareCommand(SessionContext context, SessionStatement.DeclareCursor sta
         } finally {
             context.setScope(declaring);
         }
-        return RowSource.done("DECLARE CURSOR");
+        return CommandOutput.done("DECLARE CURSOR");
     }
 
     private void check(BoundStatement bound) {

@@ -18,7 +18,7 @@ final class DeclaredCursor implements Cursors.Unfinished {
     private final SessionContext context;
     private final SessionStatement.DeclareCursor declaration;
     private final StatementScope scope;
-    private final RowSource source;
+    private final CommandOutput source;
     private final @Nullable Object[][] batch = new Object[BATCH_ROWS][];
 
     /** The last rows of the {@link #computedCount} so far. */
@@ -35,7 +35,7 @@ final class DeclaredCursor implements Cursors.Unfinished {
             SessionContext context,
             SessionStatement.DeclareCursor declaration,
             StatementScope scope,
-            RowSource source) {
+            CommandOutput source) {
         this.context = context;
         this.declaration = declaration;
         this.scope = scope;

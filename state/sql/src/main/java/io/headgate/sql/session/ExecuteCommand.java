@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code EXECUTE}. */
-record ExecuteCommand(SessionContext context, SessionStatement.Execute statement) implements Command {
+record ExecuteCommand(SessionContext context, SessionStatement.Execute statement) implements SqlCommand {
     @Override
     public SqlStatement.Kind kind() {
         boolean returnsRows = context.preparedStatements()
@@ -31,7 +31,7 @@ record ExecuteCommand(SessionContext context, SessionStatement.Execute statement
     }
 
     @Override
-    public RowSource start(@Nullable Object[] parameters) {
+    public CommandOutput start(@Nullable Object[] parameters) {
         return target().start(arguments());
     }
 

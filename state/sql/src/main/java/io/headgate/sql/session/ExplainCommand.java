@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code EXPLAIN}. Options that only add or remove details of PostgreSQL's plans are accepted and have no effect. */
-record ExplainCommand(SessionContext context, Command explained, List<StatementOption> options) implements Command {
+record ExplainCommand(SessionContext context, SqlCommand explained, List<StatementOption> options) implements SqlCommand {
     private static final List<DataType.Field> COLUMNS = List.of(new DataType.Field("QUERY PLAN", Types.TEXT));
 
     @Override
@@ -35,7 +35,7 @@ record ExplainCommand(SessionContext context, Command explained, List<StatementO
     }
 
     @Override
-    public RowSource start(@Nullable Object[] parameters) {
+    public CommandOutput start(@Nullable Object[] parameters) {
         QueryCommand query = switch (explained) {
             case QueryCommand direct -> direct;
             case ExecuteCommand execute -> execute.target();
@@ -52,7 +52,7 @@ record ExplainCommand(SessionContext context, Command explained, List<StatementO
         } else {
             lines.addAll(plan.executable().explain(context));
         }
-        return RowSource.of(COLUMNS, lines.stream().map(List::of).toList(), "EXPLAIN");
+        return CommandOutput.of(COLUMNS, lines.stream().map(List::of).toList(), "EXPLAIN");
     }
 
     private boolean isAnalyze() {

@@ -5,8 +5,12 @@ import io.headgate.sql.type.DataType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code FETCH} and {@code MOVE}. */
-record FetchCommand(SessionContext context, SessionStatement.Fetch statement) implements Command {
+/**
+ * {@code FETCH} and {@code MOVE}.
+ *
+ * @param verb the first word in the command tag of a fetch
+ */
+record FetchCommand(SessionContext context, SessionStatement.Fetch statement, String verb) implements SqlCommand {
     @Override
     public SqlStatement.Kind kind() {
         return statement.move() ? SqlStatement.Kind.COMMAND : SqlStatement.Kind.ROWS;
@@ -22,12 +26,12 @@ record FetchCommand(SessionContext context, SessionStatement.Fetch statement) im
     }
 
     @Override
-    public RowSource start(@Nullable Object[] parameters) {
+    public CommandOutput start(@Nullable Object[] parameters) {
         DeclaredCursor cursor = context.cursors().get(statement.cursor());
         if (statement.move()
                 && statement.count() == 0
                 && statement.direction() != SessionStatement.Direction.ABSOLUTE) {
-            return RowSource.done(cursor.isOnRow() ? "MOVE 1" : "MOVE 0");
+            return CommandOutput.done(cursor.isOnRow() ? "MOVE 1" : "MOVE 0");
         }
         Walk walk = walk(cursor);
         if (!statement.move()) {
@@ -38,7 +42,7 @@ record FetchCommand(SessionContext context, SessionStatement.Fetch statement) im
             context.checkCancelled();
             count++;
         }
-        return RowSource.done("MOVE " + count);
+        return CommandOutput.done("MOVE " + count);
     }
 
     private Walk walk(DeclaredCursor cursor) {
@@ -57,7 +61,7 @@ record FetchCommand(SessionContext context, SessionStatement.Fetch statement) im
         };
     }
 
-    private static Walk steps(DeclaredCursor cursor, long count) {
+    private Walk steps(DeclaredCursor cursor, long count) {
         if (count == 0) {
             return jump(cursor, cursor.position());
         }
@@ -67,7 +71,7 @@ record FetchCommand(SessionContext context, SessionStatement.Fetch statement) im
         return new Walk(cursor, cursor.position() + Long.signum(count), Long.signum(count), Math.abs(count));
     }
 
-    private static Walk jump(DeclaredCursor cursor, long number) {
+    private Walk jump(DeclaredCursor cursor, long number) {
         if (number < cursor.position() || (number == cursor.position() && cursor.isOnRow())) {
             cursor.requireScroll();
         }
@@ -75,7 +79,7 @@ record FetchCommand(SessionContext context, SessionStatement.Fetch statement) im
     }
 
     /** Visits consecutive rows of a cursor. */
-    private static final class Walk implements RowSource {
+    private final class Walk implements CommandOutput {
         private final DeclaredCursor cursor;
         private final int step;
         private long number;
@@ -128,7 +132,7 @@ record FetchCommand(SessionContext context, SessionStatement.Fetch statement) im
 
         @Override
         public String tag(long rowCount) {
-            return "FETCH " + rowCount;
+            return verb + " " + rowCount;
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A query or data-modifying statement, with its cached plan. */
-final class QueryCommand implements Command {
+final class QueryCommand implements SqlCommand {
     private final SessionContext context;
     private final SqlQuery query;
 
@@ -92,8 +92,13 @@ final class QueryCommand implements Command {
         return Objects.requireNonNull(described).columns();
     }
 
+    /** Returns whether the statement was analysed and neither changes nor locks rows. */
+    boolean onlyReads() {
+        return described != null && !described.writes() && !described.locks();
+    }
+
     @Override
-    public RowSource start(@Nullable Object[] parameters) {
+    public CommandOutput start(@Nullable Object[] parameters) {
         QueryPlan current = plan();
         authorize(current);
         return new Execution(
@@ -200,7 +205,7 @@ final class QueryCommand implements Command {
                                 && before.get(i).modifier() == after.get(i).modifier());
     }
 
-    private static final class Execution implements RowSource {
+    private static final class Execution implements CommandOutput {
         private final BoundStatement bound;
         private final QueryExecution execution;
 

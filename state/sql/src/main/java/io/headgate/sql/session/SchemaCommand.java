@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A statement that defines or maintains schema objects. Only {@code CREATE TABLE AS} can use parameters. */
-final class SchemaCommand implements Command {
+final class SchemaCommand implements SqlCommand {
     private final SessionContext context;
     private final SchemaStatement statement;
     private final String text;
@@ -40,7 +40,7 @@ final class SchemaCommand implements Command {
     }
 
     @Override
-    public RowSource start(@Nullable Object[] values) {
+    public CommandOutput start(@Nullable Object[] values) {
         if (!(statement instanceof SchemaStatement.Analyze)) {
             context.checkMayWrite();
         }
@@ -50,7 +50,7 @@ final class SchemaCommand implements Command {
 
         context.scope().isSchemaChange = true;
         context.transaction().setInBlock(transactions.isInBlock());
-        return RowSource.done(
+        return CommandOutput.done(
                 DdlExecutor.execute(statement, text, context, BuiltInFunctions.TABLE, parameters, values));
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name null for {@code ALL}
  */
-record ShowCommand(SessionSettings settings, @Nullable String name) implements Command {
+record ShowCommand(SessionSettings settings, @Nullable String name) implements SqlCommand {
     @Override
     public SqlStatement.Kind kind() {
         return SqlStatement.Kind.ROWS;
@@ -34,12 +34,12 @@ record ShowCommand(SessionSettings settings, @Nullable String name) implements C
     }
 
     @Override
-    public RowSource start(@Nullable Object[] parameters) {
+    public CommandOutput start(@Nullable Object[] parameters) {
         List<List<String>> rows = name != null
                 ? List.of(List.of(settings.show(settings.require(name))))
                 : SettingTable.visible().stream()
                         .map(each -> List.of(each.name(), settings.show(each.setting()), ""))
                         .toList();
-        return RowSource.of(columns(), rows, "SHOW");
+        return CommandOutput.of(columns(), rows, "SHOW");
     }
 }

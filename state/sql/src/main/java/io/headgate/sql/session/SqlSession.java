@@ -53,8 +53,11 @@ public interface SqlSession extends AutoCloseable {
     /** Removes a named prepared statement, if it exists. */
     void deallocate(String name);
 
-    /** Returns a statement that fetches up to {@code count} rows of a cursor that {@code DECLARE} has created. */
+    /** Returns a statement that fetches up to {@code count} rows of a cursor, for the protocol's {@code Execute}. */
     Optional<SqlStatement> cursor(String name, long count);
+
+    /** Closes a cursor, if it exists. */
+    void closeCursor(String name);
 
     /** Returns the type with an object id, or throws. */
     DataType type(int oid);

@@ -40,6 +40,12 @@ public interface SqlStatement {
     /** Starts the statement, with one value for each of its {@link #parameters}. A failed one leaves no changes. */
     SqlResult execute(List<@Nullable Object> parameters);
 
+    /**
+     * Opens a cursor on the statement, because SQL can fetch from a named portal. Returns false and does nothing unless
+     * the statement is a query that only reads, and a transaction is open.
+     */
+    boolean declareCursor(String name, List<@Nullable Object> parameters);
+
     CopyFromClient copyIn();
 
     CopyToClient copyOut();

@@ -31,7 +31,7 @@ final class StreamedResult implements SqlResult, Cursors.Unfinished {
     private final StatementScope scope;
     private final ArrayDeque<@Nullable Object[]> rows = new ArrayDeque<>();
     private @Nullable Object[][] chunk = new Object[FIRST_CHUNK_ROWS][];
-    private @Nullable RowSource source;
+    private @Nullable CommandOutput source;
     private State state = State.COMPUTING;
     private @Nullable Object[] current = {};
     private long rowCount;
@@ -42,7 +42,7 @@ final class StreamedResult implements SqlResult, Cursors.Unfinished {
     }
 
     /** Computes the first chunk, or all rows of a statement with effects. Called within a step of the runner. */
-    void start(RowSource started) {
+    void start(CommandOutput started) {
         source = started;
         if (started.isEager()) {
             while (state == State.COMPUTING) {
@@ -84,7 +84,7 @@ final class StreamedResult implements SqlResult, Cursors.Unfinished {
         runner.finish();
     }
 
-    private RowSource source() {
+    private CommandOutput source() {
         return Objects.requireNonNull(source);
     }
 

@@ -29,26 +29,26 @@ final class TransactionCommands {
         settings = new SettingChanges(context);
     }
 
-    RowSource begin(SessionStatement.Begin begin) {
+    CommandOutput begin(SessionStatement.Begin begin) {
         if (transactions.block() == Block.EXPLICIT) {
             warn(SqlState.ACTIVE_SQL_TRANSACTION, "there is already a transaction in progress");
         }
         setModes(begin.modes(), SettingTable.ISOLATION, SettingTable.READ_ONLY, SettingTable.DEFERRABLE);
         transactions.enter(Block.EXPLICIT);
-        return RowSource.done(begin.start() ? "START TRANSACTION" : "BEGIN");
+        return CommandOutput.done(begin.start() ? "START TRANSACTION" : "BEGIN");
     }
 
-    RowSource commit(boolean chain) {
+    CommandOutput commit(boolean chain) {
         if (transactions.block() == Block.FAILED) {
             return rollback(chain);
         }
         end("COMMIT", chain, () -> transactions.commit(context));
-        return RowSource.done("COMMIT");
+        return CommandOutput.done("COMMIT");
     }
 
-    RowSource rollback(boolean chain) {
+    CommandOutput rollback(boolean chain) {
         end("ROLLBACK", chain, transactions::rollback);
-        return RowSource.done("ROLLBACK");
+        return CommandOutput.done("ROLLBACK");
     }
 
     private void end(String statement, boolean chain, Runnable ending) {
@@ -70,9 +70,9 @@ final class TransactionCommands {
         }
     }
 
-    RowSource rollBackTo(String name) {
+    CommandOutput rollBackTo(String name) {
         transactions.rollBackTo(name);
-        return RowSource.done("ROLLBACK");
+        return CommandOutput.done("ROLLBACK");
     }
 
     void setModes(SessionStatement.SetTransaction set) {

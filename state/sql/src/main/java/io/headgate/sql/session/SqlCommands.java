@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the {@link Command} for a parsed statement, and implements those that need no class of their own. */
-final class Commands {
+/** Chooses the {@link SqlCommand} for a parsed statement, and implements those that need no class of their own. */
+final class SqlCommands {
     /** The command for text without a statement. */
-    static final Command EMPTY = new Command() {
+    static final SqlCommand EMPTY = new SqlCommand() {
         @Override
         public SqlStatement.Kind kind() {
             return SqlStatement.Kind.EMPTY;
@@ -33,19 +33,19 @@ final class Commands {
         }
 
         @Override
-        public RowSource start(@Nullable Object[] parameters) {
-            return RowSource.done("");
+        public CommandOutput start(@Nullable Object[] parameters) {
+            return CommandOutput.done("");
         }
     };
 
-    private static final Command COPY_FROM = new Command() {
+    private static final SqlCommand COPY_FROM = new SqlCommand() {
         @Override
         public SqlStatement.Kind kind() {
             return SqlStatement.Kind.COPY_IN;
         }
 
         @Override
-        public RowSource start(@Nullable Object[] parameters) {
+        public CommandOutput start(@Nullable Object[] parameters) {
             throw SqlException.unsupported("COPY FROM STDIN without a client that sends rows");
         }
     };
@@ -55,7 +55,7 @@ final class Commands {
     private final TransactionCommands transactions;
     private final SettingChanges settings;
 
-    Commands(StatementRunner runner) {
+    SqlCommands(StatementRunner runner) {
         this.runner = runner;
         context = runner.context();
         transactions = new TransactionCommands(context);
@@ -68,7 +68,7 @@ final class Commands {
      * @param text the text that the positions in the statement refer to
      * @param parameterTypes null if the statement cannot have parameters
      */
-    Command of(ParsedStatement statement, String text, @Nullable List<@Nullable DataType> parameterTypes) {
+    SqlCommand of(ParsedStatement statement, String text, @Nullable List<@Nullable DataType> parameterTypes) {
         return switch (statement) {
             case SqlQuery query -> new QueryCommand(context, query, parameterTypes);
             case SchemaStatement schema -> new SchemaCommand(context, schema, text, parameterTypes);
@@ -90,7 +90,7 @@ final class Commands {
             case Execute execute -> new ExecuteCommand(context, execute);
             case Deallocate(var name) -> action(name == null ? "DEALLOCATE ALL" : "DEALLOCATE", () -> deallocate(name));
             case DeclareCursor declare -> new DeclareCommand(context, declare, parameterTypes);
-            case Fetch fetch -> new FetchCommand(context, fetch);
+            case Fetch fetch -> new FetchCommand(context, fetch, "FETCH");
             case CloseCursor(var name) -> action(name == null ? "CLOSE CURSOR ALL" : "CLOSE CURSOR", () -> close(name));
             case Discard(var target) -> action("DISCARD " + target, () -> discard(target));
             case Unlisten _ -> action("UNLISTEN", () -> {});
@@ -101,22 +101,22 @@ final class Commands {
         };
     }
 
-    private static Command action(String tag, Runnable action) {
+    private static SqlCommand action(String tag, Runnable action) {
         return _ -> {
             action.run();
-            return RowSource.done(tag);
+            return CommandOutput.done(tag);
         };
     }
 
     /** A command that is allowed in a failed transaction block. */
-    private record Recovery(Supplier<RowSource> action) implements Command {
+    private record Recovery(Supplier<CommandOutput> action) implements SqlCommand {
         @Override
         public boolean endsFailure() {
             return true;
         }
 
         @Override
-        public RowSource start(@Nullable Object[] parameters) {
+        public CommandOutput start(@Nullable Object[] parameters) {
             return action.get();
         }
     }
@@ -128,7 +128,7 @@ final class Commands {
                     Binder.type(name, context.bindContext(context.catalog())).type();
             types.add(type == Types.UNKNOWN ? null : type);
         }
-        Command query = of(prepare.query(), text, types);
+        SqlCommand query = of(prepare.query(), text, types);
         var statement = new ClientStatement(runner, query, prepare.query(), text, Origin.PREPARED);
         statement.analyze();
         context.preparedStatements()

@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rows and the command tag of a started {@link Command}. */
-interface RowSource {
+/** The rows and the command tag of a started {@link SqlCommand}. */
+interface CommandOutput {
     List<DataType.Field> columns();
 
     /** Computes up to {@code max} rows, and returns their number; 0 at the end. */
@@ -27,18 +27,18 @@ interface RowSource {
     default void close() {}
 
     /** Returns the result of a statement without rows. */
-    static RowSource done(String tag) {
+    static CommandOutput done(String tag) {
         return new Listed(List.of(), Collections.emptyIterator(), tag);
     }
 
     /** Returns rows of {@code text} columns. */
-    static RowSource of(List<DataType.Field> columns, List<? extends List<String>> rows, String tag) {
+    static CommandOutput of(List<DataType.Field> columns, List<? extends List<String>> rows, String tag) {
         return new Listed(columns, rows.iterator(), tag);
     }
 
     /** Rows that exist already. */
     record Listed(List<DataType.Field> columns, Iterator<? extends List<String>> remaining, String tag)
-            implements RowSource {
+            implements CommandOutput {
         @Override
         public int fetch(@Nullable Object[][] rows, int max) {
             int count = 0;

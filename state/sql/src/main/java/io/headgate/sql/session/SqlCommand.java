@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The behaviour of one kind of statement. {@link StatementRunner} calls it with a statement scope and a CPU turn. */
-interface Command {
+interface SqlCommand {
     /** Resolves the statement's names, so that {@link #parameters} and {@link #columns} are known. */
     default void analyze() {}
 
@@ -31,5 +31,5 @@ interface Command {
         return false;
     }
 
-    RowSource start(@Nullable Object[] parameters);
+    CommandOutput start(@Nullable Object[] parameters);
 }
