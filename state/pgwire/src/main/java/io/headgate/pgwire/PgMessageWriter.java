@@ -124,6 +124,7 @@ final class PgMessageWriter {
         field('D', error.detail());
         field('H', error.hint());
         field('W', error.where());
+        field('R', error.routine());
         SqlException.Subject subject = error.subject();
         if (subject != null) {
             field('s', subject.schema());

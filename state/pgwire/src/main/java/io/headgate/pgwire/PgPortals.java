@@ -16,13 +16,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The portals and the unnamed statement of a connection. Named statements, and named portals on queries, belong to the session, because SQL can use
- * them too. Confined to the connection's thread.
+ * The portals and the unnamed statement of a connection. Named statements, and named portals on queries, belong to the
+ * session, because SQL can use them too. Confined to the connection's thread.
  */
 final class PgPortals {
     private final SqlSession session;
     private final Map<String, PgPortal> portals = new HashMap<>(4);
-    
+
     /** The result formats of the portals that are cursors of the session. */
     private final Map<String, PgFormats> cursorFormats = new HashMap<>(4);
 
@@ -108,11 +108,11 @@ final class PgPortals {
             PgPortal portal = portals.remove(name);
             if (portal != null) {
                 portal.close();
- } else if (!name.isEmpty()) {
- cursorFormats.remove(name);
- session.closeCursor(name);
- }
- } else if (name.isEmpty()) {
+            } else if (!name.isEmpty()) {
+                cursorFormats.remove(name);
+                session.closeCursor(name);
+            }
+        } else if (name.isEmpty()) {
             unnamed = null;
         } else {
             session.deallocate(name);
@@ -128,6 +128,6 @@ final class PgPortals {
     void closeAll() {
         portals.values().forEach(PgPortal::close);
         portals.clear();
- cursorFormats.clear();
+        cursorFormats.clear();
     }
 }

@@ -300,8 +300,8 @@ final class PgQueryProtocol implements AutoCloseable {
                 out.complete(result.tag());
             } else {
                 out.suspended();
- }
- portals.release(execute.portal(), portal);
+            }
+            portals.release(execute.portal(), portal);
         }
     }
 

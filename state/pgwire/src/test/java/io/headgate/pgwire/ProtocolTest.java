@@ -221,7 +221,7 @@ final class ProtocolTest {
                 .containsExactly("row 1", "row 2");
         assertThat(query("select 7")).containsExactly("row 7", "SELECT 1");
         assertThat(exchange(new Execute("p", 40), new Sync())).hasSize(40).endsWith("row 42");
- assertThat(query("move 8 p; fetch p")).containsExactly("MOVE 8", "row 51", "FETCH 1");
+        assertThat(query("move 8 p; fetch p")).containsExactly("MOVE 8", "row 51", "FETCH 1");
         query("commit");
         assertThat(exchange(new Execute("p", 1), new Sync())).containsExactly("error 34000");
     }

@@ -24,6 +24,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.session.SqlEngine;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.spi.SystemTable;
+import io.headgate.store.Keyspace;
 import io.headgate.store.Store;
 import io.headgate.systables.ConfigurationTables;
 import io.headgate.systables.FleetTables;
@@ -107,15 +108,19 @@ public final class NodeTables implements NodeComponent {
     public synchronized SqlEngine engine() {
         SqlEngine made = engine;
         if (made == null) {
-            Store fleet = store;
+
             made = new SqlEngine(
-                    store,
-                    this::all,
-                    SqlEnvironment.real(new EventLoopLoad()),
-                    () -> fleet == null || NodeRegistry.allReadSqlFormat(fleet, NodeReport.SQL_FORMAT));
+                    store, this::all, SqlEnvironment.real(new EventLoopLoad()), this::mayWriteNewestSqlFormat);
             engine = made;
         }
         return made;
+    }
+
+    /** An operator who holds the store's format wants to be able to downgrade, so the hold covers SQL tables too. */
+    private boolean mayWriteNewestSqlFormat() {
+        return store == null
+                || (store.get(Keyspace.FORMAT_HOLD).isEmpty()
+                        && NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT));
     }
 
     /** All there are, those of the other nodes included. */

@@ -17,6 +17,7 @@ public final class SqlException extends RuntimeException {
     private @Nullable String hint;
     private @Nullable String where;
     private @Nullable Subject subject;
+    private @Nullable String routine;
 
     /** The object that violates a constraint. ORMs read these fields. */
     public record Subject(
@@ -74,6 +75,16 @@ public final class SqlException extends RuntimeException {
     public SqlException withSubject(Subject subject) {
         this.subject = subject;
         return this;
+    }
+
+    /** Names the routine of PostgreSQL that reports this error, for drivers that recognise the error by it. */
+    public SqlException withRoutine(String routine) {
+        this.routine = routine;
+        return this;
+    }
+
+    public @Nullable String routine() {
+        return routine;
     }
 
     public SqlState state() {

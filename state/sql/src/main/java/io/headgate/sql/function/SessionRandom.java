@@ -6,19 +6,22 @@ import java.util.random.RandomGenerator;
 
 /**
  * The random numbers of one session. After {@code setseed}, {@link #nextDouble} repeats PostgreSQL's sequence for that
- * seed, which comes from xoroshiro128** (Blackman and Vigna, 2018). Other methods, and so UUIDs, are never affected.
+ * seed, which comes from xoroshiro128** (Blackman and Vigna, 2018). Other methods, and so UUIDs, are never affected
+ * and cannot be predicted.
  * Confined to the session's thread.
  */
 public final class SessionRandom implements RandomGenerator {
     private static final int FRACTION_BITS = 52;
 
     private final Supplier<RandomGenerator> source;
+    private final Supplier<RandomGenerator> secureSource;
     private boolean isSeeded;
     private long low;
     private long high;
 
-    public SessionRandom(Supplier<RandomGenerator> source) {
+    public SessionRandom(Supplier<RandomGenerator> source, Supplier<RandomGenerator> secureSource) {
         this.source = source;
+        this.secureSource = secureSource;
     }
 
     /** Starts the sequence for a seed from -1 to 1. */
@@ -31,12 +34,12 @@ public final class SessionRandom implements RandomGenerator {
 
     @Override
     public long nextLong() {
-        return source.get().nextLong();
+        return secureSource.get().nextLong();
     }
 
     @Override
     public double nextDouble() {
-        long bits = isSeeded ? nextSeeded() : nextLong();
+        long bits = isSeeded ? nextSeeded() : source.get().nextLong();
         return Math.scalb((double) (bits >>> (Long.SIZE - FRACTION_BITS)), -FRACTION_BITS);
     }
 

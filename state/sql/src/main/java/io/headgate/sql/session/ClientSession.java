@@ -100,12 +100,13 @@ final class ClientSession implements SqlSession {
     }
 
     @Override
- public void closeCursor(String name) {
- context.cursors().find(name).ifPresent(DeclaredCursor::discard);
- }
+    public void closeCursor(String name) {
+        context.cursors().find(name).ifPresent(DeclaredCursor::discard);
+    }
 
- @Override
- public DataType type(int oid) {
+    @Override
+    public DataType type(int oid) {
+        context.guard().clearCancellation();
         return Types.byOid(oid)
                 .or(() -> runner.inspect(() -> context.catalog().type(oid)))
                 .orElseThrow(() -> new SqlException(

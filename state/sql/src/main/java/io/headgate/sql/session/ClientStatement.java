@@ -1,9 +1,9 @@
 package io.headgate.sql.session;
 
-import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.syntax.tree.ParsedStatement;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.SessionStatement;
+import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.type.DataType;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -90,6 +90,7 @@ final class ClientStatement implements SqlStatement {
     public @Nullable Object[] decode(List<@Nullable ByteBuffer> values, IntPredicate isBinary) {
         List<DataType> types = parameters();
         if (ParameterDecoder.needsCatalog(types)) {
+            clearCancellation();
             return runner.inspect(() -> {
                 SessionContext context = runner.context();
                 List<DataType> current = ParameterDecoder.currentTypes(types, context.catalog());
@@ -108,13 +109,20 @@ final class ClientStatement implements SqlStatement {
     @Override
     public boolean declareCursor(String name, List<@Nullable Object> parameters) {
         SessionContext context = runner.context();
-        if (!(command instanceof QueryCommand query && query.onlyReads() && context.transactions().isInBlock())) {
+        if (!(command instanceof QueryCommand query
+                && query.onlyReads()
+                && context.transactions().isInBlock())) {
             return false;
         }
         var declaration = new SessionStatement.DeclareCursor(
-                name, /* binary= */ false, /* scroll= */ false, /* hold= */ false, (SqlQuery) Objects.requireNonNull(tree));
+                name,
+                /* binary= */ false,
+                /* scroll= */ false,
+                /* hold= */ false,
+                (SqlQuery) Objects.requireNonNull(tree));
         clearCancellation();
-        runner.execute(new DeclareCommand(context, declaration, query), text, parameters.toArray()).close();
+        runner.execute(new DeclareCommand(context, declaration, query), text, parameters.toArray())
+                .close();
         return true;
     }
 

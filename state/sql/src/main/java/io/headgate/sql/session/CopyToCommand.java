@@ -1,6 +1,5 @@
 package io.headgate.sql.session;
 
-import java.nio.ByteBuffer;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.VirtualTable;
@@ -16,6 +15,7 @@ import io.headgate.sql.syntax.tree.SessionStatement;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ValueContext;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -114,7 +114,10 @@ final class CopyToCommand implements SqlCommand {
             }
             // Clients expect the binary header in one message with the first row.
             byte[] row = Objects.requireNonNull(nextRow());
-            return ByteBuffer.allocate(first.length + row.length).put(first).put(row).array();
+            return ByteBuffer.allocate(first.length + row.length)
+                    .put(first)
+                    .put(row)
+                    .array();
         }
 
         private byte @Nullable [] nextRow() {

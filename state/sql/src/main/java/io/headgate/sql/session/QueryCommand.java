@@ -191,7 +191,8 @@ final class QueryCommand implements SqlCommand {
         if (described == null) {
             described = next.bound();
         } else if (!areSame(described.columns(), next.bound().columns())) {
-            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type");
+            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "cached plan must not change result type")
+                    .withRoutine("RevalidateCachedQuery");
         }
         describedIn = null;
         plan = next;

@@ -51,7 +51,7 @@ final class SessionContext implements QueryContext, SessionHooks {
     SessionContext(NodeResources node, SqlUser user, SessionClient client) {
         this.node = node;
         this.user = user;
-        random = new SessionRandom(node.environment()::random);
+        random = new SessionRandom(node.environment()::random, node.environment()::secureRandom);
         this.client = client;
         guard = new StatementGuard(node.scheduler(), node.environment());
         locks = new AdvisoryLocks(node.lockDirectories().get(), guard, node.environment(), client.processId());

@@ -40,14 +40,14 @@ public final class SqlEngine implements AutoCloseable {
             Supplier<List<SystemTable>> tables,
             SqlEnvironment environment,
             BooleanSupplier isFleetUpgraded) {
-        Runtime runtime = Runtime.getRuntime();
+
         resources = new NodeResources(
                 store,
                 new SqlStorage(store, environment, isFleetUpgraded),
                 new VirtualTables(tables),
                 LockDirectory.factory(store),
-                new CpuScheduler(environment, runtime.availableProcessors()),
-                new QueryMemoryPool(runtime.maxMemory()),
+                new CpuScheduler(environment, Runtime.getRuntime().availableProcessors()),
+                new QueryMemoryPool(environment.heapBytes()),
                 environment,
                 JavaTime.timestampOfEpochMillis(environment.wallMillis()));
     }

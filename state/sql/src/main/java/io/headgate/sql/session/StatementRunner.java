@@ -54,7 +54,7 @@ final class StatementRunner {
                 }
                 if (attempt > 1) {
                     long maxNanos = FIRST_BACKOFF_NANOS << Math.min(attempt - 1, MAX_BACKOFF_DOUBLINGS);
-                    guard.sleep(context.random().nextLong(maxNanos));
+                    guard.sleep(context.node().environment().random().nextLong(maxNanos));
                 }
                 result.start(command.start(parameters));
                 leave();

@@ -1,5 +1,6 @@
 package io.headgate.sql.spi;
 
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -7,6 +8,8 @@ import java.util.random.RandomGenerator;
 
 /** The real clocks and threads of the process. */
 record ProcessEnvironment(PriorityWork priorityWork) implements SqlEnvironment {
+    private static final SecureRandom SECURE = new SecureRandom();
+
     @Override
     public long nanoTime() {
         return System.nanoTime();
@@ -26,6 +29,11 @@ record ProcessEnvironment(PriorityWork priorityWork) implements SqlEnvironment {
     @Override
     public RandomGenerator random() {
         return ThreadLocalRandom.current();
+    }
+
+    @Override
+    public RandomGenerator secureRandom() {
+        return SECURE;
     }
 
     @Override

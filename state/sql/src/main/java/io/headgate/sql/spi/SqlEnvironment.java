@@ -29,6 +29,16 @@ public interface SqlEnvironment {
     /** Returns a generator for the calling thread. */
     RandomGenerator random();
 
+    /** Returns a generator whose output cannot be predicted, for values that clients may use as secrets. */
+    default RandomGenerator secureRandom() {
+        return random();
+    }
+
+    /** Returns the size of the heap, from which the memory limits of statements follow. */
+    default long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
     /** Sleeps for about this long, or less if the thread is interrupted. */
     void pause(long nanos);
 

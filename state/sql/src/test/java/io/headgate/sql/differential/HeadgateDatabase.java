@@ -56,12 +56,12 @@ final class HeadgateDatabase implements AutoCloseable {
         Future<?> timeout = watchdog.schedule(session::cancel, EnginePair.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         try {
             List<SqlStatement> statements = session.parse(step.sql());
-            
+
             var last = new Success(List.of(), List.of(), "");
             for (SqlStatement statement : statements) {
- if (statements.size() > 1) {
- session.beginImplicitTransaction();
- }
+                if (statements.size() > 1) {
+                    session.beginImplicitTransaction();
+                }
                 last = execute(statement, step.copyData());
             }
             session.commitImplicitTransaction();
