@@ -1,5 +1,6 @@
 package io.headgate.pgwire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.pgwire.PgAuthenticator.AuthResult;
@@ -8,6 +9,7 @@ import io.headgate.sql.session.SqlUser;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.testkit.PostgresPeer;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -136,9 +139,9 @@ final class IntrospectionTest {
         headgate.psql(Files.readString(SCHEMA));
         postgres.psql(Files.readString(SCHEMA));
 
-        assertThat(headgate.psql(DESCRIPTIONS)).isEqualTo(postgres.psql(DESCRIPTIONS));
-        assertThat(headgate.dump()).isEqualTo(postgres.dump());
-        assertThat(metadata(headgate)).containsExactlyElementsOf(metadata(postgres));
+        assertSameLines(headgate.psql(DESCRIPTIONS), postgres.psql(DESCRIPTIONS));
+assertSameLines(headgate.dump(), postgres.dump());
+assertSameLines(metadata(headgate), metadata(postgres));
     }
 
     @Test
@@ -153,7 +156,12 @@ final class IntrospectionTest {
         assertThat(headgate.psql(CONTENTS)).isEqualTo(contents);
     }
 
-    private static List<String> metadata(Database database) throws SQLException {
+    /** Compares streams, for which a failure shows only the lines that differ. */
+private static void assertSameLines(String actual, String expected) {
+assertThat(new ByteArrayInputStream(actual.getBytes(UTF_8))).hasSameContentAs(new ByteArrayInputStream(expected.getBytes(UTF_8)));
+}
+
+private static String metadata(Database database) throws SQLException {
         var lines = new ArrayList<String>();
         try (Connection connection = DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(), "postgres", "")) {
@@ -180,7 +188,6 @@ final class IntrospectionTest {
         }
         return lines.stream()
                 .filter(line -> !line.matches("(?i)(pages|cardinality)=.*"))
-                .map(line -> line.replace(database.name(), "headgate"))
-                .toList();
+                .map(line -> line.replace(database.name(), "headgate")).collect(Collectors.joining("\n"));
     }
 }
