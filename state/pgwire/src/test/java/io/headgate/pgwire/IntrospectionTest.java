@@ -135,13 +135,14 @@ final class IntrospectionTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void psqlPgDumpAndJdbcDescribeTheSchemaAsInPostgres() throws Exception {
         headgate.psql(Files.readString(SCHEMA));
         postgres.psql(Files.readString(SCHEMA));
 
         assertSameLines(headgate.psql(DESCRIPTIONS), postgres.psql(DESCRIPTIONS));
-assertSameLines(headgate.dump(), postgres.dump());
-assertSameLines(metadata(headgate), metadata(postgres));
+        assertSameLines(headgate.dump(), postgres.dump());
+        assertSameLines(metadata(headgate), metadata(postgres));
     }
 
     @Test
@@ -157,11 +158,12 @@ assertSameLines(metadata(headgate), metadata(postgres));
     }
 
     /** Compares streams, for which a failure shows only the lines that differ. */
-private static void assertSameLines(String actual, String expected) {
-assertThat(new ByteArrayInputStream(actual.getBytes(UTF_8))).hasSameContentAs(new ByteArrayInputStream(expected.getBytes(UTF_8)));
-}
+    private static void assertSameLines(String actual, String expected) {
+        assertThat(new ByteArrayInputStream(actual.getBytes(UTF_8)))
+                .hasSameContentAs(new ByteArrayInputStream(expected.getBytes(UTF_8)));
+    }
 
-private static String metadata(Database database) throws SQLException {
+    private static String metadata(Database database) throws SQLException {
         var lines = new ArrayList<String>();
         try (Connection connection = DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(), "postgres", "")) {
@@ -188,6 +190,7 @@ private static String metadata(Database database) throws SQLException {
         }
         return lines.stream()
                 .filter(line -> !line.matches("(?i)(pages|cardinality)=.*"))
-                .map(line -> line.replace(database.name(), "headgate")).collect(Collectors.joining("\n"));
+                .map(line -> line.replace(database.name(), "headgate"))
+                .collect(Collectors.joining("\n"));
     }
 }

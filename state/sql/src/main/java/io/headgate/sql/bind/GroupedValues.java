@@ -3,6 +3,7 @@ package io.headgate.sql.bind;
 import io.headgate.sql.bind.algebra.AnyValue;
 import io.headgate.sql.bind.algebra.ExprKey;
 import io.headgate.sql.bind.algebra.PlanSteps;
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
@@ -134,6 +135,10 @@ final class GroupedValues {
                             ? "subquery uses ungrouped column \"" + name + "\" from outer query"
                             : "column \"" + name
                                     + "\" must appear in the GROUP BY clause or be used in an aggregate function");
+        }
+        if (origin.relation() instanceof TableDefinition table) {
+            statement.record(() -> new TextReference.GroupedKey(
+                    table.primaryKey().orElseThrow().oid()));
         }
         AggregateCall call = AnyValue.of(column);
         dependents.put(column, call);

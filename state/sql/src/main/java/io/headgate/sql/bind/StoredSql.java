@@ -116,6 +116,13 @@ public final class StoredSql {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Returns the indexes of the primary keys without which a grouped query would be invalid. */
+    public Set<Integer> primaryKeyOids() {
+        return all(TextReference.GroupedKey.class)
+                .map(TextReference.GroupedKey::index)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     /** Returns the enum and row types that the text names or has literals of. An array counts as its element. */
     public Set<Integer> typeOids() {
         return userTypes().map(DataType::oid).collect(Collectors.toCollection(TreeSet::new));

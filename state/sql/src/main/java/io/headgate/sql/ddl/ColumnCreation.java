@@ -177,7 +177,8 @@ final class ColumnCreation {
     }
 
     ColumnDefinition withDefault(TableDefinition table, ColumnDefinition column, @Nullable SourceExpression value) {
-        if (value == null || value.expression() instanceof SqlExpression.NullLiteral) {
+        // PostgreSQL keeps DEFAULT NULL only if the column has a modifier to apply to it.
+        if (value == null || (value.expression() instanceof SqlExpression.NullLiteral && column.modifier() < 0)) {
             return column.withDefault(null);
         }
         return column.withDefault(

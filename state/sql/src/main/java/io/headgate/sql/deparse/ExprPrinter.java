@@ -232,8 +232,9 @@ public final class ExprPrinter {
                 out.append(')');
             }
             case Expr.RowComparison rows -> {
+                // PostgreSQL keeps these parentheses in the pretty style too.
                 list(
-                        "ROW(",
+                        isPretty ? "(ROW(" : "ROW(",
                         rows.fields().stream()
                                 .map(field -> field.arguments().getFirst())
                                 .toList(),
@@ -243,7 +244,7 @@ public final class ExprPrinter {
                         rows.fields().stream()
                                 .map(field -> field.arguments().getLast())
                                 .toList(),
-                        ")");
+                        isPretty ? "))" : ")");
             }
         }
         close();

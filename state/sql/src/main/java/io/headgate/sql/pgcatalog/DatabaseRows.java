@@ -5,12 +5,17 @@ import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SchemaDefinition;
 import io.headgate.sql.catalog.VirtualTable;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
 /** The rows of the catalogs that describe the database as a whole: its schemas, roles and comments. */
 final class DatabaseRows {
     private static final int UTF8 = 6;
+
+    /** With any other privileges on {@code public}, pg_dump would write statements that change them. */
+    private static final List<String> PUBLIC_ACL =
+            List.of("pg_database_owner=UC/pg_database_owner", "=U/pg_database_owner");
 
     private DatabaseRows() {}
 
@@ -30,7 +35,11 @@ final class DatabaseRows {
 
     static void namespaces(CatalogScan scan) {
         for (SchemaDefinition schema : scan.catalog().schemas()) {
-            scan.add().set("oid", schema.oid()).set("nspname", schema.name()).set("nspowner", owner(schema));
+            scan.add()
+                    .set("oid", schema.oid())
+                    .set("nspname", schema.name())
+                    .set("nspowner", owner(schema))
+                    .set("nspacl", isInitialPublic(schema) ? PUBLIC_ACL : null);
         }
     }
 

@@ -140,6 +140,9 @@ final class DependencyRows {
                 onColumns(user, relation, sql.columnNumbers(relation), NORMAL);
             }
         }
+        sql.primaryKeyOids()
+                .forEach(index ->
+                        add(user, new Address(CatalogOids.PG_CONSTRAINT, ObjectIds.constraint(index)), NORMAL));
         for (int type : sql.typeOids()) {
             if (type >= ObjectIds.FIRST) {
                 add(user, type(type), NORMAL);

@@ -38,7 +38,7 @@ final class PrivilegeFunctions {
         CatalogFunctions.define(table, "has_column_privilege", PrivilegeFunctions::onColumn);
         CatalogFunctions.define(table, "has_database_privilege", PrivilegeFunctions::onDatabase);
         CatalogFunctions.define(table, "acldefault", PrivilegeFunctions::defaultAcl);
-        // No object has an ACL, so the argument is null unless a statement constructs one.
+        // Relations have no ACL, so the queries that clients send for them pass null.
         table.function("aclexplode", Types.ACLITEM.array()).setReturning(_ -> {
             throw SqlException.unsupported("aclexplode");
         });

@@ -49,6 +49,9 @@ public sealed interface TextReference {
     /** A result column named after the column at {@code position}; an alias could follow at {@code end}. */
     record ImplicitName(int position, int end, String name) implements TextReference {}
 
+    /** A primary key in {@code GROUP BY}, which lets the query use the other columns of its table. */
+    record GroupedKey(int index) implements TextReference {}
+
     /** The name of a type. */
     record Type(int position, DataType type) implements TextReference {}
 
