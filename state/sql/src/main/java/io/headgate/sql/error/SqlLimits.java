@@ -74,7 +74,10 @@ public final class SqlLimits {
     /** The temporary tables of all sessions may take one byte in so many of the heap. */
     public static final int HEAP_PER_TEMPORARY_BYTE = 8;
 
-    /** Keys of an index or a foreign key, as in PostgreSQL. */
+    /** Bytes of all stored definitions, which are one value of the store, and of a session's temporary ones. */
+    public static final int MAX_CATALOG_BYTES = 1_500 << 10;
+
+    /** Keys of an index, as in PostgreSQL. */
     public static final int MAX_INDEX_KEYS = 32;
 
     /** Duration of a statement. */

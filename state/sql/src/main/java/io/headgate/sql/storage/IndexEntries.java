@@ -97,6 +97,6 @@ final class IndexEntries {
         if (rows == null) {
             rows = new WholeRows(table);
         }
-        return of(rowKey, rows.decode(row, !layout.isExact()));
+        return of(rowKey, rows.decode(row, !layout.isExact() && !hasExpressions(index)));
     }
 }

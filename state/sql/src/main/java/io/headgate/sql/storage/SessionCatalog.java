@@ -1,5 +1,7 @@
 package io.headgate.sql.storage;
 
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.EnumTypes;
 import io.headgate.sql.catalog.RelationIndex;
@@ -150,8 +152,9 @@ final class SessionCatalog {
             return;
         }
         isChangedByCommand = false;
-        if (isStoredChanged() && formatToWrite() == 1) {
-            Bytes _ = encode();
+        int size = Math.max(isStoredChanged() ? encode().size() : 0, CatalogCodec.encode(state.temporary(), CatalogCodec.FORMAT).size());
+        if (size > SqlLimits.MAX_CATALOG_BYTES) {
+            throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "the definitions of all objects take more than " + SqlLimits.MAX_CATALOG_BYTES + " bytes");
         }
         storageOf(stored()).forEach(orphans::remove);
         storageOf(state.temporary()).forEach(orphans::remove);

@@ -1,5 +1,6 @@
 package io.headgate.sql.storage;
 
+import io.headgate.store.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Loads of wide rows, so that few of them exceed one commit. */
 class BulkLoadTest {
     private static final String PADDING = "x".repeat(10_000);
-    private static final int ROWS = 2 * Limits.MAX_REQUEST_BYTES / PADDING.length();
+    private static final int ROWS = Limits.MAX_REQUEST_BYTES / PADDING.length() + 1;
     private static final Duration LONG = Duration.ofMinutes(2);
 
     private final TestDatabase database = new TestDatabase();
@@ -158,6 +159,30 @@ class BulkLoadTest {
 
         assertThat(TestNode.storageKeys(database.store())).isZero();
         assertThat(client.failure("commit")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serializable", "repeatable read"})
+    void longLoadOutlivesACompactionUnlessWhatItReadHasChanged(String level) {
+        client.run("create table seen (id int)");
+        for (boolean isChanged : new boolean[] {true, false}) {
+            client.run("begin isolation level " + level);
+            client.run("select * from seen");
+            client.run("create table t (id int primary key, v text)");
+            copy("t", 0, ROWS);
+            long revision = database.store().put(Bytes.of("unrelated"), Bytes.EMPTY);
+            node.pause(Duration.ofMinutes(1).toNanos());
+            if (isChanged) {
+                other.run("insert into seen values (1)");
+                assertThat(copyFailure("t", ROWS, ROWS)).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+            } else {
+                copy("t", ROWS, ROWS);
+                database.store().compact(revision);
+            }
+            client.run("commit");
+        }
+
+        assertThat(client.run("select count(*) from t")).containsExactly("" + 2 * ROWS);
     }
 
     @Test

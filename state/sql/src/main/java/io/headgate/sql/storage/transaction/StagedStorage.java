@@ -1,5 +1,7 @@
 package io.headgate.sql.storage.transaction;
 
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
@@ -22,7 +24,11 @@ public final class StagedStorage {
 
     private static final int STEP_BYTES = Limits.MAX_REQUEST_BYTES / 2;
 
+    /** Well within the time and the number of commits for which the store can check a transaction. */
+    private static final long ADVANCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final StorageClaims claims;
+    private final Set<Bytes> bufferedKeys;
     private final StoreSnapshot snapshot;
     private final SessionHooks hooks;
     private final Map<Integer, StorageId> storages = new TreeMap<>();
@@ -34,12 +40,15 @@ public final class StagedStorage {
     private long unsentBytes;
     private int stepKeys = STEP_KEYS;
     private long revision;
+    private long advancedAtNanos;
 
-    StagedStorage(StorageClaims claims, StoreSnapshot snapshot, SessionHooks hooks) {
+    StagedStorage(StorageClaims claims, StoreSnapshot snapshot, Set<Bytes> bufferedKeys, SessionHooks hooks) {
+ this.bufferedKeys = bufferedKeys;
         this.claims = claims;
         this.snapshot = snapshot;
         this.hooks = hooks;
         revision = snapshot.revision();
+ advancedAtNanos = claims.nanoTime();
     }
 
     /** Returns a new, empty storage. */
@@ -100,6 +109,10 @@ public final class StagedStorage {
 
     /** Commits a step, and returns false if it must be tried again. */
     private boolean send(Map<Bytes, @Nullable Bytes> step) {
+        if (claims.nanoTime() - advancedAtNanos >= ADVANCE_NANOS) {
+            snapshot.advance(bufferedKeys.stream().filter(key -> !contains(StoreKeys.storageNumber(key))).toList());
+            advancedAtNanos = claims.nanoTime();
+        }
         Transaction transaction = claims.beginStep(
                 step.keySet().stream().map(StoreKeys::storageNumber).distinct().toList());
         StoreSnapshot.write(transaction, step);

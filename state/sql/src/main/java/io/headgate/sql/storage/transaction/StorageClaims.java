@@ -49,7 +49,11 @@ public final class StorageClaims {
         this.wakeMaintenance = wakeMaintenance;
     }
 
-    StorageId claim(boolean isIndex) {
+    long nanoTime() {
+ return nanoTime.getAsLong();
+}
+
+ StorageId claim(boolean isIndex) {
         int number = store.run(IsolationLevel.STRICT, transaction -> {
             int next = transaction
                     .get(StoreKeys.NEXT_STAGED_ID)

@@ -1,5 +1,9 @@
 package io.headgate.sql.storage.transaction;
 
+import io.headgate.store.CommitOutcome;
+import java.util.Collection;
+import io.headgate.sql.storage.format.StoreKeys;
+import java.util.stream.Stream;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -19,11 +23,19 @@ import org.jspecify.annotations.Nullable;
 /** One revision of the store, and the keys in it that a commit depends on. Confined to the session's thread. */
 final class StoreSnapshot {
     private final Store store;
-    private final long revision;
+    
     private final IsolationLevel level;
 
     /** Null while a past revision is read. */
-    private final @Nullable Transaction transaction;
+    private @Nullable Transaction transaction;
+
+    private long revision;
+
+    /** Whether {@link #advance} has failed, after which no commit is possible, even after a rollback to a savepoint. */
+    private boolean isOutdated;
+
+    /** The reads at the level {@code SNAPSHOT}, which only {@link #advance} checks. */
+    private final ReadRanges uncheckedReads = new ReadRanges();
 
     private final ReadRanges ranges = new ReadRanges();
 
@@ -68,9 +80,7 @@ final class StoreSnapshot {
 
     /** Records a read, which the serializable levels check. */
     void recordRead(KeyRange range) {
-        if (level != IsolationLevel.SNAPSHOT) {
-            ranges.add(range);
-        }
+        (level == IsolationLevel.SNAPSHOT ? uncheckedReads : ranges).add(range);
     }
 
     /** Makes the commit fail, at every level, if another transaction changes a range first. */
@@ -82,8 +92,36 @@ final class StoreSnapshot {
         }
     }
 
+    /**
+     * Moves to the newest revision, or fails with {@code 40001} if anything that the transaction has read, depends on
+     * or will write has changed. The store forgets old revisions, so a long bulk load could not commit without this.
+     */
+    void advance(Collection<Bytes> written) {
+        if (isOutdated) {
+            throw StoreErrors.conflict();
+        }
+        Transaction checking = Objects.requireNonNull(transaction);
+        Transaction next = store.begin(level);
+        var all = new ReadRanges();
+        Stream.of(ranges, uncheckedReads).forEach(some -> some.compacted().forEach(all::add));
+        Stream.of(points, written, List.of(StoreKeys.CATALOG)).flatMap(Collection::stream).forEach(key -> all.add(KeyRange.of(key)));
+        all.compacted().forEach(checking::dependOn);
+        // The store checks only a commit that writes. No storage has the id 0.
+        checking.delete(StoreKeys.job(0));
+        transaction = next;
+        isOutdated = true;
+        if (!(StoreErrors.commit(checking) instanceof CommitOutcome.Committed)) {
+            throw StoreErrors.conflict();
+        }
+        isOutdated = false;
+        revision = next.startedAt();
+    }
+
     /** Commits values, of which null is a deletion. */
     void commit(Map<Bytes, @Nullable Bytes> writes) {
+        if (isOutdated) {
+            throw StoreErrors.conflict();
+        }
         Transaction ending = Objects.requireNonNull(transaction);
         if (level == IsolationLevel.SNAPSHOT && !ranges.isEmpty()) {
             // The store then checks the writes as ranges too.

@@ -277,7 +277,7 @@ public final class TransactionKeys {
     public StagedStorage staged(StorageClaims claims) {
         checkMayWrite();
         if (staged == null) {
-            staged = new StagedStorage(claims, snapshot(), hooks);
+            staged = new StagedStorage(claims, snapshot(), writes.all().keySet(), hooks);
         }
         return staged;
     }
