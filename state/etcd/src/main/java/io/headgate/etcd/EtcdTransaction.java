@@ -7,11 +7,14 @@ import io.headgate.store.Command;
 import io.headgate.store.CommitOutcome;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
+import io.headgate.store.Limits;
 import io.headgate.store.Refusal;
 import io.headgate.store.RefusedException;
 import io.headgate.store.TransactionBackend;
 import io.headgate.store.Unavailable;
 import io.headgate.store.Write;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,6 +32,9 @@ final class EtcdTransaction implements TransactionBackend {
     private final EtcdReads reads;
     private final MarkerLease markers;
     private final TreeMap<Bytes, Long> revisions = new TreeMap<>();
+
+    /** The ranges of which {@link #revisions} has all keys. */
+    private final List<KeyRange> known = new ArrayList<>();
 
     /** Made by the first commit. */
     private @Nullable EtcdCommit plan;
@@ -49,58 +55,89 @@ final class EtcdTransaction implements TransactionBackend {
 
     @Override
     public List<KeyValue> read(KeyRange range, long revision, long limit) {
-        return remembered(reads.read(range, revision, limit));
+        List<KeyValue> found = reads.read(range, revision, limit);
+        boolean isCut = limit != 0 && found.size() == limit;
+        return remembered(
+                isCut
+                        ? new KeyRange(
+                                range.from(), KeyRange.of(found.getLast().key()).to())
+                        : range,
+                found);
     }
 
     @Override
     public List<KeyValue> readLast(KeyRange range, long revision, long limit) {
-        return remembered(reads.readLast(range, revision, limit));
+        List<KeyValue> found = reads.readLast(range, revision, limit);
+        boolean isCut = limit != 0 && found.size() == limit;
+        return remembered(isCut ? new KeyRange(found.getLast().key(), range.to()) : range, found);
     }
 
-    private List<KeyValue> remembered(List<KeyValue> found) {
+    private List<KeyValue> remembered(KeyRange range, List<KeyValue> found) {
+        known.add(range);
         found.forEach(kv -> revisions.put(kv.key(), kv.modRevision()));
         return found;
     }
 
     @Override
     public CommitOutcome commit(Command.Commit commit) {
-        EtcdCommit known = plan;
-        if (known == null) {
+        EtcdCommit planned = plan;
+        if (planned == null) {
             try {
-                known = plan(commit);
+                planned = plan(commit);
             } catch (RefusedException refused) {
                 if (refused.refusal() instanceof Refusal.Compacted compacted) {
                     return new CommitOutcome.TooOld(commit.startedAt(), compacted.compactedRevision());
                 }
                 throw refused;
             }
-            plan = known;
+            plan = planned;
         }
         markers.require(calls);
-        return commit(commit, known);
+        return commit(commit, planned);
+    }
+
+    /** Returns whether all keys of a range have been read. {@link #known} must be sorted. */
+    private boolean isKnown(KeyRange range) {
+        var rest = range;
+        for (KeyRange read : known) {
+            if (read.contains(rest.from())) {
+                Bytes end = read.to();
+                if (end == null) {
+                    return true;
+                }
+                rest = new KeyRange(end, range.to());
+            }
+        }
+        return rest.isEmpty();
     }
 
     private EtcdCommit plan(Command.Commit commit) {
+        // A transaction may depend on keys that it has not read. A range with more keys than this fails anyway.
+        known.sort(Comparator.comparing(KeyRange::from));
+        for (KeyRange range :
+                commit.reads().stream().filter(read -> !isKnown(read)).toList()) {
+            read(range, commit.startedAt(), Limits.MAX_COMMAND_OPERATIONS + 1);
+        }
         for (Bytes key : CommitPreconditions.unread(commit)) {
             read(KeyRange.of(key), commit.startedAt(), 0);
         }
         return new EtcdCommit(commit, CommitPreconditions.of(commit, revisions), markers.id());
     }
 
-    private CommitOutcome commit(Command.Commit commit, EtcdCommit known) {
-        EtcdCommit.Answer answer = known.hasAdds()
-                ? known.readAnswer(calls.txn(known.readRequest()))
+    private CommitOutcome commit(Command.Commit commit, EtcdCommit planned) {
+        EtcdCommit.Answer answer = planned.hasAdds()
+                ? planned.readAnswer(calls.txn(planned.readRequest()))
                 : new EtcdCommit.Answer.Sums(Map.of(), /* changed= */ null);
         int attempts = 0;
         while (answer instanceof EtcdCommit.Answer.Sums(var current, var changed)) {
             if (attempts++ == MAX_SUMS && changed != null) {
                 return new CommitOutcome.Conflict(changed, calls.newest(), commit.startedAt());
             }
-            TxnResponse response = send(known.request(current, isUncertain), commit);
+            TxnResponse response = send(planned.request(current, isUncertain), commit);
             if (response == null) {
                 return new CommitOutcome.TooOld(commit.startedAt(), commit.startedAt());
             }
-            answer = known.answer(response);
+            answer = planned.answer(response);
         }
         return ((EtcdCommit.Answer.Ended) answer).outcome();
     }

@@ -68,6 +68,14 @@ public final class Transaction {
         return startedAt;
     }
 
+    /** Returns a transaction to use instead of this unused one, which reads at an earlier revision. */
+    public Transaction backdated(long revision) {
+        if (revision < 1 || revision > startedAt) {
+            throw new IllegalArgumentException("revision: " + revision + " (expected: 1.." + startedAt + ")");
+        }
+        return new Transaction(backend, id, level, revision);
+    }
+
     /** The id under which it is committed. */
     public TransactionId id() {
         return id;

@@ -45,7 +45,7 @@ final class ConstraintCreation {
         this.isNewTable = isNewTable;
     }
 
-    /** Adds the checks, then the primary key, then the unique constraints that repeat no earlier key. */
+    /** Adds the checks, then the primary key, then the unique constraints. A new table gets no key twice. */
     void addChecksAndKeys(List<TableElement.Constraint> constraints, boolean mayBeOnline) {
         var keys = new ArrayList<IndexCreation.Draft>();
         for (TableElement.Constraint constraint : constraints) {
@@ -60,7 +60,7 @@ final class ConstraintCreation {
             }
         }
         keys.sort(Comparator.comparing(key -> key.kind() != IndexDefinition.Kind.PRIMARY_KEY));
-        for (IndexCreation.Draft key : withoutRepetitions(keys)) {
+        for (IndexCreation.Draft key : isNewTable ? withoutRepetitions(keys) : keys) {
             new IndexCreation(edit).add(edit.table(oid), key, mayBeOnline);
         }
     }

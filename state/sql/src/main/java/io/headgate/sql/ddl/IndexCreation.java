@@ -18,6 +18,7 @@ import io.headgate.sql.storage.format.StoredKind;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.syntax.tree.IndexElement;
 import io.headgate.sql.syntax.tree.SchemaStatement;
+import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
@@ -100,6 +101,9 @@ final class IndexCreation {
                         ValueCodec.NO_MODIFIER,
                         edit.binding())
                 .expression();
+        if (element.key().expression() instanceof SqlExpression.StringLiteral) {
+            throw noOperatorClass(Types.UNKNOWN);
+        }
         ColumnCreation.checkCollation(element.collation(), bound.type());
         String operatorClass = element.operatorClass() == null
                 ? null
@@ -170,10 +174,14 @@ final class IndexCreation {
 
     static void requireOrdered(DataType type) {
         if (StoredKind.of(type) == StoredKind.JSON || !type.codec().isOrdered()) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT,
-                    "data type " + type + " has no default operator class for access method \"btree\"");
+            throw noOperatorClass(type);
         }
+    }
+
+    private static SqlException noOperatorClass(DataType type) {
+        return new SqlException(
+                SqlState.UNDEFINED_OBJECT,
+                "data type " + type + " has no default operator class for access method \"btree\"");
     }
 
     private String name(TableDefinition table, Draft draft) {

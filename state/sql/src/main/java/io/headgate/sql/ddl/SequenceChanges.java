@@ -1,11 +1,13 @@
 package io.headgate.sql.ddl;
 
 import io.headgate.sql.bind.Binder;
+import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.storage.SequenceFunctions;
@@ -167,7 +169,11 @@ final class SequenceChanges {
         if (owner.table() == null || owner.column() == null) {
             return sequence.withOwner(0, 0);
         }
-        TableDefinition table = edit.lookup().table(owner.table());
+        CatalogRelation relation = edit.lookup().readable(owner.table(), false).orElseThrow();
+        if (relation instanceof ViewDefinition) {
+            throw SqlException.unsupported("a sequence that a view owns");
+        }
+        TableDefinition table = ObjectLookup.asTable(relation);
         if (!table.schema().equals(sequence.schema())) {
             throw new SqlException(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

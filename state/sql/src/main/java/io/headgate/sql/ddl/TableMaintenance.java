@@ -62,6 +62,9 @@ final class TableMaintenance {
         }
         var tables = new ArrayList<>(analyze.tables().isEmpty() ? edit.all(TableDefinition.class) : List.of());
         for (SchemaStatement.AnalyzedTable named : analyze.tables()) {
+            if (!analyze.analyze() && !named.columns().isEmpty()) {
+                throw SqlException.unsupported("a column list without ANALYZE");
+            }
             CatalogRelation relation =
                     edit.lookup().readable(named.name(), false).orElseThrow();
             if (relation instanceof TableDefinition table) {

@@ -1,15 +1,16 @@
 package io.headgate.sql.storage;
 
-import io.headgate.sql.error.SqlLimits;
-import io.headgate.sql.error.SqlState;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.EnumTypes;
+import io.headgate.sql.catalog.ForeignKeyConstraint;
 import io.headgate.sql.catalog.RelationIndex;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.storage.format.CatalogCodec;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.transaction.TransactionKeys;
@@ -18,6 +19,7 @@ import io.headgate.store.Bytes;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -152,14 +154,34 @@ final class SessionCatalog {
             return;
         }
         isChangedByCommand = false;
-        int size = Math.max(isStoredChanged() ? encode().size() : 0, CatalogCodec.encode(state.temporary(), CatalogCodec.FORMAT).size());
+        int size = Math.max(
+                isStoredChanged() ? encode().size() : 0,
+                CatalogCodec.encode(state.temporary(), CatalogCodec.FORMAT).size());
         if (size > SqlLimits.MAX_CATALOG_BYTES) {
-            throw new SqlException(SqlState.PROGRAM_LIMIT_EXCEEDED, "the definitions of all objects take more than " + SqlLimits.MAX_CATALOG_BYTES + " bytes");
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "the definitions of all objects take more than " + SqlLimits.MAX_CATALOG_BYTES + " bytes");
         }
         storageOf(stored()).forEach(orphans::remove);
         storageOf(state.temporary()).forEach(orphans::remove);
         orphans.forEach(keys::drop);
         orphans.clear();
+    }
+
+    /** Returns whether a newer catalog has the same definitions of, and references to, the tables with some storage. */
+    boolean hasSameTables(Bytes newer, Set<Integer> storageNumbers) {
+        StoredCatalog now = CatalogCodec.decode(newer);
+        StoredCatalog before = EnumTypes.refresh(version.catalog(), now.enums());
+        return before.all(TableDefinition.class).stream()
+                .filter(table -> StorageId.allOf(table).stream().anyMatch(id -> storageNumbers.contains(id.number())))
+                .allMatch(table -> now.relation(table.oid()).equals(Optional.of(table))
+                        && referencingKeys(now, table).equals(referencingKeys(before, table)));
+    }
+
+    private static List<ForeignKeyConstraint> referencingKeys(StoredCatalog catalog, TableDefinition table) {
+        return catalog.references(table.oid()).stream()
+                .map(StoredCatalog.Reference::key)
+                .toList();
     }
 
     boolean isStoredChanged() {

@@ -245,7 +245,7 @@ public final class SessionTransaction implements AutoCloseable {
             }
             constraints.runAll(context);
             boolean isDefining = catalog.isStoredChanged();
-            keys.commit(isDefining ? definitionWrites() : Map.of());
+            keys.commit(isDefining ? definitionWrites() : Map.of(), catalog::hasSameTables);
             sequences.committed();
             catalog.committed(keys);
             if (isDefining) {
@@ -303,7 +303,7 @@ public final class SessionTransaction implements AutoCloseable {
         catalog.change(catalog.stored(), StoredCatalog.EMPTY);
         catalog.finishChange(keys);
         if (!isOpen) {
-            keys.commit(Map.of());
+            keys.commit(Map.of(), catalog::hasSameTables);
             catalog.committed(keys);
             rollback();
         }

@@ -1,6 +1,5 @@
 package io.headgate.sql.storage;
 
-import io.headgate.store.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -8,6 +7,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.CopyFromClient;
 import io.headgate.sql.session.TestDatabase;
+import io.headgate.store.Bytes;
 import io.headgate.store.Limits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -169,17 +169,19 @@ class BulkLoadTest {
             client.run("begin isolation level " + level);
             client.run("select * from seen");
             client.run("create table t (id int primary key, v text)");
+            if (isChanged) {
+                other.run("insert into seen values (1)");
+            }
             copy("t", 0, ROWS);
             long revision = database.store().put(Bytes.of("unrelated"), Bytes.EMPTY);
             node.pause(Duration.ofMinutes(1).toNanos());
+            copy("t", ROWS, ROWS);
+            database.store().compact(revision);
             if (isChanged) {
-                other.run("insert into seen values (1)");
-                assertThat(copyFailure("t", ROWS, ROWS)).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+                assertThat(client.failure("commit")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
             } else {
-                copy("t", ROWS, ROWS);
-                database.store().compact(revision);
+                client.run("commit");
             }
-            client.run("commit");
         }
 
         assertThat(client.run("select count(*) from t")).containsExactly("" + 2 * ROWS);

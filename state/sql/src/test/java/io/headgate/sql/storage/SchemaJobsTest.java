@@ -17,6 +17,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SchemaJobsTest {
@@ -112,13 +113,30 @@ class SchemaJobsTest {
         assertThat(client.run("select id from t where v = 5")).containsExactly("1");
     }
 
-    @Test
-    void writerWithAnOutdatedDefinitionFails() {
-        client.run("create table t (id int, v int)");
-        client.run("begin isolation level read committed");
-        client.run("insert into t values (1, 5)");
-        node.client().run("create index on t (v)");
+    @ParameterizedTest
+    @CsvSource({
+        "serializable, create index on t (v), false",
+        "read committed, create index on t (v), false",
+        "read committed, create table c (id int references t), false",
+        "read committed, alter table seen add n int, false",
+        "serializable, with changed as (insert into seen values (1)) select into u, false",
+        "serializable, create table u (id int), true",
+        "read committed, analyze, true"
+    })
+    void writerConflictsOnlyWithChangesOfTheTablesThatItUsed(String level, String change, boolean commits) {
+        client.run("create type mood as enum ('good')");
+        client.run("create table t (id int primary key, v mood)");
+        client.run("create table seen (id int)");
+        client.run("begin isolation level " + level);
+        client.run("select * from seen");
+        node.client().run(change);
+        client.run("insert into t values (1, 'good')");
 
-        assertThat(client.failure("commit")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+        if (commits) {
+            client.run("commit");
+        } else {
+            assertThat(client.failure("commit")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+        }
+        assertThat(client.run("select from t")).hasSize(commits ? 1 : 0);
     }
 }

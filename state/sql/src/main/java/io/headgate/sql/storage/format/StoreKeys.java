@@ -13,6 +13,7 @@ public final class StoreKeys {
     static final int HEAD_LENGTH = PREFIX.length() + 1 + Integer.BYTES;
 
     public static final Bytes CATALOG = Bytes.of(PREFIX + "catalog");
+    public static final Bytes LOCK_OF_ALL_ROWS = Bytes.of(PREFIX + "f");
     public static final Bytes NEXT_STAGED_ID = Bytes.of(PREFIX + "n");
     public static final KeyRange JOBS = KeyRange.prefix(Bytes.of(PREFIX + "w"));
     public static final KeyRange CLAIMS = KeyRange.prefix(Bytes.of(PREFIX + "b"));

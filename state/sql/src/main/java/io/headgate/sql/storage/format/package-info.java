@@ -14,6 +14,7 @@
  *   <li>{@code e}, a sequence's storage id: the number of calls of {@code setval}, in decimal digits.
  *   <li>{@code w}, a storage id: a {@code SchemaJob}.
  *   <li>{@code b}, a storage id: the claim of a running bulk load, which is the letter {@code t} or {@code i}.
+ *   <li>{@code f}: empty; written by a transaction that has locked more rows than it can write back.
  *   <li>{@code n}: the next storage id for a bulk load, in decimal digits.
  * </ul>
  *

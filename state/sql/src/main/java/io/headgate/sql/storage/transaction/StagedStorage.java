@@ -1,7 +1,5 @@
 package io.headgate.sql.storage.transaction;
 
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
@@ -14,7 +12,9 @@ import io.headgate.store.Transaction;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The storage that one transaction writes in steps of its own. Confined to the session's thread. */
@@ -43,12 +43,12 @@ public final class StagedStorage {
     private long advancedAtNanos;
 
     StagedStorage(StorageClaims claims, StoreSnapshot snapshot, Set<Bytes> bufferedKeys, SessionHooks hooks) {
- this.bufferedKeys = bufferedKeys;
+        this.bufferedKeys = bufferedKeys;
         this.claims = claims;
         this.snapshot = snapshot;
         this.hooks = hooks;
         revision = snapshot.revision();
- advancedAtNanos = claims.nanoTime();
+        advancedAtNanos = claims.nanoTime();
     }
 
     /** Returns a new, empty storage. */
@@ -110,7 +110,9 @@ public final class StagedStorage {
     /** Commits a step, and returns false if it must be tried again. */
     private boolean send(Map<Bytes, @Nullable Bytes> step) {
         if (claims.nanoTime() - advancedAtNanos >= ADVANCE_NANOS) {
-            snapshot.advance(bufferedKeys.stream().filter(key -> !contains(StoreKeys.storageNumber(key))).toList());
+            snapshot.advance(bufferedKeys.stream()
+                    .filter(key -> !contains(StoreKeys.storageNumber(key)))
+                    .toList());
             advancedAtNanos = claims.nanoTime();
         }
         Transaction transaction = claims.beginStep(

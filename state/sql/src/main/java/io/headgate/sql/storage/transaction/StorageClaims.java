@@ -50,10 +50,10 @@ public final class StorageClaims {
     }
 
     long nanoTime() {
- return nanoTime.getAsLong();
-}
+        return nanoTime.getAsLong();
+    }
 
- StorageId claim(boolean isIndex) {
+    StorageId claim(boolean isIndex) {
         int number = store.run(IsolationLevel.STRICT, transaction -> {
             int next = transaction
                     .get(StoreKeys.NEXT_STAGED_ID)

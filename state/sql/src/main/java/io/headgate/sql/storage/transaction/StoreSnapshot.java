@@ -1,10 +1,9 @@
 package io.headgate.sql.storage.transaction;
 
-import io.headgate.store.CommitOutcome;
-import java.util.Collection;
+import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.storage.format.StoreKeys;
-import java.util.stream.Stream;
 import io.headgate.store.Bytes;
+import io.headgate.store.CommitOutcome;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
@@ -14,16 +13,20 @@ import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
 import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One revision of the store, and the keys in it that a commit depends on. Confined to the session's thread. */
 final class StoreSnapshot {
     private final Store store;
-    
+
     private final IsolationLevel level;
 
     /** Null while a past revision is read. */
@@ -31,10 +34,7 @@ final class StoreSnapshot {
 
     private long revision;
 
-    /** Whether {@link #advance} has failed, after which no commit is possible, even after a rollback to a savepoint. */
-    private boolean isOutdated;
-
-    /** The reads at the level {@code SNAPSHOT}, which only {@link #advance} checks. */
+    /** The reads at the level {@code SNAPSHOT}, which a commit does not depend on. */
     private final ReadRanges uncheckedReads = new ReadRanges();
 
     private final ReadRanges ranges = new ReadRanges();
@@ -93,35 +93,71 @@ final class StoreSnapshot {
     }
 
     /**
-     * Moves to the newest revision, or fails with {@code 40001} if anything that the transaction has read, depends on
-     * or will write has changed. The store forgets old revisions, so a long bulk load could not commit without this.
+     * Moves to the newest revision, unless something has changed that the transaction has read, depends on or will
+     * write. The store forgets old revisions, so a long bulk load could not commit without this.
      */
     void advance(Collection<Bytes> written) {
-        if (isOutdated) {
-            throw StoreErrors.conflict();
-        }
-        Transaction checking = Objects.requireNonNull(transaction);
         Transaction next = store.begin(level);
-        var all = new ReadRanges();
-        Stream.of(ranges, uncheckedReads).forEach(some -> some.compacted().forEach(all::add));
-        Stream.of(points, written, List.of(StoreKeys.CATALOG)).flatMap(Collection::stream).forEach(key -> all.add(KeyRange.of(key)));
-        all.compacted().forEach(checking::dependOn);
-        // The store checks only a commit that writes. No storage has the id 0.
-        checking.delete(StoreKeys.job(0));
-        transaction = next;
-        isOutdated = true;
-        if (!(StoreErrors.commit(checking) instanceof CommitOutcome.Committed)) {
-            throw StoreErrors.conflict();
-        }
-        isOutdated = false;
-        revision = next.startedAt();
+        var checked = new ReadRanges();
+        uncheckedReads.compacted().forEach(checked::add);
+        checked.add(KeyRange.of(StoreKeys.CATALOG));
+        moveIfUnchanged(next, checked, written);
     }
 
-    /** Commits values, of which null is a deletion. */
-    void commit(Map<Bytes, @Nullable Bytes> writes) {
-        if (isOutdated) {
-            throw StoreErrors.conflict();
+    /** Continues as a later transaction, if the dependencies, the written keys and some more ranges are unchanged. */
+    private boolean moveIfUnchanged(Transaction next, ReadRanges checked, Collection<Bytes> written) {
+        ranges.compacted().forEach(checked::add);
+        Stream.concat(points.stream(), written.stream()).forEach(key -> checked.add(KeyRange.of(key)));
+        Transaction check = store.begin(IsolationLevel.SERIALIZABLE).backdated(revision);
+        checked.compacted().forEach(check::dependOn);
+        // The store checks only a commit that writes. No storage has the id 0.
+        check.delete(StoreKeys.job(0));
+        if (!(StoreErrors.commit(check) instanceof CommitOutcome.Committed)) {
+            return false;
         }
+        transaction = next;
+        revision = next.startedAt();
+        return true;
+    }
+
+    /**
+     * Commits values, of which null is a deletion. If only the catalog has changed meanwhile, and not in a way that
+     * matters, it commits again at the newest revision.
+     */
+    void commit(Map<Bytes, @Nullable Bytes> writes, CatalogCheck catalogCheck) {
+        CommitOutcome outcome = send(writes);
+        for (int attempt = 1;
+                attempt < SqlLimits.COMMIT_ATTEMPTS
+                        && outcome instanceof CommitOutcome.Conflict conflict
+                        && conflict.key().equals(StoreKeys.CATALOG)
+                        && !writes.containsKey(StoreKeys.CATALOG);
+                attempt++) {
+            Transaction next = store.begin(level);
+            Bytes catalog = store.getAt(next.startedAt(), StoreKeys.CATALOG)
+                    .orElseThrow()
+                    .value();
+            var checked = new ReadRanges();
+            checked.add(KeyRange.of(StoreKeys.LOCK_OF_ALL_ROWS));
+            if (!catalogCheck.allowsCommit(catalog, usedStorage(writes.keySet()))
+                    || !moveIfUnchanged(next, checked, writes.keySet())) {
+                break;
+            }
+            outcome = send(writes);
+        }
+        StoreErrors.requireCommitted(outcome);
+    }
+
+    private Set<Integer> usedStorage(Set<Bytes> written) {
+        Stream<Bytes> read = Stream.of(ranges, uncheckedReads)
+                .flatMap(some -> some.compacted().stream())
+                .map(KeyRange::from);
+        return Stream.of(read, points.stream(), written.stream())
+                .flatMap(keys -> keys)
+                .map(StoreKeys::storageNumber)
+                .collect(Collectors.toSet());
+    }
+
+    private CommitOutcome send(Map<Bytes, @Nullable Bytes> writes) {
         Transaction ending = Objects.requireNonNull(transaction);
         if (level == IsolationLevel.SNAPSHOT && !ranges.isEmpty()) {
             // The store then checks the writes as ranges too.
@@ -129,12 +165,17 @@ final class StoreSnapshot {
         }
         try {
             points.forEach(ending::getForUpdate);
+            if (level == IsolationLevel.SNAPSHOT) {
+                ending.getForUpdate(StoreKeys.CATALOG);
+            } else {
+                ending.dependOn(KeyRange.of(StoreKeys.CATALOG));
+            }
         } catch (RefusedException refused) {
             throw refused.refusal() instanceof Refusal.Compacted ? StoreErrors.tooOld() : refused;
         }
         ranges.compacted().forEach(ending::dependOn);
         write(ending, writes);
-        StoreErrors.requireCommitted(StoreErrors.commit(ending));
+        return StoreErrors.commit(ending);
     }
 
     static void write(Transaction transaction, Map<Bytes, @Nullable Bytes> writes) {

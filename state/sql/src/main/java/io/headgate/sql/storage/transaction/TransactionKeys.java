@@ -312,7 +312,7 @@ public final class TransactionKeys {
     }
 
     /** Commits the writes with some more, and keeps the changes to temporary tables. {@link #end} must follow. */
-    public void commit(Map<Bytes, Bytes> more) {
+    public void commit(Map<Bytes, Bytes> more, CatalogCheck catalogCheck) {
         if (staged != null) {
             // In the final commit they would conflict with the load's own steps.
             staged.all().forEach(this::flush);
@@ -322,9 +322,9 @@ public final class TransactionKeys {
             writes.all().forEach((key, version) -> all.put(key, version.value()));
             all.putAll(more);
             StoreSnapshot ending = snapshot();
-            ending.dependOn(KeyRange.of(StoreKeys.CATALOG));
+
             hooks.whileWaiting(() -> StoreErrors.translating(() -> {
-                ending.commit(all);
+                ending.commit(all, catalogCheck);
                 return true;
             }));
         }
@@ -333,7 +333,8 @@ public final class TransactionKeys {
 
     /**
      * Returns the locked rows, to be written back unchanged, because the store detects conflicts only with writes. If
-     * they would take too much of the commit, it returns the catalog, on which every transaction depends.
+     * they would take too much of the commit, it returns the catalog, on which every transaction depends, and a key
+     * that tells this write from a change of other tables.
      */
     private Map<Bytes, Bytes> lockWrites() {
         locked.keySet().removeIf(writes.all()::containsKey);
@@ -347,6 +348,8 @@ public final class TransactionKeys {
             return locked;
         }
         return Map.of(
+                StoreKeys.LOCK_OF_ALL_ROWS,
+                Bytes.EMPTY,
                 StoreKeys.CATALOG,
                 Objects.requireNonNull(peek(StoreKeys.CATALOG)).value());
     }
