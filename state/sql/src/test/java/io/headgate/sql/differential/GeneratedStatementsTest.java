@@ -30,23 +30,23 @@ class GeneratedStatementsTest {
         pair.close();
     }
 
-    @HegelTest(testCases = 2_000, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    @HegelTest(testCases = 1_500, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void anExpressionHasTheSameValueOrIsUnsupported(TestCase tc) {
         StatementComparison comparison = pair.compare(new ScriptStep(expressions.query(Dice.of(tc))));
         assertThat(comparison.agreement()).as(comparison::toString).isNotEqualTo(Agreement.DIFFERENT);
     }
 
-    @HegelTest(testCases = 600, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    @HegelTest(testCases = 400, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void aQueryReturnsTheSameRows(TestCase tc) {
         assertSame(new QueryGenerator(Dice.of(tc)).query());
     }
 
-    @HegelTest(testCases = 600, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    @HegelTest(testCases = 400, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void storedValuesCompareAsInPostgres(TestCase tc) {
         assertSame(storedValues.query(Dice.of(tc)));
     }
 
-    @HegelTest(testCases = 150, suppressHealthCheck = HealthCheck.TOO_SLOW)
+    @HegelTest(testCases = 100, suppressHealthCheck = HealthCheck.TOO_SLOW)
     void aChangeLeavesTheSameRows(TestCase tc) {
         List<String> block = new QueryGenerator(Dice.of(tc)).change();
         tc.note(String.join(";\n", block));

@@ -64,7 +64,7 @@ final class QueryGenerator {
     List<String> change() {
         String table = dice.pick("a", "c", "d");
         List<String> own = List.of("t");
-        String statement = switch (dice.below(5)) {
+        String statement = switch (dice.below(8)) {
             case 0 -> "DELETE FROM " + table + " t WHERE " + predicate(own, 2);
             case 1 ->
                 "UPDATE " + table + " t SET m = " + integer(own, 2) + ", s = " + string(own, 1) + " WHERE "
@@ -73,6 +73,13 @@ final class QueryGenerator {
                 "DELETE FROM " + table + " t USING b u WHERE " + equality("t", "u") + " AND "
                         + predicate(List.of("t", "u"), 1);
             case 3 -> "INSERT INTO c AS t " + query(List.of());
+            case 4 ->
+                "UPDATE " + table + " t SET m = u.m, s = u.s FROM b u WHERE t.n = u.id AND "
+                        + predicate(List.of("t", "u"), 1);
+            case 5 -> "UPDATE " + table + " t SET id = t.id + 100 WHERE " + predicate(own, 2);
+            case 6 ->
+                "WITH gone AS (DELETE FROM " + table + " u WHERE " + predicate(List.of("u"), 1)
+                        + " RETURNING *) INSERT INTO c AS t SELECT * FROM gone g WHERE " + predicate(List.of("g"), 2);
             default ->
                 "INSERT INTO a AS t SELECT * FROM b u WHERE " + predicate(List.of("u"), 1) + " ON CONFLICT (id) DO "
                         + (dice.oneIn(3)
@@ -135,7 +142,13 @@ final class QueryGenerator {
                 key + aggregates + name + source + " GROUP BY " + dice.pick("ROLLUP", "CUBE", "GROUPING SETS") + " ("
                         + key + ", " + name + ")";
         };
-        return "SELECT " + select + dice.sometimes(3, () -> " HAVING " + aggregate(own) + comparator() + constant());
+        return "SELECT " + select
+                + dice.sometimes(
+                        3,
+                        () -> " HAVING " + aggregate(own) + comparator()
+                                + (dice.oneIn(3)
+                                        ? "(SELECT count(*) FROM c h WHERE h.n < max(" + key + "))"
+                                        : constant()));
     }
 
     private String aggregate(List<String> own) {
@@ -216,7 +229,24 @@ final class QueryGenerator {
     }
 
     private String relation(List<String> outer, List<String> own) {
+        if (dice.oneIn(8)) {
+            return computed(outer) + " " + alias(own) + COLUMN_LIST;
+        }
         return hasRoom() && dice.oneIn(5) ? derived(outer, own) : table() + " " + alias(own);
+    }
+
+    /** Returns a relation that is not a plain table or query. */
+    private String computed(List<String> outer) {
+        String value = outer.isEmpty() ? constant() : column(outer);
+        return switch (dice.below(5)) {
+            case 0 -> "(VALUES (1, " + value + ", 2, 'a'), (2, NULL, " + constant() + ", NULL))";
+            case 1 -> "(SELECT 1, " + value + ", " + constant() + ", 'b'::text)";
+            case 2 -> "ROWS FROM (generate_series(1, 3), unnest(ARRAY[" + value + ", 2]), abs(-1), lower('A'))";
+            case 3 -> "(SELECT generate_series(1, n), n, " + value + ", s FROM c)";
+            default ->
+                "(SELECT id, n, x.m, y.s FROM c x " + dice.pick("", "LEFT ", "RIGHT ", "FULL ")
+                        + "JOIN a y USING (id, n))";
+        };
     }
 
     private String derived(List<String> outer, List<String> own) {
@@ -242,7 +272,7 @@ final class QueryGenerator {
     }
 
     private String predicate(List<String> scope, int depth) {
-        return switch (dice.below(depth == 0 ? 8 : hasRoom() ? 17 : 13)) {
+        return switch (dice.below(depth == 0 ? 8 : hasRoom() ? 19 : 13)) {
             case 0, 1 -> column(scope) + comparator() + constant();
             case 2 -> equality(dice.pick(scope), dice.pick(scope));
             case 3 -> dice.pick(scope) + "." + dice.pick(COLUMNS) + dice.pick(" IS NULL", " IS NOT NULL");
@@ -273,6 +303,12 @@ final class QueryGenerator {
                 dice.pick("EXISTS (", "NOT EXISTS (") + (dice.oneIn(3) ? query(scope) : subquery(scope, this::column))
                         + ")";
             case 15 -> integer(scope, 0) + dice.pick(" IN (", " NOT IN (") + subquery(scope, this::column) + ")";
+            case 16 ->
+                "(" + column(scope) + ", " + column(scope) + ")" + dice.pick(" IN (", " NOT IN (")
+                        + subquery(scope, own -> column(own) + ", " + integer(own, 0)) + ")";
+            case 17 ->
+                column(scope) + comparator() + dice.pick("ANY", "ALL") + " (ARRAY(" + subquery(scope, this::column)
+                        + "))";
             default ->
                 integer(scope, 0) + comparator() + dice.pick("ANY (", "ALL (") + subquery(scope, this::column) + ")";
         };
@@ -287,7 +323,7 @@ final class QueryGenerator {
     }
 
     private String integer(List<String> scope, int depth) {
-        return switch (dice.below(depth == 0 ? 4 : hasRoom() ? 10 : 9)) {
+        return switch (dice.below(depth == 0 ? 4 : hasRoom() ? 11 : 9)) {
             case 0, 1, 2 -> column(scope);
             case 3 -> constant();
             case 4 -> "(" + integer(scope, depth - 1) + dice.pick(" + ", " - ") + integer(scope, depth - 1) + ")";
@@ -299,6 +335,7 @@ final class QueryGenerator {
                 "CASE WHEN " + predicate(scope, depth - 1) + " THEN " + integer(scope, 0)
                         + dice.sometimes(2, () -> " ELSE " + integer(scope, 0)) + " END";
             case 8 -> "length(" + string(scope, depth - 1) + ")";
+            case 9 -> "(" + subquery(scope, this::column) + " ORDER BY " + order(List.of("1")) + " LIMIT 1)";
             default -> "(" + subquery(scope, this::aggregate) + ")";
         };
     }
