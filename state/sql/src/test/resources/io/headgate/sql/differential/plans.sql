@@ -92,3 +92,8 @@ update l set k = k + 1 where k > 33;
 select k, count(*) from l where k > 33 group by k;
 with gone as (delete from r where id < 7 returning *) insert into l (id, k) select -id, k from gone returning id, (select count(*) from r);
 delete from l using r where l.s = r.s and r.id > 598 and l.id < 50 returning l.id;
+select count(*) from l where exists (select from r where r.k = l.k and not exists (select from r x where x.id = l.id));
+
+-- Rows with equal sort keys come in PostgreSQL's order.
+select n, (select string_agg(i::text, ',' order by i * 7 % 5) from generate_series(1, n) i) from unnest('{6, 7, 8, 40, 41, 300}'::int[]) n;
+select i, row_number() over (order by i * i % 11 desc) from generate_series(1, 100) i;

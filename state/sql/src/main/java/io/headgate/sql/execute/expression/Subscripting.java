@@ -75,7 +75,7 @@ public final class Subscripting implements Evaluator {
             return ArraySubscripts.assign((ArrayValue) value, required(to), part);
         }
         return part == null
-                ? value
+                ? Objects.requireNonNullElse(value, ArrayValue.EMPTY)
                 : ArraySubscripts.assignSlice((ArrayValue) value, optional(from), optional(to), (ArrayValue) part);
     }
 

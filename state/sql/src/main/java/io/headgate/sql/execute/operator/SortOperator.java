@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A stable sort in memory. Under a limit of n rows, it keeps little more than 2n. */
+/** A sort in memory. Under a limit of n rows, it keeps little more than 2n. */
 public record SortOperator(Operator input, RowOrder order, RowShape shape) implements Operator {
     /** Rows beyond twice the limit that are collected between two prunings, so that a small limit prunes rarely. */
     private static final int SLACK = 512;

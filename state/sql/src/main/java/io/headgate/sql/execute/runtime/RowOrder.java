@@ -42,11 +42,12 @@ public final class RowOrder implements Comparator<@Nullable Object[]> {
         return 0;
     }
 
-    /** Sorts stably, and can be cancelled. */
+    /** Sorts rows, and can be cancelled. */
     public void sort(List<@Nullable Object[]> rows, Execution execution) {
-        rows.sort((left, right) -> {
-            execution.checkCancelled();
-            return compare(left, right);
-        });
+        new Quicksort<@Nullable Object[]>(rows, (left, right) -> {
+                    execution.checkCancelled();
+                    return compare(left, right);
+                })
+                .sort(0, rows.size());
     }
 }

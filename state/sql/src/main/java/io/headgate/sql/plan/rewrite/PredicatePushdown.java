@@ -215,7 +215,12 @@ public final class PredicatePushdown {
             inner = input;
         }
         inner = push(inner, Conjuncts.extract(on, each -> !facts.uses(each, outputs::contains)));
-        var kind = conjunct instanceof Expr.Not ? LogicalPlan.Join.Kind.ANTI : LogicalPlan.Join.Kind.SEMI;
-        return new LogicalPlan.Join(kind, outer, inner, Conjuncts.and(on));
+        if (conjunct instanceof Expr.Not) {
+            return new LogicalPlan.Join(LogicalPlan.Join.Kind.ANTI, outer, inner, Conjuncts.and(on));
+        }
+        Set<PlanVariable> innerOutputs = new HashSet<>(inner.outputs());
+        List<Expr> onOuter = Conjuncts.extract(on, each -> !facts.uses(each, innerOutputs::contains));
+        return new LogicalPlan.Join(
+                LogicalPlan.Join.Kind.SEMI, onOuter.isEmpty() ? outer : push(outer, onOuter), inner, Conjuncts.and(on));
     }
 }
