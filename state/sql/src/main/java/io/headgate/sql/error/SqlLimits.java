@@ -9,7 +9,7 @@ public final class SqlLimits {
     public static final int MAX_DEPTH = 200;
 
     /** Height of a syntax tree, which a chain such as {@code a + b + c} increases without any parentheses. */
-    public static final int MAX_TREE_HEIGHT = 1_000;
+    public static final int MAX_TREE_HEIGHT = 400;
 
     /** Columns of a table, as in PostgreSQL. */
     public static final int MAX_COLUMNS = 1_600;
