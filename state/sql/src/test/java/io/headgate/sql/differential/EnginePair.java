@@ -5,6 +5,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.SqlSession;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,6 +56,11 @@ final class EnginePair implements AutoCloseable {
             headgate.run(SAVEPOINT);
         }
         StatementOutcome actual = headgate.run(step);
+        if (isInBlock && actual.failedWith(UNSUPPORTED) && step.startsWith("fetch|move")) {
+            // No rollback would restore the position of PostgreSQL's cursor, so it does not get the statement.
+            headgate.run(ROLLBACK);
+            return judge(step, new StatementOutcome.Success(List.of(), List.of(), "(not run)"), actual);
+        }
         // A defect that rejects a statement would otherwise also show in all statements that depend on it.
         boolean isSuspect = Stream.of(UNSUPPORTED, "42", "54", "57", "XX").anyMatch(actual::failedWith);
         StatementOutcome expected =

@@ -30,6 +30,6 @@ class SignaturesTest {
         if (Boolean.getBoolean("headgate.rewrite")) {
             Files.write(table, lines);
         }
-        assertThat(Files.readAllLines(table)).isEqualTo(lines);
+        assertThat(Files.readAllLines(table)).containsExactlyElementsOf(lines);
     }
 }

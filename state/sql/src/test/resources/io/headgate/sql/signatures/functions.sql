@@ -1,4 +1,6 @@
-SELECT p.oid, proname AS name, proargtypes::text AS parameters, prorettype AS result,
+-- initdb creates information_schema, so the id of its one function here differs between builds.
+SELECT CASE WHEN proname = '_pg_expandarray' THEN 13208 ELSE p.oid END AS oid,
+    proname AS name, proargtypes::text AS parameters, prorettype AS result,
     concat(coalesce(aggkind, prokind), provolatile, CASE WHEN proisstrict THEN 'n' ELSE '-' END,
         CASE WHEN proretset THEN 's' ELSE '-' END) AS flags,
     provariadic AS variadic, coalesce(aggnumdirectargs, 0) AS direct,
@@ -8,6 +10,6 @@ SELECT p.oid, proname AS name, proargtypes::text AS parameters, prorettype AS re
         FROM unnest(proargnames, proallargtypes, proargmodes) WITH ORDINALITY AS a (name, type, mode, place)
         WHERE mode = 'o'), '') AS outputs
 FROM pg_proc p LEFT JOIN pg_aggregate ON aggfnoid = p.oid
-WHERE pronamespace = 'pg_catalog'::regnamespace
+WHERE (pronamespace = 'pg_catalog'::regnamespace OR proname = '_pg_expandarray')
     AND NOT (proargtypes::oid[] || prorettype) && ARRAY['internal', 'cstring', 'trigger']::regtype[]::oid[]
-ORDER BY proname, proargtypes::text
+ORDER BY pronamespace, proname, proargtypes::text
