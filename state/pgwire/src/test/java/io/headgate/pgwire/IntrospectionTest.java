@@ -150,6 +150,8 @@ final class IntrospectionTest {
         headgate.psql(Files.readString(SCHEMA) + VIEWS);
         String contents = headgate.psql(CONTENTS);
 
+        assertThat(headgate.psql("\\d+ tugs")).contains("View definition");
+
         postgres.psql(headgate.dump());
         assertThat(postgres.psql(CONTENTS)).isEqualTo(contents);
 

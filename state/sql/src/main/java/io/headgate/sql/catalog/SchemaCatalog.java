@@ -35,6 +35,10 @@ public final class SchemaCatalog {
 
     private static final SchemaDefinition TEMPORARY_SCHEMA = new SchemaDefinition(13_002, TEMPORARY);
 
+    /** The domains of {@code information_schema} without a constraint, which behave as their base types. */
+    private static final Map<String, DataType> STANDARD_DOMAINS =
+            Map.of("sql_identifier", Types.NAME, "character_data", Types.VARCHAR);
+
     private final StoredCatalog stored;
     private final StoredCatalog temporary;
     private final RelationIndex virtual;
@@ -178,6 +182,9 @@ public final class SchemaCatalog {
     }
 
     private Optional<DataType> typeIn(String schema, String name) {
+        if (schema.equals("information_schema") && STANDARD_DOMAINS.containsKey(name)) {
+            return Optional.of(STANDARD_DOMAINS.get(name));
+        }
         Optional<DataType> builtIn = schema.equals(SYSTEM) ? Types.byName(name) : Optional.empty();
         StoredCatalog owner = schema.equals(TEMPORARY) ? temporary : stored;
         return builtIn.or(() -> owner.enums().stream()

@@ -24,9 +24,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,9 @@ public final class CatalogFunctions {
             SqlState.UNDEFINED_FUNCTION,
             SqlState.AMBIGUOUS_FUNCTION,
             SqlState.INVALID_SCHEMA_NAME);
+
+    private static final Map<Character, String> RELATION_KINDS =
+            Map.of('r', "table", 'v', "view", 'i', "index", 'S', "sequence");
 
     private CatalogFunctions() {}
 
@@ -86,6 +92,16 @@ public final class CatalogFunctions {
                 arguments -> relation(arguments) instanceof ViewDefinition view
                         ? printer(arguments).view(view)
                         : null);
+        define(
+                table,
+                "oidvectortypes",
+                arguments -> arguments.get(0, ArrayValue.class).elements().stream()
+                        .map(oid -> snapshot(arguments)
+                                .name(ObjectNames.Kind.TYPE, (Long) Objects.requireNonNull(oid))
+                                .orElse("???"))
+                        .collect(Collectors.joining(", ")));
+        define(table, "pg_get_ruledef", CatalogFunctions::rule);
+        define(table, "pg_describe_object", CatalogFunctions::describe);
         define(table, "pg_get_indexdef", arguments -> {
             if (!(relation(arguments) instanceof IndexDefinition index)) {
                 return null;
@@ -260,6 +276,47 @@ public final class CatalogFunctions {
                         ? snapshot.displayName(type)
                         : ExprLiterals.typeName(type, arguments.int4(1), arguments.context()))
                 .orElse(arguments.int8(0) == 0 ? "-" : "???");
+    }
+
+    private static @Nullable Object rule(FunctionArguments arguments) {
+        long oid = arguments.int8(0);
+        CatalogSnapshot snapshot = snapshot(arguments);
+        if (!(snapshot.relation(oid - (ObjectIds.BLOCK - 1)).orElse(null) instanceof ViewDefinition view)) {
+            return null;
+        }
+        String name = Boolean.TRUE.equals(arguments.value(arguments.size() - 1))
+                ? snapshot.displayName(view)
+                : CatalogSnapshot.qualified(view.schema(), view.name());
+        return "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO " + name + " DO INSTEAD "
+                + printer(arguments).view(view);
+    }
+
+    private static @Nullable Object describe(FunctionArguments arguments) {
+        CatalogSnapshot snapshot = snapshot(arguments);
+        long oid = arguments.int8(1);
+        int column = arguments.int4(2);
+        return switch ((int) arguments.int8(0)) {
+            case CatalogOids.PG_NAMESPACE ->
+                snapshot.schema(oid).map(schema -> "schema " + schema.name()).orElse(null);
+            case CatalogOids.PG_TYPE ->
+                snapshot.type(oid)
+                        .map(type -> "type " + snapshot.displayName(type))
+                        .orElse(null);
+            case CatalogOids.PG_CLASS ->
+                snapshot.relation(oid)
+                        .flatMap(relation -> {
+                            String whole = RELATION_KINDS.get(RelationRows.kind(relation)) + " "
+                                    + snapshot.displayName(relation);
+                            return column == 0
+                                    ? Optional.of(whole)
+                                    : relation.columns().stream()
+                                            .filter(each -> each.number() == column)
+                                            .findFirst()
+                                            .map(each -> "column " + each.name() + " of " + whole);
+                        })
+                        .orElse(null);
+            default -> throw SqlException.unsupported("pg_describe_object for this catalog");
+        };
     }
 
     private static String parameters(FunctionSignature function) {

@@ -90,7 +90,7 @@ final class ExpressionParser {
     private SqlExpression above(Precedence floor) {
         int mark = in.enter();
         SqlExpression left = prefixed();
-        for (Precedence level = nextLevel(); level.compareTo(floor) > 0; level = nextLevel()) {
+        for (Precedence level = nextLevel(floor); level.compareTo(floor) > 0; level = nextLevel(floor)) {
             left = extend(left, level);
             in.grow();
         }
@@ -98,14 +98,16 @@ final class ExpressionParser {
         return left;
     }
 
-    private Precedence nextLevel() {
+    /** Returns the level of the next operator, inside the right operand of one at the level {@code floor}. */
+    private Precedence nextLevel(Precedence floor) {
         Precedence level = Precedence.ofNext(in);
         if (level == Precedence.NONE || !in.at(Kind.WORD)) {
             return level;
         }
         boolean continues = switch (context) {
             case GENERAL -> true;
-            case TARGET -> !KeywordCategory.isBareLabel(in.word()) || !endsTarget(in.peek(1));
+            case TARGET ->
+                floor != Precedence.NONE || !KeywordCategory.isBareLabel(in.word()) || !endsTarget(in.peek(1));
             case RESTRICTED -> in.at("operator") || in.at("is", "distinct") || in.at("is", "not", "distinct");
         };
         return continues ? level : Precedence.NONE;
@@ -175,7 +177,7 @@ final class ExpressionParser {
             case SqlExpression.Or or when level == Precedence.OR -> operands.addAll(or.operands());
             default -> operands.add(first);
         }
-        while (nextLevel() == level) {
+        while (nextLevel(Precedence.NONE) == level) {
             in.next();
             operands.add(above(level));
         }
@@ -185,7 +187,7 @@ final class ExpressionParser {
     /** Parses a right operand, and rejects a chain such as {@code a < b < c} of operators that do not associate. */
     private SqlExpression lastOperand(Precedence level) {
         SqlExpression operand = above(level);
-        if (level.compareTo(Precedence.PREDICATE) <= 0 && nextLevel() == level) {
+        if (level.compareTo(Precedence.PREDICATE) <= 0 && nextLevel(level) == level) {
             throw in.syntaxError();
         }
         return operand;

@@ -90,6 +90,9 @@ final class SettingParser {
             return List.of();
         }
         if (!in.accept("interval")) {
+            if (KeywordCategory.keywords().contains(in.word())) {
+                throw in.syntaxError();
+            }
             return List.of(in.optionValue());
         }
         String offset = in.string();

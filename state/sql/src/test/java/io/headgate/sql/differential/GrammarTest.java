@@ -28,7 +28,6 @@ class GrammarTest {
             Path.of(System.getProperty("headgate.scripts", "src/test/resources/io/headgate/sql/differential"));
     private static final int VARIANTS = 6;
 
-    private final Random random = new Random(1);
     private final List<String> differences = new ArrayList<>();
 
     @Test
@@ -71,13 +70,15 @@ class GrammarTest {
         }
     }
 
-    private List<String> variants(String sql) {
+    private static List<String> variants(String sql) {
         List<SqlToken> tokens;
         try {
             tokens = SqlLexer.tokens(sql);
         } catch (SqlException _) {
             return List.of(sql);
         }
+        // A seed per statement keeps its variants when other statements change.
+        var random = new Random(sql.hashCode());
         var variants = new ArrayList<>(List.of(sql));
         for (int i = 0; i < VARIANTS; i++) {
             SqlToken removed = tokens.get(random.nextInt(tokens.size()));

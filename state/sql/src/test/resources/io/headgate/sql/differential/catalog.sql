@@ -102,6 +102,8 @@ SELECT has_table_privilege('ships', 'sail');
 SELECT has_column_privilege('ships', 'none', 'select');
 SELECT * FROM pg_options_to_table(ARRAY['a=b=c', 'd']);
 SELECT * FROM pg_get_keywords();
+SELECT pg_describe_object(1259, 'ships'::regclass, 1), pg_describe_object(1247, 'app.mood'::regtype, 0), pg_get_ruledef(1), oidvectortypes('23 25');
+SELECT 'a'::information_schema.sql_identifier, 'b'::information_schema.character_data;
 
 SET search_path = app;
 SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adnum IN (1, 14);
