@@ -45,7 +45,7 @@ final class FloatFunctions {
         table.function("random").general(call -> call.context().random().nextDouble());
         table.function("setseed", FLOAT8).general(FloatFunctions::setSeed);
         table.function("width_bucket", FLOAT8, FLOAT8, FLOAT8, INT4)
-                .general(call -> Histogram.bucket(
+                .general(call -> WidthBuckets.bucket(
                         call.get(0, Double.class), call.get(1, Double.class), call.get(2, Double.class), call.int4(3)));
     }
 

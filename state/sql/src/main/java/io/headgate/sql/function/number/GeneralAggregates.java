@@ -12,7 +12,7 @@ import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ValueCodec;
-import io.headgate.sql.value.number.IntegerRange;
+import io.headgate.sql.value.number.IntegerWidth;
 import java.util.Objects;
 import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class GeneralAggregates {
         table.function("every", BOOL).aggregate(_ -> new Quantifier(/* decisive= */ false));
         table.function("bool_or", BOOL).aggregate(_ -> new Quantifier(/* decisive= */ true));
         for (DataType type : IntegerFunctions.TYPES) {
-            IntegerRange range = IntegerFunctions.range(type);
+            IntegerWidth range = IntegerFunctions.range(type);
             table.function("bit_and", type).aggregate(_ -> new Bits(range, (a, b) -> a & b));
             table.function("bit_or", type).aggregate(_ -> new Bits(range, (a, b) -> a | b));
             table.function("bit_xor", type).aggregate(_ -> new Bits(range, (a, b) -> a ^ b));
@@ -98,12 +98,12 @@ final class GeneralAggregates {
     }
 
     private static final class Bits implements Accumulator {
-        private final IntegerRange range;
+        private final IntegerWidth range;
         private final LongBinaryOperator operator;
         private boolean isEmpty = true;
         private long bits;
 
-        Bits(IntegerRange range, LongBinaryOperator operator) {
+        Bits(IntegerWidth range, LongBinaryOperator operator) {
             this.range = range;
             this.operator = operator;
         }

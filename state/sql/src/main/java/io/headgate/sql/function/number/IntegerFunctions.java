@@ -7,7 +7,7 @@ import static io.headgate.sql.type.Types.INT8;
 import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.DataType;
-import io.headgate.sql.value.number.IntegerRange;
+import io.headgate.sql.value.number.IntegerWidth;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 
@@ -18,8 +18,8 @@ final class IntegerFunctions {
 
     private IntegerFunctions() {}
 
-    static IntegerRange range(DataType type) {
-        return type == INT2 ? IntegerRange.INT2 : type == INT4 ? IntegerRange.INT4 : IntegerRange.INT8;
+    static IntegerWidth range(DataType type) {
+        return type == INT2 ? IntegerWidth.INT2 : type == INT4 ? IntegerWidth.INT4 : IntegerWidth.INT8;
     }
 
     static void register(FunctionTableBuilder table) {
@@ -34,7 +34,7 @@ final class IntegerFunctions {
         }
         commonArithmetic(table);
         for (DataType type : List.of(INT4, INT8)) {
-            IntegerRange range = range(type);
+            IntegerWidth range = range(type);
             table.function("gcd", type, type).binary(checked(range, IntegerFunctions::gcd));
             table.function("lcm", type, type).binary(checked(range, IntegerFunctions::lcm));
         }
@@ -59,7 +59,7 @@ final class IntegerFunctions {
     }
 
     private static void arithmetic(FunctionTableBuilder table, DataType left, DataType right) {
-        IntegerRange range = range(TYPES.get(Math.max(TYPES.indexOf(left), TYPES.indexOf(right))));
+        IntegerWidth range = range(TYPES.get(Math.max(TYPES.indexOf(left), TYPES.indexOf(right))));
         table.operator("+", left, right).binary(checked(range, IntegerFunctions::add));
         table.operator("-", left, right).binary(checked(range, IntegerFunctions::subtract));
         table.operator("*", left, right).binary(checked(range, IntegerFunctions::multiply));
@@ -67,7 +67,7 @@ final class IntegerFunctions {
     }
 
     private static void signs(FunctionTableBuilder table, DataType type) {
-        IntegerRange range = range(type);
+        IntegerWidth range = range(type);
         FunctionBody.Unary<Number> abs = value -> range.box(range.check(abs(value.longValue())));
         table.operator("@", type).unary(abs);
         table.function("abs", type).unary(abs);
@@ -77,7 +77,7 @@ final class IntegerFunctions {
     }
 
     private static void bits(FunctionTableBuilder table, DataType type) {
-        IntegerRange range = range(type);
+        IntegerWidth range = range(type);
         // PostgreSQL leaves the count to the processor, which takes it modulo the width of the register.
         int countMask = (type == INT8 ? Long.SIZE : Integer.SIZE) - 1;
         table.operator("&", type, type).binary(wrapping(range, (a, b) -> a & b));
@@ -88,17 +88,17 @@ final class IntegerFunctions {
         table.operator("~", type).unary((Number value) -> range.box(~value.longValue()));
     }
 
-    private static FunctionBody.Binary<Number, Number> checked(IntegerRange range, LongBinaryOperator operator) {
+    private static FunctionBody.Binary<Number, Number> checked(IntegerWidth range, LongBinaryOperator operator) {
         return (a, b) -> range.box(range.check(operator.applyAsLong(a.longValue(), b.longValue())));
     }
 
-    private static FunctionBody.Binary<Number, Number> wrapping(IntegerRange range, LongBinaryOperator operator) {
+    private static FunctionBody.Binary<Number, Number> wrapping(IntegerWidth range, LongBinaryOperator operator) {
         return (a, b) -> range.box(operator.applyAsLong(a.longValue(), b.longValue()));
     }
 
     private static int toInt4(long value) {
         if (value != (int) value) {
-            throw IntegerRange.INT4.overflow();
+            throw IntegerWidth.INT4.overflow();
         }
         return (int) value;
     }
@@ -106,7 +106,7 @@ final class IntegerFunctions {
     private static long add(long a, long b) {
         long sum = a + b;
         if (((a ^ sum) & (b ^ sum)) < 0) {
-            throw IntegerRange.INT8.overflow();
+            throw IntegerWidth.INT8.overflow();
         }
         return sum;
     }
@@ -114,7 +114,7 @@ final class IntegerFunctions {
     private static long subtract(long a, long b) {
         long difference = a - b;
         if (((a ^ b) & (a ^ difference)) < 0) {
-            throw IntegerRange.INT8.overflow();
+            throw IntegerWidth.INT8.overflow();
         }
         return difference;
     }
@@ -122,7 +122,7 @@ final class IntegerFunctions {
     static long multiply(long a, long b) {
         long product = a * b;
         if (Math.multiplyHigh(a, b) != product >> (Long.SIZE - 1)) {
-            throw IntegerRange.INT8.overflow();
+            throw IntegerWidth.INT8.overflow();
         }
         return product;
     }

@@ -16,7 +16,7 @@ import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ObjectNames;
-import io.headgate.sql.value.number.IntegerRange;
+import io.headgate.sql.value.number.IntegerWidth;
 import io.headgate.sql.value.number.NumberCodecs;
 import io.headgate.sql.value.number.NumericValue;
 
@@ -61,7 +61,7 @@ final class NumberCasts {
     }
 
     private static void integerCasts(FunctionTableBuilder table, DataType integer) {
-        IntegerRange range = IntegerFunctions.range(integer);
+        IntegerWidth range = IntegerFunctions.range(integer);
         for (DataType source : IntegerFunctions.TYPES) {
             if (source != integer) {
                 table.cast(source, integer).unary((Number value) -> range.box(range.check(value.longValue())));

@@ -9,7 +9,7 @@ import static io.headgate.sql.type.Types.TEXT;
 
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.function.number.NumberTemplate.Symbol;
-import io.headgate.sql.value.number.IntegerRange;
+import io.headgate.sql.value.number.IntegerWidth;
 import io.headgate.sql.value.number.NumericValue;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -28,10 +28,10 @@ final class NumberFormatFunctions {
                 .binary((NumericValue value, String template) -> formatNumeric(value, new NumberTemplate(template)));
         table.function("to_char", INT4, TEXT)
                 .binary((Integer value, String template) ->
-                        formatInteger(value, IntegerRange.INT4, new NumberTemplate(template)));
+                        formatInteger(value, IntegerWidth.INT4, new NumberTemplate(template)));
         table.function("to_char", INT8, TEXT)
                 .binary((Long value, String template) ->
-                        formatInteger(value, IntegerRange.INT8, new NumberTemplate(template)));
+                        formatInteger(value, IntegerWidth.INT8, new NumberTemplate(template)));
         table.function("to_char", FLOAT4, TEXT)
                 .binary((Float value, String template) ->
                         formatFloat(value, FLOAT4_DIGITS, new NumberTemplate(template)));
@@ -62,8 +62,8 @@ final class NumberFormatFunctions {
         return NumberPrinter.print(template, number, template.fractionDigits());
     }
 
-    private static String formatInteger(long value, IntegerRange range, NumberTemplate template) {
-        if (template.has(Symbol.EXPONENT) && range == IntegerRange.INT4) {
+    private static String formatInteger(long value, IntegerWidth range, NumberTemplate template) {
+        if (template.has(Symbol.EXPONENT) && range == IntegerWidth.INT4) {
             return formatFloat((double) value, FLOAT8_DIGITS, template);
         }
         if (!template.has(Symbol.SHIFT) || template.has(Symbol.ROMAN)) {
@@ -71,7 +71,7 @@ final class NumberFormatFunctions {
         }
         double factor = Math.pow(10, template.shiftDigits());
         // PostgreSQL 15 lets an integer wrap around, and checks only a bigint.
-        long shifted = range == IntegerRange.INT4
+        long shifted = range == IntegerWidth.INT4
                 ? (int) (value * FloatArithmetic.truncateUnchecked(factor))
                 : IntegerFunctions.multiply(value, range.round(factor));
         return NumberPrinter.print(template, Long.toString(shifted), 0);

@@ -11,7 +11,7 @@ import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.DataType;
-import io.headgate.sql.value.number.IntegerRange;
+import io.headgate.sql.value.number.IntegerWidth;
 import io.headgate.sql.value.number.NumericValue;
 import java.util.Iterator;
 import java.util.List;
@@ -55,13 +55,13 @@ final class NumberSeries {
     }
 
     private static final class IntegerSeries implements Iterator<Number> {
-        private final IntegerRange range;
+        private final IntegerWidth range;
         private final long stop;
         private final long step;
         private long next;
         private boolean hasOverflowed;
 
-        IntegerSeries(IntegerRange range, FunctionArguments call) {
+        IntegerSeries(IntegerWidth range, FunctionArguments call) {
             this.range = range;
             next = call.get(0, Number.class).longValue();
             stop = call.get(1, Number.class).longValue();

@@ -39,7 +39,8 @@ final class NumericFunctions {
         slowBinary(table, NumericArithmetic::gcd, "gcd");
         slowBinary(table, NumericArithmetic::lcm, "lcm");
         table.function("width_bucket", NUMERIC, NUMERIC, NUMERIC, INT4)
-                .general(call -> Histogram.bucket(numeric(call, 0), numeric(call, 1), numeric(call, 2), call.int4(3)));
+                .general(call ->
+                        WidthBuckets.bucket(numeric(call, 0), numeric(call, 1), numeric(call, 2), call.int4(3)));
         rounding(table);
         powers(table);
     }

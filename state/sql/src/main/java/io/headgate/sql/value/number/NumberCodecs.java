@@ -13,9 +13,9 @@ public final class NumberCodecs {
             new SessionSetting<>("extra_float_digits", 1, (text, _) -> parseExtraDigits(text), String::valueOf);
 
     public static final ValueCodec<Boolean> BOOL = new BoolCodec();
-    public static final ValueCodec<Number> INT2 = new IntegerCodec(IntegerRange.INT2, Short.BYTES);
-    public static final ValueCodec<Number> INT4 = new IntegerCodec(IntegerRange.INT4, Integer.BYTES);
-    public static final ValueCodec<Number> INT8 = new IntegerCodec(IntegerRange.INT8, Long.BYTES);
+    public static final ValueCodec<Number> INT2 = new IntegerCodec(IntegerWidth.INT2, Short.BYTES);
+    public static final ValueCodec<Number> INT4 = new IntegerCodec(IntegerWidth.INT4, Integer.BYTES);
+    public static final ValueCodec<Number> INT8 = new IntegerCodec(IntegerWidth.INT8, Long.BYTES);
     public static final ValueCodec<Float> FLOAT4 = new Float4Codec();
     public static final ValueCodec<Double> FLOAT8 = new Float8Codec();
     public static final ValueCodec<NumericValue> NUMERIC = new NumericCodec();
@@ -76,9 +76,9 @@ public final class NumberCodecs {
 
     /** Equal numbers of different integer types have the same hash code. */
     private static final class IntegerCodec extends FixedWidthCodec<Number> {
-        private final IntegerRange range;
+        private final IntegerWidth range;
 
-        IntegerCodec(IntegerRange range, int bytes) {
+        IntegerCodec(IntegerWidth range, int bytes) {
             super(bytes);
             this.range = range;
         }

@@ -48,7 +48,7 @@ final class NumberText {
     }
 
     /** Parses an integer. Digits that overflow are reported before any invalid characters that follow them. */
-    static long parseInteger(String text, IntegerRange range, String typeName) {
+    static long parseInteger(String text, IntegerWidth range, String typeName) {
         String number = trim(text);
         boolean isNegative = number.startsWith("-");
         int start = isNegative || number.startsWith("+") ? 1 : 0;
@@ -72,7 +72,7 @@ final class NumberText {
 
     /** Parses an object id. A negative number stands for the id with the same 32 bits. */
     static long parseOid(String text) {
-        long value = parseInteger(text, IntegerRange.INT8, "oid");
+        long value = parseInteger(text, IntegerWidth.INT8, "oid");
         if (value < Integer.MIN_VALUE || value > 0xFFFF_FFFFL) {
             throw outOfRange(text, "oid");
         }

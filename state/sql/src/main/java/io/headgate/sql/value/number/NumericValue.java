@@ -127,20 +127,20 @@ public final class NumericValue implements Comparable<NumericValue> {
 
     /** Converts as the cast to {@code smallint} does: rounds half away from zero, and checks the range. */
     public short toInt2() {
-        return (short) toInteger(IntegerRange.INT2);
+        return (short) toInteger(IntegerWidth.INT2);
     }
 
     /** Like {@link #toInt2}, for {@code integer}. */
     public int toInt4() {
-        return (int) toInteger(IntegerRange.INT4);
+        return (int) toInteger(IntegerWidth.INT4);
     }
 
     /** Like {@link #toInt2}, for {@code bigint}. */
     public long toInt8() {
-        return toInteger(IntegerRange.INT8);
+        return toInteger(IntegerWidth.INT8);
     }
 
-    private long toInteger(IntegerRange range) {
+    private long toInteger(IntegerWidth range) {
         if (decimal == null) {
             throw new SqlException(
                     SqlState.FEATURE_NOT_SUPPORTED,

@@ -3,8 +3,8 @@ package io.headgate.sql.value.number;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 
-/** The ranges of the integer types. */
-public enum IntegerRange {
+/** The three integer types, with their ranges. */
+public enum IntegerWidth {
     INT2("smallint", Short.MIN_VALUE, Short.MAX_VALUE),
     INT4("integer", Integer.MIN_VALUE, Integer.MAX_VALUE),
     INT8("bigint", Long.MIN_VALUE, Long.MAX_VALUE);
@@ -13,7 +13,7 @@ public enum IntegerRange {
     private final long min;
     private final long max;
 
-    IntegerRange(String typeName, long min, long max) {
+    IntegerWidth(String typeName, long min, long max) {
         this.typeName = typeName;
         this.min = min;
         this.max = max;

@@ -2,13 +2,13 @@ package io.headgate.sql.function.number;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.value.number.IntegerRange;
+import io.headgate.sql.value.number.IntegerWidth;
 import io.headgate.sql.value.number.NumericValue;
 import java.math.BigDecimal;
 
 /** Computes {@code width_bucket}: buckets from 1 to a count between two bounds, and one on either side of them. */
-final class Histogram {
-    private Histogram() {}
+final class WidthBuckets {
+    private WidthBuckets() {}
 
     static int bucket(double value, double from, double to, int count) {
         validate(count, Double.isNaN(value), Double.isFinite(from) && Double.isFinite(to), from == to);
@@ -34,11 +34,11 @@ final class Histogram {
         }
         BigDecimal offset = value.decimal().subtract(from.decimal()).multiply(BigDecimal.valueOf(count));
         BigDecimal position = NumericArithmetic.divide(offset, to.decimal().subtract(from.decimal()));
-        return (int) IntegerRange.INT4.check(position.longValue() + 1);
+        return (int) IntegerWidth.INT4.check(position.longValue() + 1);
     }
 
     private static int beyond(int count) {
-        return (int) IntegerRange.INT4.check(count + 1L);
+        return (int) IntegerWidth.INT4.check(count + 1L);
     }
 
     private static void validate(int count, boolean isNaN, boolean areBoundsFinite, boolean areBoundsEqual) {
