@@ -1,5 +1,8 @@
 package io.headgate.fleet.membership;
 
+import io.headgate.store.Bytes;
+import org.junit.jupiter.api.Test;
+
 import static io.headgate.property.Generators.enums;
 import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -149,6 +152,27 @@ class NodeRegistryTest {
                         .hasSize(left.size() - 1)
                         .allMatch(entry -> entry.since().equals(looked.toString()));
             }
+        }
+    }
+
+    @Test
+    void aNodeWithoutTheSqlFormatCountsUntilItIsRemoved() {
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(20))) {
+            NodeReport upgraded = NodeReport.starting("a", null, "1", null);
+            store.put(upgraded.key(), upgraded.value());
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isTrue();
+
+            NodeReport old = NodeReport.starting("b", null, "2", null);
+            store.put(old.key(), Bytes.of(old.value().text().replace("sqlFormat", "unknownField")));
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isFalse();
+
+            new NodeRegistry(store).look(NodeReport.all(store), Instant.EPOCH);
+            store.delete(KeyRange.of(old.key()));
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isFalse();
+
+            NodeRegistry.remove(store, "b");
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isTrue();
         }
     }
 }

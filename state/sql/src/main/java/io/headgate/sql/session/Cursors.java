@@ -1,5 +1,7 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
@@ -67,6 +69,21 @@ final class Cursors {
                     .removeIf(each -> each instanceof DeclaredCursor cursor
                             && cursor.declaration().hold());
             rollBackTo(0);
+        }
+    }
+
+    /** Throws if a table that a cursor of this transaction reads is different in a catalog. */
+    void checkTablesUnchanged(SchemaCatalog catalog) {
+        for (DeclaredCursor cursor : byName.values()) {
+            QueryPlan plan = cursor.scope().plan;
+            if (plan == null || !unfinished.containsKey(cursor)) {
+                continue;
+            }
+            for (CatalogRelation table : plan.relations()) {
+                if (!catalog.relation(table.oid()).equals(Optional.of(table))) {
+                    throw new SqlException(SqlState.OBJECT_IN_USE, "cannot change \"" + table.name() + "\" because it is being used by active queries in this session");
+                }
+            }
         }
     }
 

@@ -110,7 +110,7 @@ final class QueryCommand implements SqlCommand {
         if (current.changesStoredTables()) {
             context.checkMayWrite();
         }
-        context.scope().systemTables = current.systemTables();
+        context.scope().plan = current;
         context.transactions().recordQuery();
     }
 

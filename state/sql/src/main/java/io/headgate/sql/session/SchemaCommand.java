@@ -50,7 +50,8 @@ final class SchemaCommand implements SqlCommand {
 
         context.scope().isSchemaChange = true;
         context.transaction().setInBlock(transactions.isInBlock());
-        return CommandOutput.done(
-                DdlExecutor.execute(statement, text, context, BuiltInFunctions.TABLE, parameters, values));
+        String tag = DdlExecutor.execute(statement, text, context, BuiltInFunctions.TABLE, parameters, values);
+ context.cursors().checkTablesUnchanged(context.catalog());
+ return CommandOutput.done(tag);
     }
 }

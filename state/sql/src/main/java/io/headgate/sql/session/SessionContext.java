@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import java.util.Set;
 import io.headgate.sql.bind.BindContext;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.error.SqlException;
@@ -129,7 +130,8 @@ final class SessionContext implements QueryContext, SessionHooks {
     SystemTableReads systemTableReads() {
         StatementScope running = scope();
         if (running.systemTableReads == null) {
-            running.systemTableReads = new SystemTableReads(this, running.systemTables);
+            QueryPlan plan = running.plan;
+ running.systemTableReads = new SystemTableReads(this, plan == null ? Set.of() : plan.systemTables());
         }
         return running.systemTableReads;
     }

@@ -17,8 +17,8 @@ final class StatementScope {
 
     boolean isSchemaChange;
 
-    /** The system tables in the statement's plan. */
-    Set<String> systemTables = Set.of();
+    /** Null unless a query has started. */
+ @Nullable QueryPlan plan;
 
     /** Null until the first system table is read. */
     @Nullable
