@@ -1,8 +1,5 @@
 package io.headgate.fleet.membership;
 
-import io.headgate.store.Bytes;
-import org.junit.jupiter.api.Test;
-
 import static io.headgate.property.Generators.enums;
 import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +10,7 @@ import io.headgate.fleet.membership.NodeRegistry.Entry;
 import io.headgate.fleet.membership.NodeRegistry.State;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;
 import io.headgate.store.LeaseHold;
@@ -25,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class NodeRegistryTest {
     private static final int NODES = 4;
@@ -161,18 +160,22 @@ class NodeRegistryTest {
                 var store = new MemberStore(member, Duration.ofSeconds(20))) {
             NodeReport upgraded = NodeReport.starting("a", null, "1", null);
             store.put(upgraded.key(), upgraded.value());
-            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isTrue();
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT))
+                    .isTrue();
 
             NodeReport old = NodeReport.starting("b", null, "2", null);
             store.put(old.key(), Bytes.of(old.value().text().replace("sqlFormat", "unknownField")));
-            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isFalse();
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT))
+                    .isFalse();
 
             new NodeRegistry(store).look(NodeReport.all(store), Instant.EPOCH);
             store.delete(KeyRange.of(old.key()));
-            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isFalse();
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT))
+                    .isFalse();
 
             NodeRegistry.remove(store, "b");
-            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT)).isTrue();
+            assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT))
+                    .isTrue();
         }
     }
 }

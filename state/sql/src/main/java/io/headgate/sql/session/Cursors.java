@@ -81,7 +81,10 @@ final class Cursors {
             }
             for (CatalogRelation table : plan.relations()) {
                 if (!catalog.relation(table.oid()).equals(Optional.of(table))) {
-                    throw new SqlException(SqlState.OBJECT_IN_USE, "cannot change \"" + table.name() + "\" because it is being used by active queries in this session");
+                    throw new SqlException(
+                            SqlState.OBJECT_IN_USE,
+                            "cannot change \"" + table.name()
+                                    + "\" because it is being used by active queries in this session");
                 }
             }
         }

@@ -51,7 +51,7 @@ final class SchemaCommand implements SqlCommand {
         context.scope().isSchemaChange = true;
         context.transaction().setInBlock(transactions.isInBlock());
         String tag = DdlExecutor.execute(statement, text, context, BuiltInFunctions.TABLE, parameters, values);
- context.cursors().checkTablesUnchanged(context.catalog());
- return CommandOutput.done(tag);
+        context.cursors().checkTablesUnchanged(context.catalog());
+        return CommandOutput.done(tag);
     }
 }

@@ -40,7 +40,7 @@ final class SessionCatalogs {
     SessionCatalogs(SessionContext context, NodeResources node) {
         this.context = context;
         this.node = node;
-        virtualTables = node.virtualTables().current();
+        virtualTables = node.virtualTables().index();
         upgrade = catalog -> DdlExecutor.upgrade(catalog, BuiltInFunctions.TABLE, context);
         builtIn = new SchemaCatalog(StoredCatalog.EMPTY, StoredCatalog.EMPTY, virtualTables, searchPath, null);
     }

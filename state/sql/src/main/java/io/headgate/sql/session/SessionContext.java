@@ -1,6 +1,5 @@
 package io.headgate.sql.session;
 
-import java.util.Set;
 import io.headgate.sql.bind.BindContext;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.error.SqlException;
@@ -22,6 +21,7 @@ import io.headgate.sql.value.SessionSetting;
 import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.sql.value.datetime.Micros;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +131,7 @@ final class SessionContext implements QueryContext, SessionHooks {
         StatementScope running = scope();
         if (running.systemTableReads == null) {
             QueryPlan plan = running.plan;
- running.systemTableReads = new SystemTableReads(this, plan == null ? Set.of() : plan.systemTables());
+            running.systemTableReads = new SystemTableReads(this, plan == null ? Set.of() : plan.systemTables());
         }
         return running.systemTableReads;
     }

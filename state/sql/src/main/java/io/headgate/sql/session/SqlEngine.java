@@ -32,7 +32,7 @@ public final class SqlEngine implements AutoCloseable {
      * Creates an engine.
      *
      * @param store holds the user's tables; null if there is none. The engine does not close it.
-     * @param tables the system tables, requested for each session
+     * @param tables the system tables, requested once, for the first session
      * @param isFleetUpgraded whether all nodes that share the store can read the newest formats
      */
     public SqlEngine(

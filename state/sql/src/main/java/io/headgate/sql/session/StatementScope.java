@@ -1,7 +1,6 @@
 package io.headgate.sql.session;
 
 import io.headgate.sql.session.resources.StatementMemory;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one execution of a statement, or of a cursor. Confined to the session's thread. */
@@ -18,7 +17,8 @@ final class StatementScope {
     boolean isSchemaChange;
 
     /** Null unless a query has started. */
- @Nullable QueryPlan plan;
+    @Nullable
+    QueryPlan plan;
 
     /** Null until the first system table is read. */
     @Nullable

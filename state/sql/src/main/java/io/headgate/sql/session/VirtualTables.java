@@ -15,28 +15,25 @@ final class VirtualTables {
     /** The object id of the first system table: above those of the catalog's tables, and below those of the user's. */
     private static final int FIRST_OID = 14_000;
 
-    private record Cached(List<SystemTable> tables, RelationIndex index) {}
-
     private final Supplier<List<SystemTable>> source;
 
-    /** Written and read by all sessions. */
-    private volatile @Nullable Cached cached;
+    /** Null until the first session. Guarded by this. */
+    private @Nullable RelationIndex index;
 
     VirtualTables(Supplier<List<SystemTable>> source) {
         this.source = source;
     }
 
-    RelationIndex current() {
-        List<SystemTable> tables = source.get();
-        Cached last = cached;
-        if (last == null || !last.tables().equals(tables)) {
+    synchronized RelationIndex index() {
+        if (index == null) {
             var all = new ArrayList<CatalogRelation>(PgCatalog.relations());
-            for (int i = 0; i < tables.size(); i++) {
-                all.add(new SystemTableAdapter(FIRST_OID + i * ObjectIds.BLOCK, tables.get(i)));
+            int oid = FIRST_OID;
+            for (SystemTable table : source.get()) {
+                all.add(new SystemTableAdapter(oid, table));
+                oid += ObjectIds.BLOCK;
             }
-            last = new Cached(List.copyOf(tables), new RelationIndex(all));
-            cached = last;
+            index = new RelationIndex(all);
         }
-        return last.index();
+        return index;
     }
 }
