@@ -42,6 +42,10 @@ final class AggregateBinder {
         var order = new ArrayList<SortKey>();
         Expr.Call call;
         if (written.withinGroup()) {
+            for (int i = 0; i < Math.min(items.size(), written.arguments().size()); i++) {
+                OperatorBinder.checkCollations(
+                        written.arguments().get(i), items.get(i).expression());
+            }
             call = orderedSet(resolved, items, order);
         } else {
             if (written.distinct()) {
@@ -50,7 +54,7 @@ final class AggregateBinder {
             call = retyped(resolved, arguments, arguments);
             items.forEach(item -> order.add(sortKey(level.bind(item.expression()), item)));
             if (written.distinct()) {
-                checkOrderUsesArguments(arguments, order);
+                order.replaceAll(key -> asArgument(key, call.arguments()));
             }
         }
         var aggregated = new ArrayList<>(written.withinGroup() ? List.<Expr>of() : call.arguments());
@@ -92,15 +96,26 @@ final class AggregateBinder {
         return new Expr.Call(call.function(), call.body(), arguments, types, call.notation(), call.operator());
     }
 
-    private void checkOrderUsesArguments(List<Expr> arguments, List<SortKey> order) {
-        List<ExprKey> argumentKeys = arguments.stream().map(statement::key).toList();
-        for (SortKey key : order) {
-            if (!argumentKeys.contains(statement.key(key.value()))) {
-                throw new SqlException(
+    /** With {@code DISTINCT}, a sort key must be an argument as it was written, and stands for its converted value. */
+    private SortKey asArgument(SortKey key, List<Expr> arguments) {
+        ExprKey wanted = statement.key(key.value());
+        return arguments.stream()
+                .filter(argument -> statement.key(withoutImplicitCast(argument)).equals(wanted))
+                .findFirst()
+                .map(argument -> new SortKey(argument, key.isDescending(), key.nullsFirst()))
+                .orElseThrow(() -> new SqlException(
                         SqlState.INVALID_COLUMN_REFERENCE,
-                        "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list");
-            }
-        }
+                        "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list"));
+    }
+
+    private static Expr withoutImplicitCast(Expr value) {
+        return switch (value) {
+            case Expr.Cast cast when cast.notation() == Expr.Notation.IMPLICIT_CAST -> cast.operand();
+            case Expr.Call call
+            when call.notation() == Expr.Notation.IMPLICIT_CAST ->
+                call.arguments().getFirst();
+            default -> value;
+        };
     }
 
     private SortKey sortKey(Expr value, SortItem item) {

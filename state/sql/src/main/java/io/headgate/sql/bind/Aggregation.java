@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.AggregateCall;
@@ -69,6 +70,7 @@ final class Aggregation {
             return earlier;
         }
         calls.add(call);
+        statement.note(notes -> notes.origins.put(call.result(), new QueryNotes.Aggregated(call)));
         statement.aggregateLevels().put(call.result(), level);
         return call.result();
     }
@@ -79,6 +81,7 @@ final class Aggregation {
                     var result = new PlanVariable("grouping", Types.INT4, ValueCodec.NO_MODIFIER);
                     groupingCalls.put(result, new GroupingCall(arguments, position));
                     level.statement().aggregateLevels().put(result, level);
+                    level.statement().note(notes -> notes.origins.put(result, new QueryNotes.Grouping(arguments)));
                     return result;
                 });
     }

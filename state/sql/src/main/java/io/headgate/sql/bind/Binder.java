@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.typing.CastRules;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
@@ -32,6 +33,14 @@ public final class Binder {
     /** Binds a statement in which a parameter is an error. */
     public static BoundStatement statement(SqlQuery query, BindContext context) {
         return statement(query, new StatementState(context));
+    }
+
+    /** Binds a query in order to print it. */
+    public static QueryNotes notes(SqlQuery query, BindContext context) {
+        var statement = new StatementState(context);
+        QueryNotes notes = statement.keepNotes();
+        BoundStatement _ = statement(query, statement);
+        return notes;
     }
 
     static BoundStatement statement(SqlQuery query, StatementState statement) {

@@ -6,6 +6,7 @@ import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import java.util.List;
@@ -63,14 +64,18 @@ final class ColumnResolver {
 
     /** Returns the columns of {@code *} or {@code t.*}. */
     List<FromEntry.Column> expand(SqlExpression.Star star) {
-        List<FromEntry.Column> columns;
+        List<FromEntry.Column> all;
         try {
-            columns = star.qualifier().isEmpty()
+            all = star.qualifier().isEmpty()
                     ? allColumns()
                     : entry(star.qualifier()).columns();
         } catch (SqlException e) {
             throw e.at(star.position());
         }
+        List<FromEntry.Column> columns = all.stream()
+                .filter(column -> !(column.value() instanceof PlanVariable
+                        && level.statement().hiddenColumns().contains(column.value())))
+                .toList();
         level.statement().count(columns.size());
         level.statement()
                 .record(() -> new TextReference.Star(
@@ -97,7 +102,9 @@ final class ColumnResolver {
     }
 
     private Expr use(FromEntry.Column column, SqlExpression.ColumnReference written) {
-        level.statement().record(() -> reference(column, written.position()));
+        if (written.position() > 0) {
+            level.statement().record(() -> reference(column, written.position()));
+        }
         return column.value();
     }
 

@@ -60,6 +60,7 @@ final class FrameBinder {
                 level.statement().functions().inRange(order.getFirst().value().type(), value.type());
         Expr converted =
                 level.casts().implicit(value, inRange.types().arguments().get(2));
+        level.note(offset, converted);
         return new WindowFrame.Offset(
                 level.requireRowIndependent(converted, Clause.WINDOW_FRAME), isPreceding, inRange);
     }

@@ -73,13 +73,15 @@ final class FromBinder {
             throw new SqlException(
                     SqlState.STATEMENT_TOO_COMPLEX, "FROM can have at most " + SqlLimits.MAX_FROM_ITEMS + " items");
         }
-        return switch (item) {
+        FromSource source = switch (item) {
             case FromItem.Table table -> table(table);
             case FromItem.Subquery subquery -> subquery(subquery);
             case FromItem.Functions functions ->
                 level.scope().laterally(() -> new FunctionSourceBinder(level).bind(functions));
             case FromItem.Join join -> new JoinBinder(level, join).bind(this);
         };
+        statement.note(notes -> source.entry().describe(item, notes));
+        return source;
     }
 
     /** Checks the locking clauses against the items. */

@@ -2,6 +2,7 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.algebra.PlanSteps;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
@@ -40,6 +41,7 @@ final class FromEntry {
     private final List<Assignment> derived = new ArrayList<>();
 
     private final Map<String, Expr> pseudoColumns = new HashMap<>();
+    private QueryNotes.@Nullable Source described;
     private boolean isNullable;
     private boolean isScalar;
     private boolean hasAlias = true;
@@ -179,6 +181,17 @@ final class FromEntry {
         return PlanSteps.extend(plan, derived);
     }
 
+    /** Notes the entry and its columns for a printer. A join adds only the columns that it computes. */
+    void describe(FromItem item, QueryNotes notes) {
+        if (name != null && !(item instanceof FromItem.Join)) {
+            described = new QueryNotes.Source(
+                    name, columns.stream().map(Column::name).toList(), relation);
+            notes.sources.put(item, described);
+        }
+        columns.forEach(column -> notes.origins.putIfAbsent(
+                column.value(), new QueryNotes.Column(described, column.name(), /* isWholeRow= */ false)));
+    }
+
     private Expr row() {
         List<Expr> values = columns.stream().map(Column::value).toList();
         if (relation != null) {
@@ -194,13 +207,16 @@ final class FromEntry {
                         .toList()));
     }
 
+    private Expr derive(String columnName, Expr value) {
+        derived.add(new Assignment(PlanVariable.of(columnName, value), value));
+        return derived.getLast().variable();
+    }
+
     private Expr pseudoColumn(String columnName, Expr value) {
-        Expr column = value;
-        if (isNullable) {
-            PlanVariable variable = PlanVariable.of(columnName, value);
-            derived.add(new Assignment(variable, value));
-            column = variable;
-        }
+        Expr column = isNullable ? derive(columnName, value) : value;
+        level.statement()
+                .note(notes -> notes.origins.put(
+                        column, new QueryNotes.Column(described, columnName, columnName.equals("*"))));
         level.statement().origins().put(column, this);
         return column;
     }

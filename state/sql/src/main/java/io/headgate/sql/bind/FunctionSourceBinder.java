@@ -2,6 +2,7 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.typing.FunctionResolver;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
@@ -45,6 +46,11 @@ final class FunctionSourceBinder {
         PlanVariable ordinality =
                 item.ordinality() ? new PlanVariable("ordinality", Types.INT8, ValueCodec.NO_MODIFIER) : null;
         var plan = new LogicalPlan.ProjectSet(LogicalPlan.SINGLE_ROW, calls, ordinality);
+        level.statement()
+                .note(notes -> notes.functions.put(
+                        item,
+                        new QueryNotes.Functions(
+                                calls, calls.stream().anyMatch(call -> level.usesColumns(call.value())))));
         List<PlanVariable> outputs = plan.outputs();
         ConstructorBinder.checkWidth(outputs.size(), item.position());
         FromEntry entry = FromEntry.ofQuery(

@@ -79,14 +79,12 @@ final class ModificationBinder {
     }
 
     /** A bound {@code RETURNING} clause, which reads the row as it is stored. */
-    record Returning(TableDefinition table, List<PlanVariable> stored, List<SelectList.Entry> columns) {
+    record Returning(TableDefinition table, List<PlanVariable> stored, List<BoundQuery.Output> columns) {
         BoundQuery above(LogicalPlan input, RowChange change) {
             return BoundQuery.project(
                     new LogicalPlan.Modify(input, table, change, stored),
-                    columns.stream()
-                            .map(column -> Objects.requireNonNull(column.name()))
-                            .toList(),
-                    columns.stream().map(SelectList.Entry::value).toList());
+                    columns.stream().map(BoundQuery.Output::name).toList(),
+                    columns.stream().map(BoundQuery.Output::value).toList());
         }
     }
 
@@ -109,7 +107,7 @@ final class ModificationBinder {
         if (list.columns().isEmpty()) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "RETURNING must have at least one column");
         }
-        return new Returning(table, stored, list.columns());
+        return new Returning(table, stored, list.outputs());
     }
 
     private LogicalPlan.Scan scan() {

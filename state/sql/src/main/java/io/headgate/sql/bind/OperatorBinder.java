@@ -197,7 +197,7 @@ final class OperatorBinder {
         return statement.untyped().reuse(operand);
     }
 
-    private static void checkCollations(SqlExpression left, SqlExpression right) {
+    static void checkCollations(SqlExpression left, SqlExpression right) {
         if (left instanceof SqlExpression.Collate one
                 && right instanceof SqlExpression.Collate other
                 && !one.collation().name().equals(other.collation().name())) {

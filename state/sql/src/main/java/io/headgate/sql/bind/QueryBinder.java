@@ -104,6 +104,7 @@ final class QueryBinder {
                 new LogicalPlan.Values(outputs, rows),
                 outputs.stream().map(PlanVariable::name).toList(),
                 outputs);
+        level.statement().note(notes -> notes.rows.put(values, rows));
         if (values.tail().equals(SqlQuery.Tail.NONE)) {
             return query;
         }
@@ -134,6 +135,10 @@ final class QueryBinder {
                     .withDetail("Only result columns can be used, not expressions.")
                     .at(list.entries().getLast().position());
         }
+        level.statement()
+                .note(notes -> clauses.orderBy()
+                        .forEach(item -> notes.columnNumbers.put(
+                                item.expression(), query.values().indexOf(notes.values.get(item.expression())) + 1)));
         level.scope().replace(List.of());
         tail.bindLimit();
         return tail.finish(query.plan(), UnaryOperator.identity());

@@ -102,15 +102,25 @@ final class QueryLevel {
 
     /** Binds a boolean clause, which is true if it is absent. */
     Expr condition(@Nullable SqlExpression expression, Clause place) {
-        return expression == null
-                ? Expr.TRUE
-                : in(place, () -> new ExpressionBinder(this).condition(expression, place.toString()));
+        if (expression == null) {
+            return Expr.TRUE;
+        }
+        Expr condition = in(place, () -> new ExpressionBinder(this).condition(expression, place.toString()));
+        note(expression, condition);
+        return condition;
+    }
+
+    /** Notes the value of a clause or key for a printer. */
+    void note(SqlExpression written, Expr value) {
+        statement.note(notes -> notes.values.put(written, value));
     }
 
     /** Binds an expression that must have one value for the whole query, such as a limit. */
     Expr rowIndependent(SqlExpression expression, Clause place, DataType type) {
         try {
-            return requireRowIndependent(casts().argument(bind(expression, place), type, place.toString()), place);
+            Expr value = casts().argument(bind(expression, place), type, place.toString());
+            note(expression, value);
+            return requireRowIndependent(value, place);
         } catch (SqlException e) {
             throw e.at(expression.position());
         }

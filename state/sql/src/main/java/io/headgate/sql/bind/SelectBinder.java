@@ -35,6 +35,7 @@ final class SelectBinder {
         if (!leavesLiteralsUntyped) {
             list.typeLiterals();
         }
+        level.statement().note(notes -> notes.selectLists.put(select, list.outputs()));
         boolean isGrouped = !select.groupBy().isEmpty()
                 || select.having() != null
                 || level.aggregation().hasCalls();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,13 @@ final class SelectList {
         columns.add(entry);
     }
 
+    /** Returns the result columns as they are at the moment. */
+    List<BoundQuery.Output> outputs() {
+        return columns.stream()
+                .map(column -> new BoundQuery.Output(Objects.requireNonNull(column.name()), column.value()))
+                .toList();
+    }
+
     void typeLiterals() {
         columns.forEach(column -> column.replace(level.casts().typed(column.value())));
     }
@@ -135,13 +143,12 @@ final class SelectList {
                         SqlExpression.BitLiteral _ -> numbered(expression, clause);
                 default -> null;
             };
-            if (column == null) {
-                return key(level.bind(expression, clause), expression.position());
-            }
-            if (clause == Clause.GROUP_BY) {
+            if (column != null && clause == Clause.GROUP_BY) {
                 checkGroupable(column.value());
             }
-            return asKey(column);
+            Entry key = column == null ? key(level.bind(expression, clause), expression.position()) : asKey(column);
+            level.note(expression, key.value());
+            return key;
         } catch (SqlException e) {
             throw e.at(expression.position());
         }

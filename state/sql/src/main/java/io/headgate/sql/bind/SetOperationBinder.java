@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
@@ -9,6 +10,7 @@ import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import io.headgate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -75,6 +77,8 @@ final class SetOperationBinder {
                 BoundQuery.Output column = left.outputs().get(i);
                 List<Expr> pair = casts.unify(
                         List.of(column.value(), right.outputs().get(i).value()), construct);
+                noteType(column.value(), pair.getFirst());
+                noteType(right.outputs().get(i).value(), pair.getLast());
                 leftValues.add(pair.getFirst());
                 rightValues.add(pair.getLast());
                 outputs.add(
@@ -116,6 +120,12 @@ final class SetOperationBinder {
         }
         Supplier<BoundQuery> binding = () -> QueryBinder.untyped(query, level.child());
         return barsRecursion ? level.statement().withoutRecursion("INTERSECT or EXCEPT", binding) : binding.get();
+    }
+
+    private void noteType(Expr value, Expr converted) {
+        if (value.type() == Types.UNKNOWN) {
+            level.statement().note(notes -> notes.origins.put(value, new QueryNotes.Typed(converted)));
+        }
     }
 
     private static int position(SqlQuery query) {

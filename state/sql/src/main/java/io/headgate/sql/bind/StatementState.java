@@ -2,6 +2,7 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.algebra.ExprKey;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.bind.typing.FunctionResolver;
@@ -25,6 +26,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,13 @@ final class StatementState {
 
     private final Map<Integer, SqlQuery> parsedViews = new HashMap<>();
     private final Set<Integer> expandingViews = new HashSet<>();
+    /** Null unless the caller prints the query, and while other text is bound. */
+    private @Nullable QueryNotes notes;
+
+    /** The columns that {@code *} skips. */
+    private final Set<Expr> hiddenColumns = new HashSet<>();
+
+    private int commonTables;
     private int nesting;
     private int size;
     private boolean writes;
@@ -165,13 +174,16 @@ final class StatementState {
     /** Binds text that is not part of the statement, such as a view's query. Its positions mean nothing outside. */
     <T> T inStoredText(Supplier<T> binding) {
         List<TextReference> suspended = references;
+        QueryNotes suspendedNotes = notes;
         references = null;
+        notes = null;
         try {
             return binding.get();
         } catch (SqlException e) {
             throw e.withoutPosition();
         } finally {
             references = suspended;
+            notes = suspendedNotes;
         }
     }
 
@@ -185,6 +197,30 @@ final class StatementState {
                 () -> binding.apply(parsedViews.computeIfAbsent(view.oid(), _ -> SqlParser.query(view.querySql()))));
         expandingViews.remove(view.oid());
         return query;
+    }
+
+    /** Starts to keep the notes that a printer needs. */
+    QueryNotes keepNotes() {
+        notes = new QueryNotes();
+        return notes;
+    }
+
+    void note(Consumer<QueryNotes> note) {
+        if (notes != null) {
+            note.accept(notes);
+        }
+    }
+
+    Set<Expr> hiddenColumns() {
+        return hiddenColumns;
+    }
+
+    void countCommonTable() {
+        if (++commonTables > SqlLimits.MAX_COMMON_TABLES) {
+            throw new SqlException(
+                    SqlState.STATEMENT_TOO_COMPLEX,
+                    "a statement can have at most " + SqlLimits.MAX_COMMON_TABLES + " WITH queries");
+        }
     }
 
     void record(Supplier<TextReference> reference) {

@@ -81,7 +81,10 @@ final class SubqueryBinder {
 
     private BoundQuery bind(SqlQuery query) {
         level.clause().checkSubquery();
-        return level.statement().withoutRecursion("a subquery", () -> QueryBinder.typed(query, level.child()));
+        BoundQuery bound =
+                level.statement().withoutRecursion("a subquery", () -> QueryBinder.typed(query, level.child()));
+        level.statement().note(notes -> notes.subqueries.put(bound.plan(), query));
+        return bound;
     }
 
     private static void checkWidth(BoundQuery query, int expected) {

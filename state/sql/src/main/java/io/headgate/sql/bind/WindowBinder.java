@@ -2,6 +2,7 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.bind.algebra.PlanSteps;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
@@ -88,6 +89,8 @@ final class WindowBinder {
         var bound = new WindowCall(PlanVariable.of(call.function().name(), call), call, filter, frame);
         Use use = usesByIdentity.computeIfAbsent(identity(bound, window), _ -> new Use(bound, window));
         results.putIfAbsent(use.call().result(), over.position());
+        level.statement()
+                .note(notes -> notes.origins.putIfAbsent(use.call().result(), new QueryNotes.Windowed(bound, over)));
         return use.call().result();
     }
 
@@ -211,7 +214,9 @@ final class WindowBinder {
     }
 
     private Expr key(SqlExpression key) {
-        return level.casts().typed(level.bind(key, Clause.WINDOW_KEY));
+        Expr value = level.casts().typed(level.bind(key, Clause.WINDOW_KEY));
+        level.note(key, value);
+        return value;
     }
 
     private Definition base(WindowSpecification window) {

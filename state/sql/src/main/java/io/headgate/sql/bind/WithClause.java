@@ -44,6 +44,9 @@ final class WithClause {
         /** The recursion barriers that enclose the whole query, and so do not count. */
         int outerBarriers;
 
+        /** The columns without those of {@code SEARCH} and {@code CYCLE}. */
+        int ownColumns;
+
         @Nullable
         PlanVariable workingTable;
 
@@ -77,6 +80,8 @@ final class WithClause {
         isRecursive = with.recursive();
         var members = new LinkedHashMap<String, Member>();
         for (SqlQuery.CommonTable table : with.tables()) {
+            level.statement().countCommonTable();
+            level.statement().note(notes -> notes.commonTableNames.add(table.name()));
             if (members.put(table.name(), new Member(table)) != null) {
                 throw new SqlException(
                                 SqlState.DUPLICATE_ALIAS,
@@ -128,6 +133,9 @@ final class WithClause {
         List<PlanVariable> outputs = member.columns.stream()
                 .map(column -> new PlanVariable(column.name(), column.type(), column.modifier()))
                 .toList();
+        if (member.stage == Stage.RECURSIVE_TERM) {
+            level.statement().hiddenColumns().addAll(outputs.subList(member.ownColumns, outputs.size()));
+        }
         return BoundQuery.of(
                 new LogicalPlan.CommonTableScan(handle, outputs),
                 outputs.stream().map(PlanVariable::name).toList(),
@@ -172,6 +180,9 @@ final class WithClause {
                             && operation.branches().getLast().operator() == SqlQuery.SetOperator.UNION
                     ? level.statement().nested(() -> union(member, operation))
                     : QueryBinder.typed(definition.query(), level.child());
+            if (Traversal.isRequested(definition) && member.workingTable == null) {
+                throw new SqlException(SqlState.SYNTAX_ERROR, "WITH query is not recursive");
+            }
             member.columns = columns(definition, query.fields());
             bound.add(new LogicalPlan.CommonTable(
                     member.handle, query.plan(), Boolean.TRUE.equals(definition.materialized())));
@@ -190,9 +201,25 @@ final class WithClause {
         List<SqlQuery.Branch> branches = operation.branches();
         BoundQuery initial = operations.bind(operation.first(), branches.subList(0, branches.size() - 1));
         member.columns = columns(member.definition, initial.fields());
+        member.ownColumns = member.columns.size();
         member.stage = Stage.RECURSIVE_TERM;
         SqlQuery.Branch last = branches.getLast();
-        BoundQuery step = operations.operand(last.query(), /* barsRecursion= */ false);
+        BoundQuery step;
+        if (Traversal.isRequested(member.definition)) {
+            if (branches.size() > 1
+                    || operation.first() instanceof SqlQuery.SetOperation
+                    || last.query() instanceof SqlQuery.SetOperation) {
+                throw new SqlException(
+                        SqlState.SYNTAX_ERROR,
+                        "with a SEARCH or CYCLE clause, each side of the UNION must be a SELECT");
+            }
+            var traversal = new Traversal(inner, member.definition, member.columns);
+            initial = traversal.extendInitial(initial);
+            member.columns = initial.fields();
+            step = traversal.step(last.query(), member.columns, operations);
+        } else {
+            step = operations.operand(last.query(), /* barsRecursion= */ false);
+        }
         PlanVariable workingTable = member.workingTable;
         if (workingTable == null) {
             member.stage = Stage.NOT_A_UNION;

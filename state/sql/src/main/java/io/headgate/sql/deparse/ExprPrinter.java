@@ -13,6 +13,7 @@ import io.headgate.sql.value.ValueContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +21,31 @@ import org.jspecify.annotations.Nullable;
  * they select the overload, and are hidden elsewhere.
  */
 public final class ExprPrinter {
-    private static final String INDENT = "    ";
+    private static final int CASE_INDENT = 4;
 
     private final ValueContext context;
     private final boolean isPretty;
-    private final StringBuilder out = new StringBuilder();
+    private final IndentedSql text;
+    private final StringBuilder out;
     private final Map<PlanVariable, Expr> boundValues = new HashMap<>();
     private final boolean breaksLines;
-    private int caseDepth;
+    /** Prints an expression and returns true, if that is one of a query that this class does not know. */
+    private final Predicate<Expr> queryPart;
 
     private ExprPrinter(ValueContext context, boolean isPretty, boolean breaksLines) {
+        this(context, isPretty, breaksLines, new IndentedSql(), _ -> false);
+    }
+
+    /** Creates a printer that adds to the text of a query. */
+    ExprPrinter(ValueContext context, boolean isPretty, IndentedSql text, Predicate<Expr> queryPart) {
+        this(context, isPretty, /* breaksLines= */ true, text, queryPart);
+    }
+
+    private ExprPrinter(
+            ValueContext context, boolean isPretty, boolean breaksLines, IndentedSql text, Predicate<Expr> queryPart) {
+        this.text = text;
+        this.queryPart = queryPart;
+        out = text.out;
         this.context = context;
         this.breaksLines = breaksLines;
         this.isPretty = isPretty;
@@ -59,7 +75,10 @@ public final class ExprPrinter {
         return out.toString();
     }
 
-    private void write(Expr expression, boolean showsImplicit) {
+    void write(Expr expression, boolean showsImplicit) {
+        if (queryPart.test(expression)) {
+            return;
+        }
         switch (expression) {
             case PlanVariable variable -> variable(variable, showsImplicit);
             case Expr.Constant constant -> out.append(ExprLiterals.typed(constant, context));
@@ -215,7 +234,11 @@ public final class ExprPrinter {
             }
             case Expr.IsNull test -> {
                 operand(test.operand(), test, true, true);
-                out.append(test.isNegated() ? " IS NOT NULL" : " IS NULL");
+                if (test.operand().type().isRow() && !test.testsFields()) {
+                    out.append(test.isNegated() ? " IS DISTINCT FROM NULL" : " IS NOT DISTINCT FROM NULL");
+                } else {
+                    out.append(test.isNegated() ? " IS NOT NULL" : " IS NULL");
+                }
             }
             case Expr.IsBoolean test -> {
                 operand(test.operand(), test, true, false);
@@ -266,7 +289,7 @@ public final class ExprPrinter {
 
     private void caseExpression(Expr.Case expression, @Nullable Expr subject) {
         newLine("CASE");
-        caseDepth++;
+        text.indent += CASE_INDENT;
         if (subject != null) {
             list(" ", List.of(subject), "");
         }
@@ -281,7 +304,7 @@ public final class ExprPrinter {
         }
         newLine("ELSE ");
         write(expression.otherwise(), true);
-        caseDepth--;
+        text.indent -= CASE_INDENT;
         newLine("END");
     }
 
@@ -290,10 +313,7 @@ public final class ExprPrinter {
             out.append(keyword.equals("CASE") ? "" : " ").append(keyword);
             return;
         }
-        while (!out.isEmpty() && out.charAt(out.length() - 1) == ' ') {
-            out.setLength(out.length() - 1);
-        }
-        out.append('\n').repeat(INDENT, caseDepth).append(keyword);
+        text.line(keyword);
     }
 
     private void subscripts(Expr.Subscripted expression, boolean showsImplicit) {

@@ -1,6 +1,6 @@
 /**
- * Prints bound expressions as SQL, exactly as PostgreSQL's {@code pg_get_expr} does. Migration tools compare that text
- * with what they expect, so its casts and parentheses matter.
+ * Prints bound expressions and the queries of views as SQL, as PostgreSQL's {@code pg_get_expr} and {@code
+ * pg_get_viewdef} do. Migration tools compare that text with what they expect, so its casts and parentheses matter.
  */
 @NullMarked
 package io.headgate.sql.deparse;

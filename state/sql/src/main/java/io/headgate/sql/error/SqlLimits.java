@@ -30,7 +30,10 @@ public final class SqlLimits {
     public static final int MAX_FROM_ITEMS = 200;
 
     /** Expressions and columns of a statement after views and {@code *} are expanded: the heap of its plan. */
-    public static final int MAX_BOUND_NODES = 2 << 20;
+    public static final int MAX_BOUND_NODES = 1 << 20;
+
+    /** Common table expressions of a statement: the planner searches the statement for the uses of each. */
+    public static final int MAX_COMMON_TABLES = 1_000;
 
     /** Bytes of an identifier, as in PostgreSQL. Longer ones are truncated. */
     public static final int MAX_NAME_BYTES = 63;

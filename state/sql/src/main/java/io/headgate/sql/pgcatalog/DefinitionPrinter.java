@@ -15,6 +15,7 @@ import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.deparse.ExprLiterals;
 import io.headgate.sql.deparse.ExprPrinter;
+import io.headgate.sql.deparse.QueryPrinter;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.function.FunctionContext;
 import io.headgate.sql.logical.Expr;
@@ -147,13 +148,18 @@ final class DefinitionPrinter {
                         .name());
     }
 
-    /** Returns a view's query as it was written, with {@code *} expanded and names qualified where needed. */
+    /** Returns a view's query in PostgreSQL's form, or as it was written if it cannot be printed that way. */
     String view(ViewDefinition view) {
+        List<String> names = view.columns().stream().map(ColumnDefinition::name).toList();
+        return orElse(Optional.<String>empty(), () -> QueryPrinter.print(view.querySql(), names, binding, isPretty))
+                .map(text -> text + ";")
+                .orElseGet(() -> writtenView(view, names));
+    }
+
+    private String writtenView(ViewDefinition view, List<String> names) {
         return " "
                 + orElse(view.querySql(), () -> {
                     StoredSql query = StoredSql.ofQuery(view.querySql(), binding);
-                    List<String> names =
-                            view.columns().stream().map(ColumnDefinition::name).toList();
                     if (names.isEmpty()
                             || names.equals(query.columns().stream()
                                     .map(DataType.Field::name)

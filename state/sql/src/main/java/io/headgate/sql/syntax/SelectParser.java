@@ -107,9 +107,44 @@ final class SelectParser {
             in.expect("materialized");
         }
         SqlQuery query = in.parenthesized(SelectParser::query);
-        in.reject("the SEARCH clause", "search");
-        in.reject("the CYCLE clause", "cycle");
-        return new SqlQuery.CommonTable(name, columns, materialized, query, position);
+        SqlQuery.Search search = in.accept("search") ? search(in) : null;
+        SqlQuery.Cycle cycle = in.accept("cycle") ? cycle(in) : null;
+        return new SqlQuery.CommonTable(name, columns, materialized, query, search, cycle, position);
+    }
+
+    private static SqlQuery.Search search(TokenCursor in) {
+        boolean breadthFirst = in.either("breadth", "depth");
+        in.expect("first", "by");
+        List<String> columns = in.list(TokenCursor::name);
+        in.expect("set");
+        return new SqlQuery.Search(breadthFirst, columns, in.name());
+    }
+
+    private static SqlQuery.Cycle cycle(TokenCursor in) {
+        List<String> columns = in.list(TokenCursor::name);
+        in.expect("set");
+        String mark = in.name();
+        SqlExpression marked = new SqlExpression.BooleanLiteral(true, in.position());
+        SqlExpression unmarked = new SqlExpression.BooleanLiteral(false, in.position());
+        if (in.accept("to")) {
+            marked = constant(in);
+            in.expect("default");
+            unmarked = constant(in);
+        }
+        in.expect("using");
+        return new SqlQuery.Cycle(columns, mark, marked, unmarked, in.name());
+    }
+
+    private static SqlExpression constant(TokenCursor in) {
+        SqlExpression operand = OperandParser.operand(in);
+        return switch (operand instanceof SqlExpression.Cast typed ? typed.operand() : operand) {
+            case SqlExpression.NumberLiteral _,
+                    SqlExpression.StringLiteral _,
+                    SqlExpression.BitLiteral _,
+                    SqlExpression.BooleanLiteral _,
+                    SqlExpression.NullLiteral _ -> operand;
+            default -> throw TokenCursor.error("the mark of a cycle must be a constant", operand.position());
+        };
     }
 
     private SqlQuery read(@Nullable With with) {

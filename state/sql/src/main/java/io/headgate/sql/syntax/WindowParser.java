@@ -87,7 +87,11 @@ final class WindowParser {
                     .at(position);
         }
         return new Frame(
-                unit, start, end, in.accept("exclude") ? in.expectOneOf(Exclusion.values()) : Exclusion.NO_OTHERS);
+                unit,
+                between,
+                start,
+                end,
+                in.accept("exclude") ? in.expectOneOf(Exclusion.values()) : Exclusion.NO_OTHERS);
     }
 
     private static Bound bound(TokenCursor in) {

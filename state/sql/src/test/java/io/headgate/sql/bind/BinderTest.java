@@ -79,16 +79,10 @@ class BinderTest {
     }
 
     @Test
-    void viewsCannotExpandExponentially() {
-        client.run("create view v0 as select " + joined(1_000, "1 as c%d", ", "));
-        int last = 0;
-        SqlException error = null;
-        while (error == null && last < 20) {
-            String create =
-                    "create view v%d as select 1 from v%d a, v%<d b, v%<d c, v%<d d".formatted(last + 1, last++);
-            error = catchThrowableOfType(SqlException.class, () -> client.run(create));
-        }
-        assertThat(error).extracting(SqlException::state).isEqualTo(SqlState.STATEMENT_TOO_COMPLEX);
+    void aShortStatementCannotExpandWithoutBound() {
+        client.run("create view wide as select " + joined(1_000, "1 as c%d", ", "));
+        String wholeRows = ", wide".repeat(SqlLimits.MAX_BOUND_NODES / 1_000);
+        assertThat(client.failure("select 1" + wholeRows + " from wide")).isEqualTo(SqlState.STATEMENT_TOO_COMPLEX);
     }
 
     @Test
@@ -102,6 +96,7 @@ class BinderTest {
                                         .mapToObj(i -> "w%d as (table w%d), ".formatted(i, i + 1))
                                         .collect(Collectors.joining())
                                 + "w" + SqlLimits.MAX_DEPTH + " as (select) select",
+                        "with " + joined(SqlLimits.MAX_COMMON_TABLES + 1, "w%d as (select)", ", ") + " select",
                         "select 1 group by " + joined(13, "rollup (1 + %d)", ", ")))
                 .map(client::failure)
                 .containsOnly(SqlState.STATEMENT_TOO_COMPLEX);

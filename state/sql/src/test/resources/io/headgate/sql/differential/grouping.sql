@@ -55,6 +55,7 @@ select sum(count(*)) from hits;
 select count(*) filter (where count(*) > 1) from hits;
 select array_agg(distinct site order by id) from hits;
 select count(distinct body) from hits;
+select string_agg(distinct site::varchar, ',' order by site::varchar desc) from hits;
 select count() from hits;
 select sum('1');
 select sum(bytes) within group (order by id) from hits;

@@ -164,3 +164,19 @@ select p.id from pools p left join routes r on r.id = p.id order by 1 limit 2 fo
 select * from (select * from pools) s order by id for share;
 select * from pools for update of routes;
 select * from pools for update of public.pools;
+
+-- SEARCH and CYCLE.
+create table links (source int, target int);
+insert into links values (1, 2), (1, 3), (2, 3), (3, 1);
+with recursive walk as (select * from links where source = 1 union all select l.* from links l join walk w on l.source = w.target)
+    search depth first by source, target set visit cycle target set is_cycle using path
+    select * from walk order by visit;
+with recursive walk (node) as (select 1 union select target from walk, links where source = node)
+    search breadth first by node set visit cycle node set seen to 'Y' default 'N' using path
+    select * from walk order by visit, path;
+with recursive n (i) as (select 1 union all select * from n where cardinality(p) < 3) search depth first by i set p select * from n;
+with n (i) as (select 1) search depth first by i set p select 1;
+with recursive n (i) as (select 1 union select i from n) search depth first by j set p select 1;
+with recursive n (i) as (select 1 union select i from n) cycle i, i set c using p select 1;
+with recursive n (i) as (select 1 union select 2 from n) cycle i set i using p select 1;
+with recursive n (i) as (select 1 union select i from n) cycle i set c to 1 default true using p select 1;

@@ -72,7 +72,19 @@ public sealed interface SqlQuery extends ParsedStatement {
 
     /** A common table expression. {@code materialized} is null unless {@code [NOT] MATERIALIZED} is written. */
     record CommonTable(
-            String name, List<String> columns, @Nullable Boolean materialized, SqlQuery query, int position) {}
+            String name,
+            List<String> columns,
+            @Nullable Boolean materialized,
+            SqlQuery query,
+            @Nullable Search search,
+            @Nullable Cycle cycle,
+            int position) {}
+
+    /** {@code SEARCH DEPTH FIRST BY columns SET sequence}, or {@code BREADTH}. */
+    record Search(boolean breadthFirst, List<String> columns, String sequence) {}
+
+    /** {@code CYCLE columns SET mark TO marked DEFAULT unmarked USING path}. The values default to true and false. */
+    record Cycle(List<String> columns, String mark, SqlExpression marked, SqlExpression unmarked, String path) {}
 
     /** An item of a select list or of {@code RETURNING}, with the offset after its expression. */
     record Target(SqlExpression expression, @Nullable String alias, int end) {}

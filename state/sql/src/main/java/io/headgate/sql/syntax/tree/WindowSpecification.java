@@ -17,8 +17,8 @@ public record WindowSpecification(
         List<SortItem> orderBy,
         @Nullable Frame frame,
         int position) {
-    /** A frame whose bounds are in a valid order. */
-    public record Frame(Unit unit, Bound start, Bound end, Exclusion exclusion) {}
+    /** A frame whose bounds are in a valid order. Without {@code between}, only its start is written. */
+    public record Frame(Unit unit, boolean between, Bound start, Bound end, Exclusion exclusion) {}
 
     /** One end of a frame. Only {@code PRECEDING} and {@code FOLLOWING} have an offset. */
     public record Bound(BoundKind kind, @Nullable SqlExpression offset) {}

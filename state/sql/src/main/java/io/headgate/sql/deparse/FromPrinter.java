@@ -1,0 +1,204 @@
+package io.headgate.sql.deparse;
+
+import io.headgate.sql.bind.BindContext;
+import io.headgate.sql.bind.text.QueryNotes;
+import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.LogicalPlan;
+import io.headgate.sql.syntax.Identifiers;
+import io.headgate.sql.syntax.tree.FromItem;
+import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Prints a {@code FROM} clause. */
+final class FromPrinter {
+    private final QueryPrinter queries;
+    private final QueryNotes notes;
+    private final SourceNames names;
+    private final IndentedSql text;
+    private final StringBuilder out;
+    private final QueryExprPrinter exprs;
+    private final BindContext context;
+    private final boolean isPretty;
+
+    FromPrinter(
+            QueryPrinter queries,
+            QueryNotes notes,
+            SourceNames names,
+            IndentedSql text,
+            QueryExprPrinter exprs,
+            BindContext context,
+            boolean isPretty) {
+        this.queries = queries;
+        this.notes = notes;
+        this.names = names;
+        this.text = text;
+        this.exprs = exprs;
+        this.context = context;
+        this.isPretty = isPretty;
+        out = text.out;
+    }
+
+    /** Chooses the names of the items, and returns them. They stay reserved until they are released. */
+    List<String> declare(List<FromItem> items) {
+        var declared = new ArrayList<String>();
+        leaves(items).forEach(item -> declared.add(names.declare(source(item))));
+        return declared;
+    }
+
+    void release(List<String> declared) {
+        declared.forEach(names::release);
+    }
+
+    void print(List<FromItem> items) {
+        for (int i = 0; i < items.size(); i++) {
+            if (i == 0) {
+                text.clause(2, " FROM ");
+            } else {
+                out.append(", ");
+                text.wrap();
+            }
+            item(items.get(i));
+        }
+    }
+
+    /** Prints a locking clause once for each item that it applies to. */
+    void locking(SqlQuery.Locking locking, List<FromItem> items) {
+        for (FromItem item : leaves(items)) {
+            QueryNotes.Source source = source(item);
+            boolean isLocked = locking.tables().isEmpty()
+                    ? source.relation() != null || item instanceof FromItem.Subquery
+                    : locking.tables().stream().anyMatch(table -> table.name().equals(source.name()));
+            if (isLocked) {
+                text.clause(0, " FOR " + locking.strength().name().replace('_', ' ') + " OF ");
+                out.append(Identifiers.quote(names.of(source)));
+                if (locking.waitPolicy() != SqlQuery.LockWait.WAIT) {
+                    out.append(' ').append(locking.waitPolicy().name().replace('_', ' '));
+                }
+            }
+        }
+    }
+
+    /** Returns names in parentheses, or nothing for none. */
+    static String nameList(List<String> list) {
+        return list.isEmpty() ? "" : list.stream().map(Identifiers::quote).collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    private void item(FromItem item) {
+        switch (item) {
+            case FromItem.Table table -> table(table, source(table));
+            case FromItem.Subquery subquery -> {
+                out.append(subquery.lateral() ? "LATERAL (" : "(");
+                queries.query(subquery.query(), QueryPrinter.ResultNames.OWN);
+                out.append(')');
+                alias(source(item), !subquery.alias().columns().isEmpty());
+            }
+            case FromItem.Functions functions -> functions(functions, QueryPrinter.required(notes.functions.get(item)));
+            case FromItem.Join join -> join(join);
+        }
+    }
+
+    private void table(FromItem.Table table, QueryNotes.Source source) {
+        CatalogRelation relation = source.relation();
+        boolean hasColumnAliases =
+                table.alias() != null && !table.alias().columns().isEmpty();
+        if (relation == null) {
+            out.append(Identifiers.quote(table.name().name()));
+        } else {
+            // A common table of that name would capture the bare name.
+            boolean isShadowed = notes.commonTableNames.contains(relation.name());
+            out.append(isShadowed ? relation.qualifiedName() : context.catalog().displayName(relation));
+            hasColumnAliases = !source.columns()
+                    .equals(relation.columns().stream()
+                            .map(ColumnDefinition::name)
+                            .toList());
+        }
+        if (table.alias() != null || !names.of(source).equals(source.name())) {
+            alias(source, hasColumnAliases);
+        }
+    }
+
+    private void functions(FromItem.Functions item, QueryNotes.Functions bound) {
+        List<LogicalPlan.SetCall> calls = bound.calls();
+        boolean definesColumns =
+                item.calls().stream().anyMatch(call -> !call.columns().isEmpty());
+        if (definesColumns && (calls.size() > 1 || item.ordinality())) {
+            throw new QueryPrinter.Unprintable();
+        }
+        out.append(bound.isLateral() ? "LATERAL " : "");
+        if (calls.size() == 1) {
+            exprs.function(calls.getFirst().value());
+        } else if (calls.stream()
+                .allMatch(call -> call.value() instanceof Expr.Call each
+                        && each.function().name().equals("unnest"))) {
+            exprs.enclosed(
+                    "UNNEST(",
+                    calls,
+                    call -> exprs.item(((Expr.Call) call.value()).arguments().getFirst()));
+        } else {
+            exprs.enclosed("ROWS FROM(", calls, call -> exprs.function(call.value()));
+        }
+        out.append(item.ordinality() ? " WITH ORDINALITY" : "");
+        alias(source(item), !definesColumns);
+        if (definesColumns) {
+            exprs.enclosed(
+                    "(",
+                    calls.getFirst().outputs(),
+                    column -> out.append(Identifiers.quote(column.name()))
+                            .append(' ')
+                            .append(ExprLiterals.typeName(column.type(), column.modifier(), context.values())));
+        }
+    }
+
+    private void alias(QueryNotes.Source source, boolean listsColumns) {
+        if (Set.copyOf(source.columns()).size() < source.columns().size()) {
+            throw new QueryPrinter.Unprintable();
+        }
+        out.append(' ')
+                .append(Identifiers.quote(names.of(source)))
+                .append(listsColumns ? nameList(source.columns()) : "");
+    }
+
+    private void join(FromItem.Join join) {
+        if (join.alias() != null || join.usingAlias() != null || join.natural()) {
+            throw new QueryPrinter.Unprintable();
+        }
+        out.append(isPretty ? "" : "(");
+        item(join.left());
+        boolean isCross = join.on() == null && join.using().isEmpty();
+        text.clause(
+                4,
+                isCross
+                        ? " CROSS JOIN "
+                        : join.kind() == FromItem.JoinKind.INNER ? " JOIN " : " " + join.kind() + " JOIN ");
+        boolean enclosesRight = isPretty && join.right() instanceof FromItem.Join;
+        out.append(enclosesRight ? "(" : "");
+        item(join.right());
+        out.append(enclosesRight ? ")" : "");
+        if (join.on() != null) {
+            out.append(isPretty ? " ON " : " ON (");
+            exprs.noted(join.on());
+            out.append(isPretty ? "" : ")");
+        } else if (!isCross) {
+            out.append(" USING ").append(nameList(join.using()));
+        }
+        out.append(isPretty ? "" : ")");
+    }
+
+    private QueryNotes.Source source(FromItem item) {
+        return QueryPrinter.required(notes.sources.get(item));
+    }
+
+    private static List<FromItem> leaves(List<FromItem> items) {
+        var leaves = new ArrayList<FromItem>();
+        for (FromItem item : items) {
+            leaves.addAll(
+                    item instanceof FromItem.Join join ? leaves(List.of(join.left(), join.right())) : List.of(item));
+        }
+        return leaves;
+    }
+}
