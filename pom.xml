@@ -112,6 +112,12 @@
     <vertx.version>5.0.12</vertx.version>
     <jackson-core.version>2.22.4</jackson-core.version>
     <postgresql.version>42.7.13</postgresql.version>
+    <hibernate.version>7.4.17.Final</hibernate.version>
+    <flyway.version>13.13.0</flyway.version>
+    <!-- The versions that Hibernate names; its dependencies and AssertJ name others. -->
+    <jboss-logging.version>3.6.1.Final</jboss-logging.version>
+    <jakarta-xml-bind.version>4.0.4</jakarta-xml-bind.version>
+    <byte-buddy.version>1.18.14</byte-buddy.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
     <jmustache.version>1.16</jmustache.version>
@@ -217,6 +223,12 @@
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-osx-aarch64</artifactId><version>${brotli4j.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd-jni.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
+      <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
+      <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-core</artifactId><version>${flyway.version}</version></dependency>
+      <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-database-postgresql</artifactId><version>${flyway.version}</version></dependency>
+      <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId><version>${jboss-logging.version}</version></dependency>
+      <dependency><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId><version>${jakarta-xml-bind.version}</version></dependency>
+      <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>${byte-buddy.version}</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version></dependency>
       <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId><version>${jmustache.version}</version></dependency>
