@@ -52,7 +52,7 @@ public final class ConfigurationTables {
                                         "Object name; empty for a top-level key that holds a single object."),
                                 CHANGED,
                                 DEFINITION),
-                        asked -> objects.apply(asked).stream()
+                        request -> objects.apply(request).stream()
                                 .<List<@Nullable Object>>map(
                                         each -> Arrays.asList(each.id.kind(), each.id.name(), each.changed, each.text))
                                 .toList()),
@@ -67,7 +67,7 @@ public final class ConfigurationTables {
                                         "Whether the site is drained, so that DNS sends it no new clients."),
                                 CHANGED,
                                 DEFINITION),
-                        asked -> named("sites", objects.apply(asked))
+                        request -> named("sites", objects.apply(request))
                                 .map(each -> row(each.id.name(), isDrained(each.text), each.changed, each.text))
                                 .toList()),
                 SystemTableDefinition.whole(
@@ -77,7 +77,7 @@ public final class ConfigurationTables {
                                 new SystemColumn("name", SqlType.TEXT, "Host pattern, as in routes.host."),
                                 CHANGED,
                                 DEFINITION),
-                        asked -> named("hosts", objects.apply(asked))
+                        request -> named("hosts", objects.apply(request))
                                 .map(each -> row(each.id.name(), each.changed, each.text))
                                 .toList()));
     }

@@ -50,14 +50,14 @@ public final class PeerQueryClient {
     }
 
     /** Asks for rows. Gives a reply for each node; those that were asked come last. */
-    List<PeerQueryResult> ask(Request asked, List<PeerQuery.Part> parts) {
+    List<PeerQueryResult> ask(Request request, List<PeerQuery.Part> parts) {
         return ask(
                 new PeerQuery(
                         UUID.randomUUID().toString(),
                         self,
                         parts,
-                        asked.user(),
-                        asked.mayReadAll(),
+                        request.user(),
+                        request.mayReadAll(),
                         /* cancellation= */ null),
                 _ -> true);
     }

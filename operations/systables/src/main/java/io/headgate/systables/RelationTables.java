@@ -38,11 +38,11 @@ public final class RelationTables {
     /** Gives rows when somebody asks. */
     @FunctionalInterface
     private interface Rows<R> {
-        Stream<Held<R>> of(Request asked);
+        Stream<Held<R>> of(Request request);
 
         /** What is inside these rows. */
         default <P> Rows<P> inside(Function<Held<R>, Stream<Held<P>>> its) {
-            return asked -> of(asked).flatMap(its);
+            return request -> of(request).flatMap(its);
         }
     }
 
@@ -66,7 +66,7 @@ public final class RelationTables {
                 comment,
                 relation,
                 List.of(),
-                asked -> rows.apply(asked).stream().map(row -> new Held<>(new LinkedHashMap<>(), row)));
+                request -> rows.apply(request).stream().map(row -> new Held<>(new LinkedHashMap<>(), row)));
         return List.copyOf(made.tables);
     }
 
@@ -83,7 +83,7 @@ public final class RelationTables {
                 name,
                 comment,
                 columns,
-                asked -> () -> rows.of(asked)
+                request -> () -> rows.of(request)
                         .map(held -> {
                             List<@Nullable Object> line = new ArrayList<>(columns.size());
                             brought.forEach(key -> line.add(held.keys.get(key)));
@@ -106,7 +106,7 @@ public final class RelationTables {
     }
 
     private static <R> Rows<R> labelled(Rows<R> rows, Relation<R> relation) {
-        return asked -> rows.of(asked).map(held -> {
+        return request -> rows.of(request).map(held -> {
             SequencedMap<String, String> keys = new LinkedHashMap<>(held.keys);
             relation.labels().forEach(label -> keys.put(label.name(), label.of().apply(held.row)));
             return new Held<>(keys, held.row);
@@ -161,7 +161,7 @@ public final class RelationTables {
                 name,
                 comment,
                 columns,
-                asked -> () -> rows.of(asked)
+                request -> () -> rows.of(request)
                         .flatMap(held -> of.apply(held.row).entrySet().stream().map(each -> {
                             List<@Nullable Object> line = new ArrayList<>(columns.size());
                             keys.forEach(key -> line.add(held.keys.get(key)));

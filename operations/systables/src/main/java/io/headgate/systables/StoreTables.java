@@ -6,17 +6,13 @@ import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeRow;
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlState;
 import io.headgate.sql.spi.SqlType;
 import io.headgate.sql.spi.SystemTable.Request;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
-import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
-import io.headgate.store.Unavailable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,40 +49,25 @@ public final class StoreTables {
         List<SystemTableDefinition> tables = new ArrayList<>();
         tables.add(its.keys());
         tables.add(its.leases());
-        tables.addAll(ConfigurationTables.of(asked -> its.read(asked, StoreTables::objects)));
+        tables.addAll(ConfigurationTables.of(request -> its.read(request, StoreTables::objects)));
         tables.add(its.revisions());
         tables.addAll(RelationTables.of(
                 "node_reports",
                 "Status that running nodes report to the store.",
                 NodeRow.PRESENT,
-                asked -> its.read(asked, NodeReport::all)));
+                request -> its.read(request, NodeReport::all)));
         tables.addAll(RelationTables.of(
                 "absent_nodes",
                 "Lost or stopped nodes that have not been removed.",
                 NodeRow.ABSENT,
-                asked -> its.read(asked, NodeRegistry::absent)));
+                request -> its.read(request, NodeRegistry::absent)));
         return tables;
     }
 
-    /** Reads the store as it was, and says why not in SQL's words. */
-    private <T> T read(Request asked, Function<Store, T> work) {
-        try {
-            Store whole = store.get();
-            return work.apply(asked.revision() == 0 ? whole : new StoreAtRevision(whole, asked.revision()));
-        } catch (RefusedException refused) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
-                            "headgate.revision: " + asked.revision() + ": " + refused.getMessage())
-                    .withHint("Use a store revision that has not been compacted.");
-        } catch (Unavailable unavailable) {
-            if (unavailable.reason() == Unavailable.Reason.DENIED) {
-                throw new SqlException(
-                        SqlState.INSUFFICIENT_PRIVILEGE,
-                        "the store denies this node access: " + unavailable.getMessage());
-            }
-            throw new SqlException(
-                    SqlState.CANNOT_CONNECT_NOW, "the store is unavailable: " + unavailable.getMessage());
-        }
+    /** Reads the store at the request's revision. The SQL engine translates the store's failures. */
+    private <T> T read(Request request, Function<Store, T> work) {
+        Store whole = store.get();
+        return work.apply(request.revision() == 0 ? whole : new StoreAtRevision(whole, request.revision()));
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -105,10 +86,10 @@ public final class StoreTables {
                         new SystemColumn("version", SqlType.BIGINT, "Number of writes since the key was created."),
                         new SystemColumn(
                                 "lease", SqlType.TEXT, "Lease that the key is attached to; null if it has none.")),
-                asked -> () -> keys(asked)
+                request -> () -> keys(request)
                         .map(found -> Arrays.<@Nullable Object>asList(
                                 found.key().text(),
-                                asked.mayReadAll() ? found.value().text() : null,
+                                request.mayReadAll() ? found.value().text() : null,
                                 (long) found.value().size(),
                                 found.createRevision(),
                                 found.modRevision(),
@@ -122,11 +103,11 @@ public final class StoreTables {
     }
 
     /** All of one revision, a page after the other. */
-    private Stream<KeyValue> keys(Request asked) {
-        long revision = asked.revision() != 0
-                ? asked.revision()
-                : read(asked, now -> now.begin(IsolationLevel.STRICT).startedAt());
-        var at = new Request(asked.user(), asked.mayReadAll(), Math.max(1, revision), asked.tables());
+    private Stream<KeyValue> keys(Request request) {
+        long revision = request.revision() != 0
+                ? request.revision()
+                : read(request, now -> now.begin(IsolationLevel.STRICT).startedAt());
+        var at = new Request(request.user(), request.mayReadAll(), Math.max(1, revision), request.tables());
         return Stream.iterate(
                         read(at, past -> past.range(KeyRange.ALL, PAGE)),
                         page -> !page.isEmpty(),
@@ -154,9 +135,9 @@ public final class StoreTables {
                         new SystemColumn("id", SqlType.TEXT, "Lease ID, as in keys.lease."),
                         new SystemColumn("keys", SqlType.BIGINT, "Number of attached keys."),
                         new SystemColumn("first", SqlType.TEXT, "First attached key.")),
-                asked -> {
+                request -> {
                     Map<String, List<String>> leases = new TreeMap<>();
-                    for (Iterator<KeyValue> found = keys(asked).iterator(); found.hasNext(); ) {
+                    for (Iterator<KeyValue> found = keys(request).iterator(); found.hasNext(); ) {
                         KeyValue key = found.next();
                         String lease = lease(key);
                         if (lease != null) {
@@ -202,7 +183,7 @@ public final class StoreTables {
                                 "store_revision",
                                 SqlType.BIGINT,
                                 "Corresponding store revision, for SET headgate.revision.")),
-                asked -> read(asked, StoreTables::revisions));
+                request -> read(request, StoreTables::revisions));
     }
 
     private static List<List<@Nullable Object>> revisions(Store store) {

@@ -46,7 +46,7 @@ class StoreTablesTest {
     }
 
     @Test
-    void theConfigurationIsShownAsItWasAtAnyRevisionThatIsNotForgotten() {
+    void theConfigurationIsShownAsItWasAtAnyRevisionThatIsNotCompacted() {
         commit("first", Map.of("sites/east", "{}", "pools/api", "{\"policy\":\"random\"}"));
         commit("drain", Map.of("sites/east", "{\"drain\":true}", "hosts/*", "{}"), "pools/api");
         store.put(Bytes.of("/other"), Bytes.of("1"));
@@ -73,7 +73,7 @@ class StoreTablesTest {
 
             store.compact(Long.parseLong(then) + 1);
             assertThatThrownBy(() -> run(client, "select * from configuration"))
-                    .hasMessageContaining("revision " + then + " is forgotten");
+                    .hasMessageContaining("revision " + then + " has been compacted");
         }
     }
 

@@ -10,10 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor, which computes rows as they are fetched. One with {@code SCROLL} keeps all rows that it has computed, and
- * any other only those that are still ahead. Confined to the session's thread.
+ * one with {@code NO SCROLL} only those that are still ahead. PostgreSQL can scroll most cursors that specify neither,
+ * so those keep their rows up to a budget. Confined to the session's thread.
  */
 final class DeclaredCursor implements Cursors.Unfinished {
     private static final int BATCH_ROWS = 256;
+
+    /** The rows that a cursor without a scroll option keeps. Most such cursors stream a large result forward. */
+    private static final long IMPLICIT_SCROLL_BYTES = 1 << 20;
 
     private final SessionContext context;
     private final SessionStatement.DeclareCursor declaration;
@@ -59,7 +63,8 @@ final class DeclaredCursor implements Cursors.Unfinished {
     }
 
     boolean isScrollable() {
-        return Boolean.TRUE.equals(declaration.scroll());
+        Boolean scroll = declaration.scroll();
+        return scroll != null ? scroll : kept.size() == computedCount;
     }
 
     boolean isOnRow() {
@@ -68,12 +73,11 @@ final class DeclaredCursor implements Cursors.Unfinished {
 
     /** Throws unless the cursor can return to earlier rows. */
     void requireScroll() {
-        if (declaration.scroll() == null) {
-            throw SqlException.unsupported("moving backward in a cursor without SCROLL");
-        }
         if (!isScrollable()) {
-            throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor can only scan forward")
-                    .withHint("Declare it with SCROLL.");
+            SqlException error = declaration.scroll() == null
+                    ? SqlException.unsupported("moving backward in a large cursor without SCROLL")
+                    : new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor can only scan forward");
+            throw error.withHint("Declare it with SCROLL.");
         }
     }
 
@@ -85,7 +89,7 @@ final class DeclaredCursor implements Cursors.Unfinished {
     @Nullable
     Object @Nullable [] moveTo(long number, long following) {
         while (computedCount < number && !isComputed) {
-            if (!isScrollable()) {
+            if (!isScrollable() || (declaration.scroll() == null && keptBytes > IMPLICIT_SCROLL_BYTES)) {
                 kept.clear();
                 scope.memory.release(keptBytes);
                 keptBytes = 0;

@@ -140,7 +140,8 @@ final class SessionContext implements QueryContext, SessionHooks {
     void checkWritePermission() {
         if (!user.mayWrite()) {
             throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied: user \"" + user.name() + "\" may only read");
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied: user \"" + user.name() + "\" may not change tables");
         }
     }
 

@@ -162,6 +162,15 @@ class SqlEngineTest {
     }
 
     @Test
+    void aLargeCursorWithoutScrollDropsTheRowsBehindIt() {
+        client.run("begin");
+        client.run("declare c cursor for select n, repeat('x', 10000) from generate_series(1, 1000) as n");
+        client.run("move 900 c");
+        assertThat(client.run("fetch c").getFirst()).startsWith("901|");
+        assertThat(client.failure("fetch first c")).isEqualTo(SqlState.FEATURE_NOT_SUPPORTED);
+    }
+
+    @Test
     void anAbandonedCopyStoresNothing() {
         client.run("create table t (id int primary key, v text)");
         SqlStatement copy = client.session().prepare("copy t from stdin with (format csv, header)", List.of());
