@@ -61,6 +61,9 @@ final class ColumnParser {
         while (CLAUSES.contains(in.word())) {
             clause();
         }
+        if (in.at("deferrable") || in.at("initially")) {
+            throw in.error("misplaced constraint attribute");
+        }
         if (identity != null && Boolean.FALSE.equals(notNull)) {
             throw conflict("NULL/NOT NULL declarations", position);
         }

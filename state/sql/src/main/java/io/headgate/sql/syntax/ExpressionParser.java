@@ -91,8 +91,8 @@ final class ExpressionParser {
         int mark = in.enter();
         SqlExpression left = prefixed();
         for (Precedence level = nextLevel(floor); level.compareTo(floor) > 0; level = nextLevel(floor)) {
-            left = extend(left, level);
             in.grow();
+            left = extend(left, level);
         }
         in.leave(mark);
         return left;

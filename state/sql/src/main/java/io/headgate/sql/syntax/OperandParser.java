@@ -71,7 +71,7 @@ final class OperandParser {
         if (in.atParenthesizedQuery()) {
             return indirection(new SqlExpression.Subquery(SelectParser.subquery(in), position), steps(in));
         }
-        List<SqlExpression> items = in.parenthesizedList(ExpressionParser::expression);
+        List<SqlExpression> items = in.group(ExpressionParser::expression);
         return items.size() == 1
                 ? indirection(items.getFirst(), steps(in))
                 : overlapsOrRow(in, new SqlExpression.RowConstructor(items, false, position));

@@ -123,6 +123,9 @@ final class SchemaParser {
     }
 
     static IndexElement indexElement(TokenCursor in) {
+        if (in.at("nulls", "first") || in.at("nulls", "last")) {
+            throw in.syntaxError();
+        }
         int position = in.position();
         SourceExpression key = in.at("(")
                 ? in.parenthesized(ExpressionParser::withSource)

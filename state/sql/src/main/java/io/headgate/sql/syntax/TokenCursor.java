@@ -5,6 +5,7 @@ import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.syntax.SqlToken.Kind;
 import io.headgate.sql.syntax.tree.QualifiedName;
+import io.headgate.sql.syntax.tree.SqlExpression;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -332,6 +333,15 @@ final class TokenCursor {
     void leave(int siblingHeight) {
         depth--;
         height = Math.max(siblingHeight, height + 1);
+    }
+
+    /** Consumes expressions in parentheses. Those around a single one leave no node, and so add no height. */
+    List<SqlExpression> group(Function<TokenCursor, SqlExpression> item) {
+        depth--;
+        List<SqlExpression> items = parenthesizedList(item);
+        depth++;
+        height -= items.size() == 1 ? 1 : 0;
+        return items;
     }
 
     SqlException syntaxError() {

@@ -39,7 +39,7 @@ final class SqlParserTest {
     @Test
     void chainsInsideChainsAddUp() {
         assertFails(
-                "SELECT " + "(".repeat(10) + "1" + (" + 1".repeat(500) + ")").repeat(10),
+                "SELECT " + "(".repeat(10) + "1" + (" + 1".repeat(SqlLimits.MAX_TREE_HEIGHT / 2) + ")").repeat(10),
                 SqlState.STATEMENT_TOO_COMPLEX);
     }
 
@@ -55,6 +55,8 @@ final class SqlParserTest {
     @Test
     void parenthesesUpToTheLimitNeedNoBacktracking() {
         int depth = SqlLimits.MAX_DEPTH;
+        assertThat(SqlParser.expression("1 + (".repeat(depth) + "1" + ")".repeat(depth)))
+                .isInstanceOf(SqlExpression.Operator.class);
         assertThat(SqlParser.expression("(".repeat(depth) + "SELECT 1" + ") + 1".repeat(depth)))
                 .isInstanceOf(SqlExpression.Operator.class);
     }
