@@ -3,16 +3,9 @@ package io.headgate.pgwire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.pgwire.PgAuthenticator.AuthResult;
-import io.headgate.sql.session.SqlEngine;
-import io.headgate.sql.session.SqlUser;
-import io.headgate.store.EphemeralMember;
-import io.headgate.store.MemberStore;
 import io.headgate.testkit.PostgresPeer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,14 +13,12 @@ import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -76,33 +67,15 @@ final class IntrospectionTest {
             \\det
             """;
 
-    private final EphemeralMember member = new EphemeralMember();
-    private final SqlEngine engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
-    private final PgWireServer server = new PgWireServer(
-            new ServerSocket(0, 50, InetAddress.getLoopbackAddress()),
-            new PgWireServer.Settings(10, null, false),
-            login -> new AuthResult.Admitted(client -> engine.open(new SqlUser(login.user(), true, true), client)),
-            /* node= */ 1,
-            _ -> {});
-    private final Database headgate = new Database(server.address().getPort(), "headgate");
-    private final Database postgres = new Database(
-            PostgresPeer.port(), "introspection_" + UUID.randomUUID().toString().replace("-", ""));
+    private final ScratchDatabase inHeadgate = ScratchDatabase.inHeadgate();
+    private final ScratchDatabase inPostgres = ScratchDatabase.inPostgres(PostgresPeer.port());
+    private final Client headgate = new Client(inHeadgate);
+    private final Client postgres = new Client(inPostgres);
 
-    private record Database(int port, String name) {
+    private record Client(ScratchDatabase database) {
         String run(String input, String... command) throws IOException, InterruptedException {
-            var environment = Map.of(
-                    "PGHOST",
-                    "127.0.0.1",
-                    "PGPORT",
-                    Integer.toString(port),
-                    "PGUSER",
-                    "postgres",
-                    "PGDATABASE",
-                    name,
-                    "PGTZ",
-                    "UTC",
-                    "LC_ALL",
-                    "C.UTF-8");
+            var environment = new HashMap<>(database.environment());
+            environment.putAll(Map.of("PGTZ", "UTC", "LC_ALL", "C.UTF-8"));
             ProgramResult result = ProgramResult.of("psql", environment, input, command);
             assertThat(result.err()).isEmpty();
             assertThat(result.exit()).isZero();
@@ -119,19 +92,12 @@ final class IntrospectionTest {
         }
     }
 
-    IntrospectionTest() throws IOException {}
-
-    @BeforeEach
-    void createDatabase() throws IOException, InterruptedException {
-        new Database(postgres.port(), "postgres").psql("CREATE DATABASE " + postgres.name());
-    }
+    IntrospectionTest() throws IOException, SQLException {}
 
     @AfterEach
-    void close() throws IOException, InterruptedException {
-        server.close();
-        engine.close();
-        member.close();
-        new Database(postgres.port(), "postgres").psql("DROP DATABASE " + postgres.name() + " (FORCE)");
+    void close() throws SQLException {
+        inHeadgate.close();
+        inPostgres.close();
     }
 
     @Test
@@ -142,7 +108,7 @@ final class IntrospectionTest {
 
         assertSameLines(headgate.psql(DESCRIPTIONS), postgres.psql(DESCRIPTIONS));
         assertSameLines(headgate.dump(), postgres.dump());
-        assertSameLines(metadata(headgate), metadata(postgres));
+        assertSameLines(metadata(inHeadgate), metadata(inPostgres));
     }
 
     @Test
@@ -165,10 +131,9 @@ final class IntrospectionTest {
                 .hasSameContentAs(new ByteArrayInputStream(expected.getBytes(UTF_8)));
     }
 
-    private static String metadata(Database database) throws SQLException {
+    private static String metadata(ScratchDatabase database) throws SQLException {
         var lines = new ArrayList<String>();
-        try (Connection connection = DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name(), "postgres", "")) {
+        try (Connection connection = DriverManager.getConnection(database.jdbcUrl())) {
             DatabaseMetaData metadata = connection.getMetaData();
             lines.add(metadata.getSQLKeywords());
             for (ResultSet rows : List.of(

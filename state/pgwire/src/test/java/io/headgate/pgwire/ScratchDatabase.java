@@ -40,7 +40,7 @@ record ScratchDatabase(int port, String name, Cleanup cleanup) implements AutoCl
         return postgresPort == null ? inHeadgate() : inPostgres(postgresPort);
     }
 
-    private static ScratchDatabase inHeadgate() throws IOException {
+    static ScratchDatabase inHeadgate() throws IOException {
         var member = new EphemeralMember();
         var engine = new SqlEngine(new MemberStore(member, Duration.ofSeconds(30)), List::of);
         var server = new PgWireServer(
@@ -55,7 +55,7 @@ record ScratchDatabase(int port, String name, Cleanup cleanup) implements AutoCl
         });
     }
 
-    private static ScratchDatabase inPostgres(int port) throws SQLException {
+    static ScratchDatabase inPostgres(int port) throws SQLException {
         var maintenance = new ScratchDatabase(port, "postgres", () -> {});
         String name = "scratch_" + UUID.randomUUID().toString().replace("-", "");
         maintenance.column("create database " + name);
