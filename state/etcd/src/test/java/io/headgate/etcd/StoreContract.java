@@ -131,6 +131,23 @@ abstract class StoreContract {
         assertThatThrownBy(() -> store().getAt(0, X)).isInstanceOf(IllegalArgumentException.class);
     }
 
+    @Test
+    void dependencyOnUnreadKeysFailsOnlyAfterTheirChange() {
+        long revision = store().put(Y, Bytes.of("1"));
+        for (boolean isDeleted : new boolean[] {false, true}) {
+            if (isDeleted) {
+                store().delete(KeyRange.of(Y));
+            }
+            for (KeyRange range : List.of(KeyRange.of(Y), new KeyRange(Y, Z))) {
+                Transaction transaction = store().begin(IsolationLevel.STRICT).backdated(revision);
+                transaction.dependOn(range);
+                transaction.put(X, Bytes.EMPTY);
+                assertThat(transaction.commit())
+                        .isInstanceOf(isDeleted ? CommitOutcome.Conflict.class : CommitOutcome.Committed.class);
+            }
+        }
+    }
+
     private Refusal refusal(long revision) {
         return catchThrowableOfType(RefusedException.class, () -> store().getAt(revision, X))
                 .refusal();

@@ -1,7 +1,5 @@
 package io.headgate.sql.ddl;
 
-import io.headgate.sql.bind.BindContext;
-import io.headgate.sql.bind.StoredSql;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.IndexDefinition;
@@ -9,7 +7,6 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.catalog.TableDefinition;
-import io.headgate.sql.catalog.ViewDefinition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,23 +102,10 @@ final class ObjectDependencies {
                         reference.child().oid(), reference.key().oid()));
             }
         }
-        if (!index.isPrimary()) {
-            return;
-        }
         // A view that groups by the primary key may select the table's other columns.
-        TableDefinition keyless = table.withIndexes(List.of());
-        SchemaCatalog without = table.isTemporary()
-                ? catalog.with(catalog.stored(), catalog.temporary().with(keyless))
-                : catalog.with(catalog.stored().with(keyless), catalog.temporary());
-        var binding = new BindContext(without, edit.binding().functions(), edit.context());
-        for (StoredTexts.Bound text : texts(table)) {
-            if (text.owner() instanceof SchemaObject.Relation(int oid)
-                    && catalog.relation(oid).orElseThrow() instanceof ViewDefinition view
-                    && StoredTexts.ifValid(() -> StoredSql.ofQuery(view.querySql(), binding))
-                            .isEmpty()) {
-                users.add(text.owner());
-            }
-        }
+        texts(table).stream()
+                .filter(text -> text.sql().primaryKeyOids().contains(index.oid()))
+                .forEach(text -> users.add(text.owner()));
     }
 
     private void ofColumn(TableDefinition table, int number, Dependents found) {
