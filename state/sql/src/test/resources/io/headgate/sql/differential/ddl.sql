@@ -225,3 +225,21 @@ select * from emptied;
 select * from dropped;
 discard temp;
 select * from fleeting order by id;
+
+-- Wrong kinds of objects, and repeated definitions
+create table plain (a int primary key unique, constraint named unique (a), b serial);
+create view shown as select * from plain;
+alter table plain add unique (a), add unique (a);
+select conname, contype from pg_constraint where conrelid = 'plain'::regclass order by 1;
+alter table shown add c int;
+alter view plain rename to other;
+alter table plain rename ctid to c;
+drop type plain;
+drop sequence plain;
+truncate shown;
+create index on shown (a);
+create index on plain (('x'));
+create type plain as enum ();
+create table twice (a int constraint x check (a > 0), b int constraint x unique);
+create table twice (a serial default 1);
+vacuum plain (a);
