@@ -36,7 +36,7 @@ public record IndexDefinition(
         PRIMARY_KEY
     }
 
-    /** The access method and {@code reloptions} as declared. All indexes are stored alike. */
+    /** The access method and {@code reloptions} as declared.  */
     public record Options(String method, List<String> parameters) {
         public static final Options DEFAULT = new Options("btree", List.of());
 
@@ -60,6 +60,16 @@ public record IndexDefinition(
 
     public boolean isConstraint() {
         return kind == Kind.UNIQUE_CONSTRAINT || kind == Kind.PRIMARY_KEY;
+    }
+
+    /** Returns false for a GIN index, which is only recorded: queries give the same results without it. */
+    public boolean hasEntries() {
+        return !options.method().equals("gin");
+    }
+
+    /** Returns whether a scan may use this index. */
+    public boolean isReadable() {
+        return isReady && hasEntries();
     }
 
     /** Returns the column numbers of the keys, with 0 for an expression. */

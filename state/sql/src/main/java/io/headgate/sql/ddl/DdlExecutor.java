@@ -21,7 +21,6 @@ public final class DdlExecutor {
      */
     public static String execute(
             SchemaStatement statement,
-            String statementText,
             QueryContext context,
             FunctionTable functions,
             List<DataType> parameterTypes,

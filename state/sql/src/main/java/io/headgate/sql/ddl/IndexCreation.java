@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates indexes, including those of primary keys and unique constraints. */
 final class IndexCreation {
-    private static final Set<String> OTHER_METHODS = Set.of("gin", "gist", "spgist", "brin");
+    private static final Set<String> OTHER_METHODS = Set.of("gist", "spgist", "brin");
 
     private final SchemaEdit edit;
 
@@ -63,7 +63,9 @@ final class IndexCreation {
         var draft = new Draft(
                 create.name(),
                 create.unique() ? IndexDefinition.Kind.UNIQUE_INDEX : IndexDefinition.Kind.PLAIN,
-                create.keys().stream().map(element -> key(table, element)).toList(),
+                create.keys().stream()
+                        .map(element -> key(table, element, create.method()))
+                        .toList(),
                 ObjectLookup.columnNumbers(table, create.include()),
                 predicate,
                 create.nullsNotDistinct(),
@@ -80,19 +82,24 @@ final class IndexCreation {
         if (OTHER_METHODS.contains(method)) {
             throw SqlException.unsupported("index access method \"" + method + "\"");
         }
-        if (method.equals("hash")) {
-            if (create.unique()
-                    || create.keys().size() > 1
-                    || !create.include().isEmpty()
-                    || create.keys().getFirst().explicitOrder()) {
-                throw SqlException.unsupported("a hash index that is unique, ordered or has several columns");
-            }
-        } else if (!method.equals("btree")) {
+        if (method.equals("btree")) {
+            return;
+        }
+        if (!method.equals("hash") && !method.equals("gin")) {
             throw new SqlException(SqlState.UNDEFINED_OBJECT, "access method \"" + method + "\" does not exist");
+        }
+        if (create.unique()
+                || !create.include().isEmpty()
+                || create.keys().stream().anyMatch(IndexElement::explicitOrder)) {
+            throw SqlException.unsupported("UNIQUE, INCLUDE or an order with access method \"" + method + "\"");
+        }
+        if (method.equals("hash") ? create.keys().size() > 1 : !create.options().isEmpty()) {
+            throw SqlException.unsupported(
+                    method.equals("hash") ? "a hash index on several columns" : "a parameter of a GIN index");
         }
     }
 
-    private IndexKey key(TableDefinition table, IndexElement element) {
+    private IndexKey key(TableDefinition table, IndexElement element, String method) {
         Expr bound = Binder.tableExpression(
                         element.key().expression(),
                         table,
@@ -105,9 +112,10 @@ final class IndexCreation {
             throw noOperatorClass(Types.UNKNOWN);
         }
         ColumnCreation.checkCollation(element.collation(), bound.type());
-        String operatorClass = element.operatorClass() == null
-                ? null
-                : operatorClass(element.operatorClass().name(), bound.type());
+        String declared =
+                element.operatorClass() == null ? null : element.operatorClass().name();
+        String operatorClass =
+                method.equals("gin") ? ginOperatorClass(declared, bound.type()) : operatorClass(declared, bound.type());
         ColumnDefinition column = bound instanceof PlanVariable variable
                 ? table.column(variable.name()).orElse(null)
                 : null;
@@ -122,7 +130,10 @@ final class IndexCreation {
     }
 
     /** Returns an operator class unless it is the type's default. In locale C, all classes of a type order alike. */
-    private static @Nullable String operatorClass(String name, DataType type) {
+    private static @Nullable String operatorClass(@Nullable String name, DataType type) {
+        if (name == null) {
+            return null;
+        }
         String typeName = name.replaceFirst("(_pattern)?_ops$", "");
         boolean isTextClass = Set.of("text", "varchar").contains(typeName);
         boolean isText = type.isSame(Types.TEXT) || type.isSame(Types.VARCHAR);
@@ -135,6 +146,19 @@ final class IndexCreation {
             return null;
         }
         throw SqlException.unsupported("operator class \"" + name + "\" for type " + type);
+    }
+
+    private static @Nullable String ginOperatorClass(@Nullable String name, DataType type) {
+        if (!type.isArray() && !type.isSame(Types.JSONB)) {
+            throw SqlException.unsupported("a GIN index on type " + type);
+        }
+        if (name == null || name.equals(type.isArray() ? "array_ops" : "jsonb_ops")) {
+            return null;
+        }
+        if (type.isArray() || !name.equals("jsonb_path_ops")) {
+            throw SqlException.unsupported("operator class \"" + name + "\" for type " + type);
+        }
+        return name;
     }
 
     /** Adds an index to a table and builds it. Returns its oid. */
@@ -166,8 +190,12 @@ final class IndexCreation {
             makePrimary(table, index);
         } else {
             edit.put(index);
-            edit.put(IndexBuilder.build(
-                    edit.context(), index, mayBeOnline && !edit.transaction().isInBlock()));
+            if (index.hasEntries()) {
+                edit.put(IndexBuilder.build(
+                        edit.context(),
+                        index,
+                        mayBeOnline && !edit.transaction().isInBlock()));
+            }
         }
         return index.oid();
     }

@@ -73,7 +73,7 @@ final class ScanPlanner {
 
     /** Returns null if the index is of no use. */
     private @Nullable IndexMatch match(TableDefinition table, IndexDefinition index) {
-        if (!index.isReady() || (conditions.isEmpty() && demand.order().isEmpty() && index.predicateSql() == null)) {
+        if (!index.isReadable() || (conditions.isEmpty() && demand.order().isEmpty() && index.predicateSql() == null)) {
             return null;
         }
         String predicate = index.predicateSql();

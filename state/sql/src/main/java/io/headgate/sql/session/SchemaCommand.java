@@ -11,18 +11,15 @@ import org.jspecify.annotations.Nullable;
 final class SchemaCommand implements SqlCommand {
     private final SessionContext context;
     private final SchemaStatement statement;
-    private final String text;
+
     private final @Nullable List<@Nullable DataType> declaredTypes;
     private List<DataType> parameters = List.of();
 
-    SchemaCommand(
-            SessionContext context,
-            SchemaStatement statement,
-            String text,
-            @Nullable List<@Nullable DataType> declaredTypes) {
+    SchemaCommand(SessionContext context, SchemaStatement statement, @Nullable List<@Nullable DataType> declaredTypes) {
+
         this.context = context;
         this.statement = statement;
-        this.text = text;
+
         this.declaredTypes = declaredTypes;
     }
 
@@ -50,7 +47,7 @@ final class SchemaCommand implements SqlCommand {
 
         context.scope().isSchemaChange = true;
         context.transaction().setInBlock(transactions.isInBlock());
-        String tag = DdlExecutor.execute(statement, text, context, BuiltInFunctions.TABLE, parameters, values);
+        String tag = DdlExecutor.execute(statement, context, BuiltInFunctions.TABLE, parameters, values);
         context.cursors().checkTablesUnchanged(context.catalog());
         return CommandOutput.done(tag);
     }

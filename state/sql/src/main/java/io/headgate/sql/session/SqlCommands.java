@@ -71,7 +71,7 @@ final class SqlCommands {
     SqlCommand of(ParsedStatement statement, String text, @Nullable List<@Nullable DataType> parameterTypes) {
         return switch (statement) {
             case SqlQuery query -> new QueryCommand(context, query, parameterTypes);
-            case SchemaStatement schema -> new SchemaCommand(context, schema, text, parameterTypes);
+            case SchemaStatement schema -> new SchemaCommand(context, schema, parameterTypes);
             case Begin begin -> _ -> transactions.begin(begin);
             case Commit(var chain) -> new Recovery(() -> transactions.commit(chain));
             case Rollback(var chain) -> new Recovery(() -> transactions.rollback(chain));

@@ -30,7 +30,7 @@ final class RowFinder {
                 table,
                 columns,
                 table.indexes().stream()
-                        .filter(index -> index.isReady()
+                        .filter(index -> index.isReadable()
                                 && index.predicateSql() == null
                                 && !leadingKeys(index, columns).isEmpty())
                         .max(Comparator.comparingInt((IndexDefinition index) ->

@@ -85,11 +85,6 @@ public final class TableReader {
         return IndexLayout.exactlyOrderedKeys(index);
     }
 
-    /** Returns whether scans read a secondary index and no rows. */
-    public boolean isIndexOnly() {
-        return keyColumns != null;
-    }
-
     /**
      * Starts a scan, which may return rows outside the range.
      *

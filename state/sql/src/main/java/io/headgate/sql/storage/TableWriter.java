@@ -69,7 +69,7 @@ public final class TableWriter implements AutoCloseable {
             var entries = new IndexEntries(table, index, context);
             if (index.isPrimary()) {
                 primary = entries;
-            } else {
+            } else if (index.hasEntries()) {
                 secondary.add(entries);
             }
         }
@@ -138,12 +138,8 @@ public final class TableWriter implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Returns the row that keeps one from being inserted, by one of the given unique indexes. As in PostgreSQL, the
-     * proposed row must satisfy the table's checks even if it conflicts.
-     */
-    public @Nullable StoredRow findConflict(@Nullable Object[] values, List<IndexDefinition> arbiters) {
-        @Nullable Object[] row = checks.complete(values);
+    /** Returns the row that keeps a {@linkplain #propose proposed} one out of one of the given unique indexes. */
+    public @Nullable StoredRow findConflict(@Nullable Object[] row, List<IndexDefinition> arbiters) {
         for (IndexDefinition arbiter : arbiters) {
             if (arbiter.deferral().isDeferrable()) {
                 throw new SqlException(
@@ -166,8 +162,11 @@ public final class TableWriter implements AutoCloseable {
         return null;
     }
 
-    /** Returns a row with its generated columns, such as {@code excluded} has them. */
-    public @Nullable Object[] withGeneratedColumns(@Nullable Object[] values) {
+    /**
+     * Returns a row for {@code ON CONFLICT} with its generated columns. As in PostgreSQL, it must satisfy the table's
+     * checks even if it conflicts.
+     */
+    public @Nullable Object[] propose(@Nullable Object[] values) {
         return checks.complete(values);
     }
 

@@ -243,3 +243,14 @@ create type plain as enum ();
 create table twice (a int constraint x check (a > 0), b int constraint x unique);
 create table twice (a serial default 1);
 vacuum plain (a);
+
+-- GIN indexes
+create table documents (id int primary key, body jsonb, tags text[], twice int generated always as (id * 2) stored);
+insert into documents values (1, '{"a": 1}', '{x}');
+create index on documents using gin (body jsonb_path_ops, tags);
+create index on documents using gin (tags);
+insert into documents values (2, '{"a": 2}', '{x}');
+select id from documents where tags = '{x}' and body @> '{}' order by id;
+select indexdef from pg_indexes where tablename = 'documents' order by 1;
+select opcname from pg_index, pg_opclass c where indrelid = 'documents'::regclass and c.oid = any (indclass) order by 1;
+insert into documents (id) values (2) on conflict (id) do update set body = to_jsonb(excluded.twice) returning body;

@@ -33,7 +33,7 @@ public interface RowWrite {
     /** Returns an insert with {@code ON CONFLICT}, which does nothing on a conflict if there is no action. */
     static RowWrite upsert(Evaluator[] row, List<IndexDefinition> arbiters, @Nullable ConflictAction action) {
         return (input, writer, execution) -> {
-            @Nullable Object[] proposed = Evaluator.all(row, input, execution);
+            @Nullable Object[] proposed = writer.propose(Evaluator.all(row, input, execution));
             StoredRow existing = writer.findConflict(proposed, arbiters);
             if (existing == null) {
                 return writer.insert(proposed);
