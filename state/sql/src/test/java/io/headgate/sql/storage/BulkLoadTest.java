@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,7 @@ class BulkLoadTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void tableWithRowsKeepsTheLimitUnlessTheTransactionTruncatesIt() {
         client.run("create table t (id int, v text)");
         client.run("insert into t values (-1)");
@@ -92,6 +94,7 @@ class BulkLoadTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void rollbackToASavepointUndoesTheSecondLoadOnly() {
         client.run("begin");
         client.run("create table t (id int primary key, v text)");
@@ -163,6 +166,7 @@ class BulkLoadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"serializable", "repeatable read"})
+    @Tag("exhaustive")
     void longLoadOutlivesACompactionUnlessWhatItReadHasChanged(String level) {
         client.run("create table seen (id int)");
         for (boolean isChanged : new boolean[] {true, false}) {
@@ -200,6 +204,7 @@ class BulkLoadTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void failedRewriteLeavesTheTableAsItWas() {
         client.run("create table t (id int, v text)");
         copy("t", 0, ROWS);
