@@ -60,7 +60,7 @@ record HeadgateSql(HeadgateBuild headgate) implements SqlSubject {
         int sql = ports.get(3);
         var node = Files.writeString(own.resolve("node.yaml"), """
                 node: { name: n1 }
-                member: { client: "http://127.0.0.1:%d", peer: "http://127.0.0.1:%d" }
+                member: { client: "http://127.0.0.1:%d", peer: "http://127.0.0.1:%d", cache-bytes: 134217728 }
                 store: {}
                 admin: { bind: "127.0.0.1:%d", tokens: { bench: { role: operate, sha256: %s } } }
                 sql: { bind: "127.0.0.1:%d" }
