@@ -103,8 +103,8 @@ final class IntrospectionTest {
     @Test
     @Tag("exhaustive")
     void psqlPgDumpAndJdbcDescribeTheSchemaAsInPostgres() throws Exception {
-        headgate.psql(Files.readString(SCHEMA));
-        postgres.psql(Files.readString(SCHEMA));
+        headgate.psql(Files.readString(SCHEMA) + VIEWS);
+        postgres.psql(Files.readString(SCHEMA) + VIEWS);
 
         assertSameLines(headgate.psql(DESCRIPTIONS), postgres.psql(DESCRIPTIONS));
         assertSameLines(headgate.dump(), postgres.dump());

@@ -38,7 +38,8 @@ public final class Binder {
     /** Binds a query in order to print it. */
     public static QueryNotes notes(SqlQuery query, BindContext context) {
         var statement = new StatementState(context);
-        QueryNotes notes = statement.keepNotes();
+        var notes = new QueryNotes();
+        statement.keep(notes);
         BoundStatement _ = statement(query, statement);
         return notes;
     }
@@ -75,6 +76,20 @@ public final class Binder {
             int modifier,
             BindContext context) {
         return new TableExpressionBinder(new StatementState(context), kind).bind(expression, table, target, modifier);
+    }
+
+    /** Binds an expression in order to print it, and adds to the notes. */
+    public static BoundTableExpression tableExpression(
+            SqlExpression expression,
+            TableDefinition table,
+            TableExpressionKind kind,
+            @Nullable DataType target,
+            int modifier,
+            BindContext context,
+            QueryNotes notes) {
+        var statement = new StatementState(context);
+        statement.keep(notes);
+        return new TableExpressionBinder(statement, kind).bind(expression, table, target, modifier);
     }
 
     /** Returns the value of a column that an insert omits: its default, its next identity, or null. */

@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.bind.typing.FunctionResolver;
 import io.headgate.sql.bind.typing.Overload;
@@ -145,7 +146,12 @@ final class CallBinder {
             }
             // The parser qualifies the calls that it derives from special syntax, which a printer restores.
             String schema = Objects.requireNonNullElse(call.name().schema(), "");
-            return new Expr.Call(function, bound.body(), bound.arguments(), bound.types(), bound.notation(), schema);
+            var plain =
+                    new Expr.Call(function, bound.body(), bound.arguments(), bound.types(), bound.notation(), schema);
+            if (!overload.isExpanded()) {
+                statement.note(notes -> notes.arguments.put(plain, written(call, overload, plain)));
+            }
+            return plain;
         }
         WindowSpecification over = call.over();
         Expr filter = level.condition(call.filter(), Clause.FILTER);
@@ -158,6 +164,20 @@ final class CallBinder {
         return over == null
                 ? new AggregateBinder(level).bind(call, bound, filter)
                 : level.windows().call(bound, filter, over);
+    }
+
+    private static List<QueryNotes.Argument> written(
+            SqlExpression.FunctionCall call, Overload overload, Expr.Call bound) {
+        var written = new ArrayList<QueryNotes.Argument>();
+        for (int position : overload.positions()) {
+            // A call in attribute notation has no arguments in the syntax tree.
+            boolean isNamed = !call.arguments().isEmpty()
+                    && call.arguments().get(written.size()) instanceof SqlExpression.NamedArgument;
+            written.add(new QueryNotes.Argument(
+                    isNamed ? overload.function().parameterNames().get(position) : null,
+                    bound.arguments().get(position)));
+        }
+        return written;
     }
 
     private List<Expr> defaults(FunctionSignature function) {

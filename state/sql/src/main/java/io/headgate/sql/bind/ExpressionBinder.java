@@ -3,6 +3,7 @@ package io.headgate.sql.bind;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.type.DataType;
@@ -128,10 +129,14 @@ final class ExpressionBinder {
             Expr operand = bind(test.operand());
             return new Expr.IsNull(operand, test.negated(), operand.type().isRow());
         }
-        Expr operand = condition(test.operand(), (test.negated() ? "IS NOT " : "IS ") + test.test());
-        return test.test() == SqlExpression.Is.Test.UNKNOWN
-                ? new Expr.IsNull(operand, test.negated(), /* testsFields= */ false)
-                : new Expr.IsBoolean(operand, test.test() == SqlExpression.Is.Test.TRUE, test.negated());
+        String keywords = (test.negated() ? "IS NOT " : "IS ") + test.test();
+        Expr operand = condition(test.operand(), keywords);
+        if (test.test() != SqlExpression.Is.Test.UNKNOWN) {
+            return new Expr.IsBoolean(operand, test.test() == SqlExpression.Is.Test.TRUE, test.negated());
+        }
+        Expr isUnknown = new Expr.IsNull(operand, test.negated(), /* testsFields= */ false);
+        statement.note(notes -> notes.postfixes.put(isUnknown, keywords));
+        return isUnknown;
     }
 
     private Expr cast(SqlExpression.Cast cast) {
@@ -154,7 +159,15 @@ final class ExpressionBinder {
         if (!CatalogNames.isInSystemSchema(name, statement.catalog()) || !COLLATIONS.contains(name.name())) {
             throw SqlException.unsupported("collation \"" + name + "\"");
         }
-        return operand;
+        if (!statement.keepsNotes()) {
+            return operand;
+        }
+        // The collation changes nothing, but a printer needs a node for it.
+        Expr typed = level.casts().typed(operand);
+        Expr collated =
+                new Expr.Cast(typed, typed.type(), typed.modifier(), Expr.Cast.Method.RELABEL, Expr.Notation.FUNCTION);
+        statement.note(notes -> notes.postfixes.put(collated, "COLLATE " + Identifiers.quote(name.name())));
+        return collated;
     }
 
     private Expr sessionValue(SqlExpression.SessionValue value) {

@@ -182,14 +182,19 @@ final class FromEntry {
     }
 
     /** Notes the entry and its columns for a printer. A join adds only the columns that it computes. */
-    void describe(FromItem item, QueryNotes notes) {
+    void describe(@Nullable FromItem item, QueryNotes notes) {
         if (name != null && !(item instanceof FromItem.Join)) {
             described = new QueryNotes.Source(
                     name, columns.stream().map(Column::name).toList(), relation);
             notes.sources.put(item, described);
         }
-        columns.forEach(column -> notes.origins.putIfAbsent(
-                column.value(), new QueryNotes.Column(described, column.name(), /* isWholeRow= */ false)));
+        for (int i = 0; i < columns.size(); i++) {
+            String column = described == null
+                    ? columns.get(i).name()
+                    : described.columns().get(i);
+            notes.origins.putIfAbsent(
+                    columns.get(i).value(), new QueryNotes.Column(described, column, /* isWholeRow= */ false));
+        }
     }
 
     private Expr row() {

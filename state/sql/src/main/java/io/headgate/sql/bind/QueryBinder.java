@@ -7,6 +7,7 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
+import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import java.util.ArrayList;
@@ -108,8 +109,9 @@ final class QueryBinder {
         if (values.tail().equals(SqlQuery.Tail.NONE)) {
             return query;
         }
-        SelectList list = selectAll(query, level);
-        var tail = new QueryTail(level, list, values.tail());
+        FromEntry entry = FromEntry.ofQuery(level, query, new FromItem.Alias("*VALUES*", List.of()));
+        level.statement().note(notes -> entry.describe(null, notes));
+        var tail = new QueryTail(level, selectAll(entry, level), values.tail());
         tail.bindLimit();
         if (level.aggregation().hasCalls() || level.windows().hasCalls()) {
             throw SqlException.unsupported("an aggregate or window function in the ORDER BY of VALUES");
@@ -128,7 +130,7 @@ final class QueryBinder {
         if (clauses.equals(SqlQuery.Tail.NONE)) {
             return query;
         }
-        SelectList list = selectAll(query, level);
+        SelectList list = selectAll(FromEntry.ofQuery(level, query, null), level);
         var tail = new QueryTail(level, list, clauses);
         if (list.entries().size() > query.outputs().size()) {
             throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "invalid UNION/INTERSECT/EXCEPT ORDER BY clause")
@@ -144,10 +146,10 @@ final class QueryBinder {
         return tail.finish(query.plan(), UnaryOperator.identity());
     }
 
-    private static SelectList selectAll(BoundQuery query, QueryLevel level) {
-        level.scope().add(FromEntry.ofQuery(level, query, null));
+    private static SelectList selectAll(FromEntry entry, QueryLevel level) {
+        level.scope().add(entry);
         var list = new SelectList(level);
-        query.outputs().forEach(output -> list.add(output, 0));
+        entry.columns().forEach(column -> list.add(new BoundQuery.Output(column.name(), column.value()), 0));
         return list;
     }
 }

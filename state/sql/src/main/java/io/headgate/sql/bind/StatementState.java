@@ -64,6 +64,7 @@ final class StatementState {
 
     private int commonTables;
     private int nesting;
+    private int deepest;
     private int size;
     private boolean writes;
     private boolean locks;
@@ -153,14 +154,31 @@ final class StatementState {
 
     /** Binds a query inside another. */
     <T> T nested(Supplier<T> binding) {
-        if (++nesting > SqlLimits.MAX_DEPTH) {
+        reach(1);
+        nesting++;
+        T bound = binding.get();
+        nesting--;
+        return bound;
+    }
+
+    /** Runs a binding, and returns how many levels deep its queries are nested. */
+    int height(Runnable binding) {
+        int enclosing = deepest;
+        deepest = nesting;
+        binding.run();
+        int height = deepest - nesting;
+        deepest = Math.max(deepest, enclosing);
+        return height;
+    }
+
+    /** Checks that the plan can extend so many levels below the current query. */
+    void reach(int height) {
+        deepest = Math.max(deepest, nesting + height);
+        if (deepest > SqlLimits.MAX_DEPTH) {
             throw new SqlException(
                     SqlState.STATEMENT_TOO_COMPLEX,
                     "queries and views are nested more than " + SqlLimits.MAX_DEPTH + " levels deep");
         }
-        T bound = binding.get();
-        nesting--;
-        return bound;
     }
 
     /** Binds a part in which a recursive query that encloses it cannot refer to itself. */
@@ -193,16 +211,20 @@ final class StatementState {
             throw new SqlException(
                     SqlState.INVALID_OBJECT_DEFINITION, "infinite recursion detected in view \"" + view.name() + "\"");
         }
-        BoundQuery query = inStoredText(
-                () -> binding.apply(parsedViews.computeIfAbsent(view.oid(), _ -> SqlParser.query(view.querySql()))));
+        // A view takes more stack than a subquery, so it counts as a further level.
+        BoundQuery query = nested(() -> inStoredText(
+                () -> binding.apply(parsedViews.computeIfAbsent(view.oid(), _ -> SqlParser.query(view.querySql())))));
         expandingViews.remove(view.oid());
         return query;
     }
 
     /** Starts to keep the notes that a printer needs. */
-    QueryNotes keepNotes() {
-        notes = new QueryNotes();
-        return notes;
+    void keep(QueryNotes kept) {
+        notes = kept;
+    }
+
+    boolean keepsNotes() {
+        return notes != null;
     }
 
     void note(Consumer<QueryNotes> note) {

@@ -2,6 +2,7 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.algebra.SharedOperands;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -51,7 +52,10 @@ final class SubqueryBinder {
         checkWidth(bound, left.size());
         var shared = new SharedOperands();
         List<Expr> right = IndirectionBinder.fieldsOf(shared.evaluatedOnce(asRow(bound)));
-        return shared.around(new OperatorBinder(level).compareRows(operator, left, right));
+        Expr test = new OperatorBinder(level).compareRows(operator, left, right);
+        Expr comparison = shared.around(test);
+        level.statement().note(notes -> notes.origins.put(comparison, new QueryNotes.RowCompared(test, query)));
+        return comparison;
     }
 
     /** Binds a subquery that returns at most one row, as a value of a row type. */

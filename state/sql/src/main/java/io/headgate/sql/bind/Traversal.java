@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The columns that {@code SEARCH} and {@code CYCLE} add to a recursive query: the order of the search, the mark of a
@@ -47,6 +48,17 @@ final class Traversal {
 
     static boolean isRequested(SqlQuery.CommonTable table) {
         return table.search() != null || table.cycle() != null;
+    }
+
+    static void checkForm(SqlQuery.SetOperation union) {
+        if (union.branches().size() > 1 || union.first() instanceof SqlQuery.SetOperation) {
+            throw SqlException.unsupported("SEARCH or CYCLE with a set operation on the left side of the UNION");
+        }
+        if (union.branches().getLast().query() instanceof SqlQuery.SetOperation) {
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR,
+                    "with a SEARCH or CYCLE clause, the right side of the UNION must be a SELECT");
+        }
     }
 
     /** Adds the columns to the non-recursive term. */
@@ -85,7 +97,7 @@ final class Traversal {
 
     /** Returns the recursive term with the added columns of the previous row at the end of its select list. */
     private SqlQuery.Select passingOn(SqlQuery term) {
-        String alias = term instanceof SqlQuery.Select select
+        String alias = term instanceof SqlQuery.Select select && !isShadowed(select.with())
                 ? select.from().stream()
                         .flatMap(this::selfReferences)
                         .findFirst()
@@ -192,6 +204,11 @@ final class Traversal {
                                 values.get(i).type(),
                                 values.get(i).modifier()))
                         .toList()));
+    }
+
+    private boolean isShadowed(SqlQuery.@Nullable With with) {
+        return with != null
+                && with.tables().stream().anyMatch(other -> other.name().equals(table.name()));
     }
 
     private Stream<String> selfReferences(FromItem item) {

@@ -47,6 +47,9 @@ final class WithClause {
         /** The columns without those of {@code SEARCH} and {@code CYCLE}. */
         int ownColumns;
 
+        /** The levels that the query adds to the plan wherever it is read. */
+        int height;
+
         @Nullable
         PlanVariable workingTable;
 
@@ -94,7 +97,7 @@ final class WithClause {
         }
         members.forEach((name, member) -> {
             if (member.stage == Stage.UNBOUND) {
-                bind(member);
+                member.height = level.statement().height(() -> bind(member));
             }
             visible.put(name, member);
         });
@@ -122,8 +125,9 @@ final class WithClause {
 
     private BoundQuery scan(Member member, QueryLevel from) {
         if (member.stage == Stage.UNBOUND) {
-            bind(member);
+            member.height = level.statement().height(() -> bind(member));
         }
+        level.statement().reach(member.height + 1);
         PlanVariable handle = member.stage == Stage.BOUND ? member.handle : selfReference(member, from);
         if (!QueryBinder.returnsRows(member.definition.query())) {
             throw new SqlException(
@@ -189,6 +193,7 @@ final class WithClause {
         } catch (SqlException e) {
             throw e.at(definition.position());
         }
+        level.statement().note(notes -> notes.bindingOrder.put(definition, bound.size()));
         member.stage = Stage.BOUND;
         inProgress.removeLast();
     }
@@ -206,13 +211,7 @@ final class WithClause {
         SqlQuery.Branch last = branches.getLast();
         BoundQuery step;
         if (Traversal.isRequested(member.definition)) {
-            if (branches.size() > 1
-                    || operation.first() instanceof SqlQuery.SetOperation
-                    || last.query() instanceof SqlQuery.SetOperation) {
-                throw new SqlException(
-                        SqlState.SYNTAX_ERROR,
-                        "with a SEARCH or CYCLE clause, each side of the UNION must be a SELECT");
-            }
+            Traversal.checkForm(operation);
             var traversal = new Traversal(inner, member.definition, member.columns);
             initial = traversal.extendInitial(initial);
             member.columns = initial.fields();

@@ -40,7 +40,7 @@ public final class ExprLiterals {
     /** Returns a constant with a cast, unless it would parse to its type without one. */
     static String typed(Expr.Constant constant, ValueContext context) {
         String text = untyped(constant, context);
-        boolean speaksForItself = constant.type() == Types.UNKNOWN
+        boolean speaksForItself = (constant.type() == Types.UNKNOWN && constant.value() != null)
                 || (constant.value() != null && !text.startsWith("'") && constant.modifier() < 0);
         return speaksForItself ? text : text + "::" + typeName(constant.type(), constant.modifier(), context);
     }

@@ -1,10 +1,12 @@
 package io.headgate.sql.deparse;
 
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.Exprs;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.type.DataType;
@@ -25,6 +27,7 @@ public final class ExprPrinter {
 
     private final ValueContext context;
     private final boolean isPretty;
+    private final QueryNotes notes;
     private final IndentedSql text;
     private final StringBuilder out;
     private final Map<PlanVariable, Expr> boundValues = new HashMap<>();
@@ -32,17 +35,23 @@ public final class ExprPrinter {
     /** Prints an expression and returns true, if that is one of a query that this class does not know. */
     private final Predicate<Expr> queryPart;
 
-    private ExprPrinter(ValueContext context, boolean isPretty, boolean breaksLines) {
-        this(context, isPretty, breaksLines, new IndentedSql(), _ -> false);
+    private ExprPrinter(ValueContext context, boolean isPretty, boolean breaksLines, QueryNotes notes) {
+        this(context, isPretty, breaksLines, notes, new IndentedSql(), _ -> false);
     }
 
     /** Creates a printer that adds to the text of a query. */
-    ExprPrinter(ValueContext context, boolean isPretty, IndentedSql text, Predicate<Expr> queryPart) {
-        this(context, isPretty, /* breaksLines= */ true, text, queryPart);
+    ExprPrinter(ValueContext context, boolean isPretty, QueryNotes notes, IndentedSql text, Predicate<Expr> queryPart) {
+        this(context, isPretty, /* breaksLines= */ true, notes, text, queryPart);
     }
 
     private ExprPrinter(
-            ValueContext context, boolean isPretty, boolean breaksLines, IndentedSql text, Predicate<Expr> queryPart) {
+            ValueContext context,
+            boolean isPretty,
+            boolean breaksLines,
+            QueryNotes notes,
+            IndentedSql text,
+            Predicate<Expr> queryPart) {
+        this.notes = notes;
         this.text = text;
         this.queryPart = queryPart;
         out = text.out;
@@ -53,12 +62,13 @@ public final class ExprPrinter {
 
     /** Returns an expression on one line, with parentheses around each operation. */
     public static String print(Expr expression, ValueContext context) {
-        return new ExprPrinter(context, /* isPretty= */ false, /* breaksLines= */ false).text(expression);
+        return new ExprPrinter(context, /* isPretty= */ false, /* breaksLines= */ false, new QueryNotes())
+                .text(expression);
     }
 
     /** Returns the text of {@code pg_get_expr}, which omits most parentheses if it is pretty. */
-    public static String print(Expr expression, ValueContext context, boolean isPretty) {
-        return new ExprPrinter(context, isPretty, /* breaksLines= */ true).text(expression);
+    public static String print(Expr expression, QueryNotes notes, ValueContext context, boolean isPretty) {
+        return new ExprPrinter(context, isPretty, /* breaksLines= */ true, notes).text(expression);
     }
 
     /** Returns whether an expression can be the key of an index without parentheses. */
@@ -80,6 +90,13 @@ public final class ExprPrinter {
             return;
         }
         switch (expression) {
+            case Expr postfixed
+            when notes.postfixes.containsKey(postfixed) -> {
+                open();
+                operand(Exprs.operands(postfixed).getFirst(), postfixed, true, showsImplicit);
+                out.append(' ').append(notes.postfixes.get(postfixed));
+                close();
+            }
             case PlanVariable variable -> variable(variable, showsImplicit);
             case Expr.Constant constant -> out.append(ExprLiterals.typed(constant, context));
             case Expr.Parameter parameter -> out.append('$').append(parameter.index() + 1);
@@ -146,17 +163,25 @@ public final class ExprPrinter {
             out.append(call.operator());
             return;
         }
-        List<Expr> arguments = call.arguments();
-        String template = StandardCallSyntax.template(call);
+        List<QueryNotes.Argument> written = notes.arguments.get(call);
+        List<Expr> arguments = written == null
+                ? call.arguments()
+                : written.stream().map(QueryNotes.Argument::value).toList();
+        String template = StandardCallSyntax.template(call.withArguments(arguments));
         if (template != null) {
             fill(template, call);
             return;
         }
         DataType variadic = call.function().variadic();
-        boolean passesArray = call.types().isVariadicArray() || (variadic != null && variadic != Types.ANY);
+        boolean passesArray = call.types().isVariadicArray()
+                || (variadic != null
+                        && variadic != Types.ANY
+                        && arguments.size() == call.arguments().size());
         out.append(Identifiers.quote(call.function().name())).append('(');
         for (int i = 0; i < arguments.size(); i++) {
             out.append(i == 0 ? "" : ", ").append(passesArray && i == arguments.size() - 1 ? "VARIADIC " : "");
+            String name = written == null ? null : written.get(i).name();
+            out.append(name == null ? "" : Identifiers.quote(name) + " => ");
             write(arguments.get(i), true);
         }
         out.append(')');
@@ -356,13 +381,14 @@ public final class ExprPrinter {
 
     private void operand(Expr operand, Expr parent, boolean isFirst, boolean showsImplicit) {
         context.checkCancelled();
-        if (operand instanceof Expr.Let let && !(let.body() instanceof Expr.Case)) {
+        if (operand instanceof Expr.Let let && !(let.body() instanceof Expr.Case) && !notes.origins.containsKey(let)) {
             boundValues.put(let.variable(), let.value());
             operand(let.body(), parent, isFirst, showsImplicit);
             return;
         }
         Expr actual = operand instanceof PlanVariable variable ? boundValues.getOrDefault(variable, variable) : operand;
-        boolean isWrapped = isPretty && !ExprParentheses.canOmit(actual, parent, isFirst);
+        boolean isCollated = actual instanceof Expr.Cast && notes.postfixes.containsKey(actual);
+        boolean isWrapped = isPretty && (isCollated || !ExprParentheses.canOmit(actual, parent, isFirst));
         out.append(isWrapped ? "(" : "");
         write(actual, showsImplicit);
         out.append(isWrapped ? ")" : "");

@@ -9,9 +9,9 @@ import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import io.headgate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Prints a {@code FROM} clause. */
@@ -117,54 +117,65 @@ final class FromPrinter {
                             .map(ColumnDefinition::name)
                             .toList());
         }
-        if (table.alias() != null || !names.of(source).equals(source.name())) {
+        if (table.alias() != null || source.hasDuplicates() || !names.of(source).equals(source.name())) {
             alias(source, hasColumnAliases);
         }
     }
 
     private void functions(FromItem.Functions item, QueryNotes.Functions bound) {
         List<LogicalPlan.SetCall> calls = bound.calls();
-        boolean definesColumns =
-                item.calls().stream().anyMatch(call -> !call.columns().isEmpty());
-        if (definesColumns && (calls.size() > 1 || item.ordinality())) {
-            throw new QueryPrinter.Unprintable();
-        }
+        boolean hasDefinitions = calls.stream().anyMatch(FromPrinter::hasDefinitions);
+        boolean definesColumns = hasDefinitions && calls.size() == 1 && !item.ordinality();
         out.append(bound.isLateral() ? "LATERAL " : "");
-        if (calls.size() == 1) {
+        if (calls.size() == 1 && hasDefinitions == definesColumns) {
             exprs.function(calls.getFirst().value());
-        } else if (calls.stream()
-                .allMatch(call -> call.value() instanceof Expr.Call each
-                        && each.function().name().equals("unnest"))) {
+        } else if (!hasDefinitions
+                && calls.stream()
+                        .allMatch(call -> call.value() instanceof Expr.Call each
+                                && each.function().name().equals("unnest"))) {
             exprs.enclosed(
                     "UNNEST(",
                     calls,
                     call -> exprs.item(((Expr.Call) call.value()).arguments().getFirst()));
         } else {
-            exprs.enclosed("ROWS FROM(", calls, call -> exprs.function(call.value()));
+            exprs.enclosed("ROWS FROM(", calls, call -> {
+                exprs.function(call.value());
+                if (hasDefinitions(call)) {
+                    definitions(" AS (", call);
+                }
+            });
         }
         out.append(item.ordinality() ? " WITH ORDINALITY" : "");
         alias(source(item), !definesColumns);
         if (definesColumns) {
-            exprs.enclosed(
-                    "(",
-                    calls.getFirst().outputs(),
-                    column -> out.append(Identifiers.quote(column.name()))
-                            .append(' ')
-                            .append(ExprLiterals.typeName(column.type(), column.modifier(), context.values())));
+            definitions("(", calls.getFirst());
         }
+    }
+
+    private static boolean hasDefinitions(LogicalPlan.SetCall call) {
+        return call.value() instanceof Expr.Call function
+                && function.type().isSame(Types.RECORD)
+                && function.function().outputs().isEmpty();
+    }
+
+    private void definitions(String opening, LogicalPlan.SetCall call) {
+        exprs.enclosed(
+                opening,
+                call.outputs(),
+                column -> out.append(Identifiers.quote(column.name()))
+                        .append(' ')
+                        .append(ExprLiterals.typeName(column.type(), column.modifier(), context.values())));
     }
 
     private void alias(QueryNotes.Source source, boolean listsColumns) {
-        if (Set.copyOf(source.columns()).size() < source.columns().size()) {
-            throw new QueryPrinter.Unprintable();
-        }
+
         out.append(' ')
                 .append(Identifiers.quote(names.of(source)))
-                .append(listsColumns ? nameList(source.columns()) : "");
+                .append(listsColumns || source.hasDuplicates() ? nameList(source.columns()) : "");
     }
 
     private void join(FromItem.Join join) {
-        if (join.alias() != null || join.usingAlias() != null || join.natural()) {
+        if (join.alias() != null || join.natural()) {
             throw new QueryPrinter.Unprintable();
         }
         out.append(isPretty ? "" : "(");
@@ -185,6 +196,7 @@ final class FromPrinter {
             out.append(isPretty ? "" : ")");
         } else if (!isCross) {
             out.append(" USING ").append(nameList(join.using()));
+            out.append(join.usingAlias() == null ? "" : " AS " + Identifiers.quote(join.usingAlias()));
         }
         out.append(isPretty ? "" : ")");
     }

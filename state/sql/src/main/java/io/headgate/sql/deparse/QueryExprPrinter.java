@@ -1,5 +1,6 @@
 package io.headgate.sql.deparse;
 
+import io.headgate.sql.bind.algebra.ExprKey;
 import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.function.FunctionSignature;
@@ -14,6 +15,7 @@ import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.syntax.tree.WindowSpecification;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueContext;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -42,7 +44,7 @@ final class QueryExprPrinter {
         this.context = context;
         this.isPretty = isPretty;
         out = text.out;
-        plain = new ExprPrinter(context, isPretty, text, this::writeIfSpecial);
+        plain = new ExprPrinter(context, isPretty, notes, text, this::writeIfSpecial);
     }
 
     /** Prints a condition, limit or offset. */
@@ -61,7 +63,11 @@ final class QueryExprPrinter {
 
     /** Prints an item of a list in which {@code t.*} without a cast would be expanded. */
     void item(Expr value) {
-        plain.write(value, true);
+        item(value, /* showsImplicit= */ true);
+    }
+
+    void item(Expr value, boolean showsImplicit) {
+        plain.write(value, showsImplicit);
         if (isWholeRow(value)) {
             out.append("::").append(ExprLiterals.typeName(value.type(), value.modifier(), context));
         }
@@ -69,10 +75,10 @@ final class QueryExprPrinter {
 
     /** Prints a function in {@code FROM}, where only syntax that looks like a call can be. */
     void function(Expr value) {
-        if (!ExprPrinter.looksLikeCall(value)) {
-            throw new QueryPrinter.Unprintable();
-        }
+        boolean isCall = ExprPrinter.looksLikeCall(value);
+        out.append(isCall ? "" : "CAST(");
         plain.write(value, true);
+        out.append(isCall ? "" : " AS " + ExprLiterals.typeName(value.type(), value.modifier(), context) + ")");
     }
 
     /** Prints a key of {@code GROUP BY}, {@code ORDER BY}, {@code DISTINCT ON} or {@code PARTITION BY}. */
@@ -103,11 +109,27 @@ final class QueryExprPrinter {
         out.append(isEnclosed ? ")" : "");
     }
 
+    /** Prints each key once. */
+    void keys(List<SqlExpression> keys) {
+        var seen = new HashSet<>();
+        each(keys.stream().filter(key -> seen.add(identity(key))).toList(), this::key);
+    }
+
+    /** Returns a value that is equal for keys that mean the same. */
+    Object identity(SqlExpression key) {
+        return ExprKey.of(QueryPrinter.required(notes.values.get(key)), context);
+    }
+
     void order(List<SortItem> items) {
-        each(items, item -> {
-            key(item.expression());
-            direction(item.descending(), item.nullsFirst());
-        });
+        var seen = new HashSet<>();
+        each(
+                items.stream()
+                        .filter(item -> seen.add(List.of(identity(item.expression()), item.descending())))
+                        .toList(),
+                item -> {
+                    key(item.expression());
+                    direction(item.descending(), item.nullsFirst());
+                });
     }
 
     private void direction(boolean isDescending, boolean nullsFirst) {
@@ -120,7 +142,7 @@ final class QueryExprPrinter {
         int empty = out.length() - (window.base() == null ? 0 : 1);
         if (!window.partitionBy().isEmpty()) {
             out.append("PARTITION BY ");
-            each(window.partitionBy(), this::key);
+            keys(window.partitionBy());
         }
         if (!window.orderBy().isEmpty()) {
             out.append(out.length() > empty ? " ORDER BY " : "ORDER BY ");
@@ -181,6 +203,12 @@ final class QueryExprPrinter {
             case QueryNotes.Windowed(WindowCall call, WindowSpecification over) -> windowCall(call, over);
             case QueryNotes.Grouping(List<Expr> arguments) -> enclosed("GROUPING(", arguments, this::argument);
             case QueryNotes.Typed(Expr literal) -> argument(literal);
+            case QueryNotes.RowCompared(Expr test, SqlQuery query) -> {
+                String operator = leftOperand(test);
+                out.append(' ').append(operator).append(" (");
+                queries.query(query, QueryPrinter.ResultNames.UNUSED);
+                out.append("))");
+            }
             case null -> {
                 if (value instanceof Expr.Subquery subquery) {
                     subquery(subquery);
@@ -251,19 +279,21 @@ final class QueryExprPrinter {
     }
 
     private void quantifier(Expr.Subquery subquery) {
-        List<Expr.Call> pairs = switch (subquery.test()) {
+        String operator = leftOperand(subquery.test());
+        boolean isIn = subquery.kind() == Expr.Subquery.Kind.ANY && operator.equals("=");
+        out.append(isIn ? " IN (" : " " + operator + " " + subquery.kind() + " (");
+    }
+
+    /** Opens the comparison with a subquery, prints the value or row on its left, and returns its operator. */
+    private String leftOperand(Expr test) {
+        List<Expr.Call> pairs = switch (test) {
             case Expr.Call call -> List.of(call);
             case Expr.RowComparison rows -> rows.fields();
-            default ->
-                Exprs.operands(subquery.test()).stream()
-                        .map(Expr.Call.class::cast)
-                        .toList();
+            default -> Exprs.operands(test).stream().map(Expr.Call.class::cast).toList();
         };
         out.append(pairs.size() > 1 ? "((" : "(");
         each(pairs, pair -> argument(pair.arguments().getFirst()));
         out.append(pairs.size() > 1 ? ")" : "");
-        String operator = pairs.getFirst().operator();
-        boolean isIn = subquery.kind() == Expr.Subquery.Kind.ANY && operator.equals("=");
-        out.append(isIn ? " IN (" : " " + operator + " " + subquery.kind() + " (");
+        return pairs.getFirst().operator();
     }
 }

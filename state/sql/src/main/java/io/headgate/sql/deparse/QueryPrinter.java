@@ -5,14 +5,19 @@ import io.headgate.sql.bind.Binder;
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.syntax.tree.FromItem;
+import io.headgate.sql.syntax.tree.SortItem;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import java.io.Serial;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +91,10 @@ public final class QueryPrinter {
                 chain(operation, operation.branches().size(), names);
                 tail(operation.tail(), List.of());
             }
-            case SqlQuery.Values values -> values(values, names);
+            case SqlQuery.Values values -> {
+                values(values, names);
+                tail(values.tail(), List.of());
+            }
             case SqlQuery.Insert _, SqlQuery.Update _, SqlQuery.Delete _ -> throw new Unprintable();
         }
         from.release(declared);
@@ -99,7 +107,11 @@ public final class QueryPrinter {
         }
         text.indent += IndentedSql.STEP;
         out.append(with.recursive() ? " WITH RECURSIVE " : " WITH ");
-        exprs.each(with.tables(), table -> {
+        // A query that an earlier one refers to is printed before it.
+        List<SqlQuery.CommonTable> tables = with.tables().stream()
+                .sorted(Comparator.comparing(table -> required(notes.bindingOrder.get(table))))
+                .toList();
+        exprs.each(tables, table -> {
             out.append(Identifiers.quote(table.name()))
                     .append(FromPrinter.nameList(table.columns()))
                     .append(" AS ");
@@ -144,7 +156,7 @@ public final class QueryPrinter {
         out.append(" SELECT");
         if (!select.distinctOn().isEmpty()) {
             out.append(" DISTINCT ON (");
-            exprs.each(select.distinctOn(), exprs::key);
+            exprs.keys(distinctOn(select));
             out.append(')');
         } else if (select.distinct()) {
             out.append(" DISTINCT");
@@ -164,6 +176,15 @@ public final class QueryPrinter {
                 exprs.window(window.window());
             });
         }
+    }
+
+    /** The keys that are also sort keys come first, in that order. */
+    private List<SqlExpression> distinctOn(SqlQuery.Select select) {
+        Set<Object> keys = select.distinctOn().stream().map(exprs::identity).collect(Collectors.toSet());
+        Stream<SqlExpression> sorted = select.tail().orderBy().stream()
+                .map(SortItem::expression)
+                .filter(key -> keys.contains(exprs.identity(key)));
+        return Stream.concat(sorted, select.distinctOn().stream()).toList();
     }
 
     private void selectList(List<BoundQuery.Output> columns, ResultNames names) {
@@ -189,11 +210,9 @@ public final class QueryPrinter {
     private void groupBy(List<SqlQuery.GroupingElement> elements) {
         boolean isPlain = elements.stream().allMatch(SqlQuery.GroupingElement.Key.class::isInstance);
         if (isPlain) {
-            exprs.each(
-                    elements.stream()
-                            .flatMap(each -> keys(((SqlQuery.GroupingElement.Key) each).expression()))
-                            .toList(),
-                    exprs::key);
+            exprs.keys(elements.stream()
+                    .flatMap(each -> keys(((SqlQuery.GroupingElement.Key) each).expression()))
+                    .toList());
         } else {
             exprs.each(elements, element -> groupingElement(element, /* isInSets= */ false));
         }
@@ -230,23 +249,23 @@ public final class QueryPrinter {
     private void values(SqlQuery.Values values, ResultNames names) {
         boolean isRenamed = IntStream.range(0, names.overrides().size())
                 .anyMatch(i -> !names.overrides().get(i).equals("column" + (i + 1)));
-        if (!values.tail().equals(SqlQuery.Tail.NONE)) {
-            throw new Unprintable();
-        }
+        boolean hasExtraKey = values.tail().orderBy().stream()
+                .anyMatch(item -> !(notes.values.get(item.expression()) instanceof PlanVariable));
         List<List<Expr>> rows = required(notes.rows.get(values));
         text.indent += IndentedSql.STEP;
-        if (!isRenamed) {
+        if (!isRenamed && !hasExtraKey) {
             out.append(' ');
             rows(rows);
             return;
         }
         out.append(" SELECT");
-        for (int i = 0; i < names.overrides().size(); i++) {
+        for (int i = 0; i < rows.getFirst().size(); i++) {
+            String column = "column" + (i + 1);
+            String name = i < names.overrides().size() ? names.overrides().get(i) : column;
             separateColumn(i);
-            out.append("\"*VALUES*\".column")
-                    .append(i + 1)
-                    .append(" AS ")
-                    .append(Identifiers.quote(names.overrides().get(i)));
+            out.append("\"*VALUES*\".")
+                    .append(column)
+                    .append(name.equals(column) ? "" : " AS " + Identifiers.quote(name));
         }
         text.clause(2, " FROM (");
         rows(rows);
@@ -256,9 +275,10 @@ public final class QueryPrinter {
     private void rows(List<List<Expr>> rows) {
         out.append("VALUES ");
         exprs.each(rows, row -> {
+            out.append('(');
             for (int i = 0; i < row.size(); i++) {
-                out.append(i == 0 ? '(' : ',');
-                exprs.item(row.get(i));
+                out.append(i == 0 ? "" : ",");
+                exprs.item(row.get(i), /* showsImplicit= */ false);
             }
             out.append(')');
         });
@@ -312,6 +332,7 @@ public final class QueryPrinter {
     private void operand(SqlQuery query, ResultNames names) {
         boolean isEnclosed = query.with() != null
                 || query instanceof SqlQuery.SetOperation
+                || (query instanceof SqlQuery.Values values && !values.tail().equals(SqlQuery.Tail.NONE))
                 || (query instanceof SqlQuery.Select select && !select.tail().equals(SqlQuery.Tail.NONE));
         out.append(isEnclosed ? "(" : "");
         query(query, names);

@@ -1,8 +1,6 @@
 package io.headgate.sql.deparse;
 
 import io.headgate.sql.bind.text.QueryNotes;
-import io.headgate.sql.error.SqlLimits;
-import io.headgate.sql.syntax.Identifiers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -16,11 +14,7 @@ final class SourceNames {
     private final Set<String> inUse = new HashSet<>(Set.of("old", "new"));
 
     String declare(QueryNotes.Source source) {
-        String name = source.name();
-        for (int number = 1; !inUse.add(name); number++) {
-            String suffix = "_" + number;
-            name = Identifiers.truncate(source.name(), SqlLimits.MAX_NAME_BYTES - suffix.length()) + suffix;
-        }
+        String name = QueryNotes.addUnique(source.name(), inUse);
         names.put(source, name);
         return name;
     }
@@ -30,6 +24,6 @@ final class SourceNames {
     }
 
     String of(QueryNotes.Source source) {
-        return QueryPrinter.required(names.get(source));
+        return names.getOrDefault(source, source.name());
     }
 }

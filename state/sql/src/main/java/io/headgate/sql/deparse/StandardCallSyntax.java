@@ -32,6 +32,8 @@ final class StandardCallSyntax {
             case "position" -> "POSITION(($1) IN ($0))";
             case "overlay" -> count == 3 ? "OVERLAY($0 PLACING $1 FROM $2)" : "OVERLAY($0 PLACING $1 FROM $2 FOR $3)";
             case "substring" -> substring(arguments);
+            case "normalize" -> withForm(arguments, "NORMALIZE($0%s)", ", ");
+            case "is_normalized" -> withForm(arguments, "(#0 IS%s NORMALIZED)", " ");
             case "btrim" -> trim("BOTH", count);
             case "ltrim" -> trim("LEADING", count);
             case "rtrim" -> trim("TRAILING", count);
@@ -44,6 +46,17 @@ final class StandardCallSyntax {
             return arguments.size() == 3 ? "SUBSTRING($0 SIMILAR $1 ESCAPE $2)" : "SUBSTRING($0 FROM $1)";
         }
         return arguments.size() == 3 ? "SUBSTRING($0 FROM $1 FOR $2)" : "SUBSTRING($0 FROM $1)";
+    }
+
+    private static @Nullable String withForm(List<Expr> arguments, String template, String separator) {
+        if (arguments.size() == 1) {
+            return template.replace("%s", "");
+        }
+        return arguments.getLast() instanceof Expr.Constant constant
+                        && constant.value() instanceof String form
+                        && form.matches("NFK?[CD]")
+                ? template.replace("%s", separator + form)
+                : null;
     }
 
     private static String trim(String side, int count) {

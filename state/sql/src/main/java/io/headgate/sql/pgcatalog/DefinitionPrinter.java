@@ -4,6 +4,7 @@ import io.headgate.sql.bind.BindContext;
 import io.headgate.sql.bind.Binder;
 import io.headgate.sql.bind.StoredSql;
 import io.headgate.sql.bind.TableExpressionKind;
+import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.CheckConstraint;
 import io.headgate.sql.catalog.ColumnDefinition;
@@ -224,8 +225,9 @@ final class DefinitionPrinter {
             return Identifiers.quote(table.column(key.column()).name());
         }
         return orElse("(" + sql + ")", () -> {
-            Expr bound = bind(sql, table, TableExpressionKind.INDEX_KEY, null, ValueCodec.NO_MODIFIER);
-            String text = ExprPrinter.print(bound, context, isPretty);
+            var notes = new QueryNotes();
+            Expr bound = bind(sql, table, TableExpressionKind.INDEX_KEY, null, ValueCodec.NO_MODIFIER, notes);
+            String text = ExprPrinter.print(bound, notes, context, isPretty);
             return isInDefinition && !ExprPrinter.looksLikeCall(bound) ? "(" + text + ")" : text;
         });
     }
@@ -258,12 +260,19 @@ final class DefinitionPrinter {
     }
 
     private String print(String sql, TableDefinition table, TableExpressionKind kind, DataType type, int modifier) {
-        return orElse(sql, () -> ExprPrinter.print(bind(sql, table, kind, type, modifier), context, isPretty));
+        var notes = new QueryNotes();
+        return orElse(
+                sql, () -> ExprPrinter.print(bind(sql, table, kind, type, modifier, notes), notes, context, isPretty));
     }
 
     private Expr bind(
-            String sql, TableDefinition table, TableExpressionKind kind, @Nullable DataType type, int modifier) {
-        return Binder.tableExpression(SqlParser.expression(sql), table, kind, type, modifier, binding)
+            String sql,
+            TableDefinition table,
+            TableExpressionKind kind,
+            @Nullable DataType type,
+            int modifier,
+            QueryNotes notes) {
+        return Binder.tableExpression(SqlParser.expression(sql), table, kind, type, modifier, binding, notes)
                 .expression();
     }
 

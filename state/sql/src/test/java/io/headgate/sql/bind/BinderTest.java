@@ -97,6 +97,11 @@ class BinderTest {
                                         .collect(Collectors.joining())
                                 + "w" + SqlLimits.MAX_DEPTH + " as (select) select",
                         "with " + joined(SqlLimits.MAX_COMMON_TABLES + 1, "w%d as (select)", ", ") + " select",
+                        "with w0 as (select)"
+                                + IntStream.range(0, SqlLimits.MAX_DEPTH)
+                                        .mapToObj(i -> ", w%d as (table w%d)".formatted(i + 1, i))
+                                        .collect(Collectors.joining())
+                                + " select",
                         "select 1 group by " + joined(13, "rollup (1 + %d)", ", ")))
                 .map(client::failure)
                 .containsOnly(SqlState.STATEMENT_TOO_COMPLEX);

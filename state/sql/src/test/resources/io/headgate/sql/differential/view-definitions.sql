@@ -63,3 +63,32 @@ select pg_get_viewdef('v15'), pg_get_viewdef('v15', true);
 
 create view renamed (a, b) as select id, name from pools union select 1, 'a';
 select pg_get_viewdef('renamed');
+
+create view v16 as select name collate "C" as a, name < 'a' collate "POSIX" as b, (id > 1) is not unknown as c,
+    make_interval(1, days => id), jsonb_set('{}', '{a}', '1'), normalize(site), normalize(site, nfd) as d, site is nfkc
+    normalized as e, site is normalized as f from pools order by site collate "C";
+select pg_get_viewdef('v16'), pg_get_viewdef('v16', true);
+
+create view v17 as select u.id, u.name from pools join routes using (id, name) as u where (id, name) < (select 1,
+    'a') and (pool, 1) = (select 1, 2);
+select pg_get_viewdef('v17'), pg_get_viewdef('v17', true);
+
+create view v18 as select s.c, t, r.a from (select 1, 2, 3 as c) s, cast(1 as text) t, coalesce(1), rows from
+    (json_to_record('{}') as (a int), abs(1)) with ordinality r;
+select pg_get_viewdef('v18'), pg_get_viewdef('v18', true);
+
+create view v19 as (values (2), (1) order by 1 limit 1) union (values (3) order by -column1);
+select pg_get_viewdef('v19'), pg_get_viewdef('v19', true);
+
+create view v20 as select current_date, extract(year from now()), id::text || 1 as t, nullif(id, 1),
+    generate_series(1, id), (array[id])[1], (pools).name, (jsonb_each('{}')).*, id between 1 and 2 as b, id in (1, 2) as
+    i, tableoid as o from pools;
+select pg_get_viewdef('v20'), pg_get_viewdef('v20', true);
+
+create table spelled (t text check (t collate "C" > 'a' and normalize(t) = t), i interval default make_interval(days => 1));
+select pg_get_constraintdef(oid) from pg_constraint where conrelid = 'spelled'::regclass;
+select pg_get_expr(adbin, adrelid) from pg_attrdef where adrelid = 'spelled'::regclass;
+
+create view repeated as with recursive b as (table a), a (x) as (values (1), (2.5))
+    select distinct on (x + 1, x) null is null as n, rank() over (partition by x, x) from b group by x, x order by x, x;
+select pg_get_viewdef('repeated');
