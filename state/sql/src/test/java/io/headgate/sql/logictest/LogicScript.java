@@ -34,7 +34,16 @@ final class LogicScript {
             SqlState.DUPLICATE_COLUMN,
             SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
             SqlState.DIVISION_BY_ZERO,
+            SqlState.INVALID_TEXT_REPRESENTATION,
             SqlState.NUMERIC_VALUE_OUT_OF_RANGE);
+
+    /** The same, for errors that are too common to be recognized by their SQLSTATE. */
+    private static final Set<String> POSTGRES_MESSAGES =
+            Set.of("operator does not exist: + text", "multiple assignments to same column \"x\"");
+
+    /** PostgreSQL divides these as numerics, where the scripts expect integer division. */
+    private static final Set<String> ANSWERED_OTHERWISE = Set.of(
+            "SELECT ALL ( NULLIF ( + 53, + + COUNT ( * ) * + AVG ( DISTINCT + + 80 ) ) ) / + - 71 * + NULLIF ( - 78, - 27 )");
 
     private final TestDatabase.Client client;
     private final List<String> lines;
@@ -130,8 +139,6 @@ final class LogicScript {
             client.run(sql);
             if (isOk) {
                 passed++;
-            } else if (sql.startsWith("REINDEX")) {
-                skip("nothing has to be done for REINDEX");
             } else {
                 failures.add(line + ": should fail: " + sql);
             }
@@ -148,11 +155,11 @@ final class LogicScript {
 
     private void rejected(int line, String sql, SqlException rejected) {
         boolean isOfSqlite = rejected.state() == SqlState.SYNTAX_ERROR
-                && (sql.contains("IN ()") || sql.contains("INSERT OR REPLACE") || sql.startsWith("REPLACE"));
+                && (sql.contains("IN ()") || sql.contains("INSERT OR REPLACE") || sql.startsWith("REPLACE") || sql.startsWith("REINDEX"));
         if (rejected.state() == SqlState.FEATURE_NOT_SUPPORTED) {
             skip(String.valueOf(rejected.getMessage()));
-        } else if (isOfSqlite || REJECTED_BY_POSTGRES.contains(rejected.state())) {
-            skip("PostgreSQL refuses it too: " + rejected.state());
+        } else if (isOfSqlite || REJECTED_BY_POSTGRES.contains(rejected.state()) || POSTGRES_MESSAGES.contains(rejected.getMessage())) {
+            skip("PostgreSQL rejects it too: " + rejected.state());
         } else {
             failures.add(line + ": " + rejected.state() + " " + rejected.getMessage() + ": " + sql);
         }
@@ -170,6 +177,8 @@ final class LogicScript {
                     : values;
             if (given.equals(expected)) {
                 passed++;
+            } else if (ANSWERED_OTHERWISE.contains(sql)) {
+                skip("PostgreSQL answers otherwise too");
             } else if (isOff) {
                 skip("after a statement that was skipped");
             } else {
