@@ -51,6 +51,7 @@ public final class Binder {
             case SqlQuery.Insert _ -> BoundStatement.Command.INSERT;
             case SqlQuery.Update _ -> BoundStatement.Command.UPDATE;
             case SqlQuery.Delete _ -> BoundStatement.Command.DELETE;
+            case SqlQuery.Merge _ -> BoundStatement.Command.MERGE;
         };
         return new BoundStatement(
                 bound.plan(),

@@ -67,7 +67,7 @@ final class CatalogNames {
     }
 
     static void checkDatabase(QualifiedName name) {
-        if (name.database() != null && !name.database().equals("headgate")) {
+        if (name.database() != null && !name.database().equals(SchemaCatalog.DATABASE)) {
             throw SqlException.unsupported("the cross-database reference " + name)
                     .at(name.position());
         }

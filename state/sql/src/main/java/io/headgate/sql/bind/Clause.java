@@ -22,6 +22,7 @@ enum Clause {
     VALUES("VALUES", Allows.SUBQUERIES),
     SINGLE_INSERTED_ROW("VALUES", Allows.SETS),
     UPDATE("UPDATE", Allows.SUBQUERIES),
+    MERGE_WHEN("MERGE WHEN conditions", Allows.SUBQUERIES),
     RETURNING("RETURNING", Allows.SUBQUERIES),
     DEFAULT("DEFAULT expressions", Allows.NOTHING),
     CHECK("check constraints", Allows.NOTHING),

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -64,15 +65,29 @@ final class InsertBinder {
                 values.rows().size() == 1 ? singleRow(values.rows().getFirst()) : rows(values.rows());
             case SqlQuery query -> query(query);
         };
-        var row = new ArrayList<Expr>();
-        for (ColumnDefinition column : table.columns()) {
-            Expr value = source.values().get(row.size());
-            row.add(value == null ? defaults.of(column) : value);
-        }
+        List<Expr> row = withDefaults(source.values());
         RowChange.OnConflict onConflict =
                 insert.onConflict() == null ? null : new ConflictBinder(level, target).bind(insert.onConflict());
         level.scope().replace(List.of());
         return target.returning(insert.returning()).above(source.plan(), new RowChange.Insert(row, onConflict));
+    }
+
+    /** Returns the row that an action of {@code MERGE} inserts. */
+    List<Expr> mergedRow() {
+        List<SqlExpression> written = insert.source() instanceof SqlQuery.Values values
+                ? values.rows().getFirst()
+                : List.of();
+        return withDefaults(
+                level.in(Clause.VALUES, () -> assign(new ConstructorBinder(level).listWithDefaults(written), written)));
+    }
+
+    private List<Expr> withDefaults(Map<Integer, Expr> values) {
+        var row = new ArrayList<Expr>();
+        for (ColumnDefinition column : table.columns()) {
+            Expr value = values.get(row.size());
+            row.add(value == null ? defaults.of(column) : value);
+        }
+        return row;
     }
 
     private Source singleRow(List<SqlExpression> written) {

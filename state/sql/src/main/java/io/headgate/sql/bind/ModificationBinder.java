@@ -110,7 +110,7 @@ final class ModificationBinder {
         return new Returning(table, stored, list.outputs());
     }
 
-    private LogicalPlan.Scan scan() {
+    LogicalPlan.Scan scan() {
         String name = written.alias() == null ? table.name() : written.alias().name();
         return new LogicalPlan.Scan(table, name, FromEntry.variables(table), FromBinder.rowId());
     }

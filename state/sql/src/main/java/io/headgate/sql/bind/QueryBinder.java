@@ -41,7 +41,10 @@ final class QueryBinder {
     }
 
     static boolean writes(SqlQuery query) {
-        return query instanceof SqlQuery.Insert || query instanceof SqlQuery.Update || query instanceof SqlQuery.Delete;
+        return query instanceof SqlQuery.Insert
+                || query instanceof SqlQuery.Update
+                || query instanceof SqlQuery.Delete
+                || query instanceof SqlQuery.Merge;
     }
 
     static boolean returnsRows(SqlQuery query) {
@@ -50,6 +53,7 @@ final class QueryBinder {
             case SqlQuery.Insert insert -> !insert.returning().isEmpty();
             case SqlQuery.Update update -> !update.returning().isEmpty();
             case SqlQuery.Delete delete -> !delete.returning().isEmpty();
+            case SqlQuery.Merge _ -> false;
         };
     }
 
@@ -76,6 +80,7 @@ final class QueryBinder {
             case SqlQuery.Insert insert -> new InsertBinder(level, insert).bind();
             case SqlQuery.Update update -> new ModificationBinder(level, update.table()).update(update);
             case SqlQuery.Delete delete -> new ModificationBinder(level, delete.table()).delete(delete);
+            case SqlQuery.Merge merge -> new MergeBinder(level, merge).bind();
         };
     }
 

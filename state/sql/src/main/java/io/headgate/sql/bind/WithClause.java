@@ -174,6 +174,9 @@ final class WithClause {
         member.stage = Stage.NOT_A_UNION;
         member.outerBarriers = level.statement().recursionBarriers().size();
         try {
+            if (definition.query() instanceof SqlQuery.Merge) {
+                throw SqlException.unsupported("MERGE in a WITH query");
+            }
             if (QueryBinder.writes(definition.query()) && level.depth() > 0) {
                 throw new SqlException(
                         SqlState.FEATURE_NOT_SUPPORTED,

@@ -25,6 +25,9 @@ public final class SchemaCatalog {
     /** The schema of the system tables, which are found after everything in the search path. */
     public static final String HEADGATE = "headgate";
 
+    /** The name of the only database. */
+    public static final String DATABASE = "headgate";
+
     /** The schema of the session's temporary objects. */
     public static final String TEMPORARY = "pg_temp";
 

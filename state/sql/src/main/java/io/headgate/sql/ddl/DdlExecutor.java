@@ -52,6 +52,7 @@ public final class DdlExecutor {
             case SchemaStatement.Drop drop -> new Dropping(edit).drop(drop);
             case SchemaStatement.Truncate truncate -> new TableMaintenance(edit).truncate(truncate);
             case SchemaStatement.Analyze analyze -> new TableMaintenance(edit).analyze(analyze);
+            case SchemaStatement.Reindex reindex -> new TableMaintenance(edit).reindex(reindex);
             case SchemaStatement.Comment comment -> new Commenting(edit).onObject(comment);
             case SchemaStatement.CommentOnColumn comment -> new Commenting(edit).onColumn(comment);
             case SchemaStatement.CommentOnConstraint comment -> new Commenting(edit).onConstraint(comment);
@@ -80,6 +81,7 @@ public final class DdlExecutor {
             case SchemaStatement.Drop drop -> "DROP " + drop.kind();
             case SchemaStatement.Truncate _ -> "TRUNCATE TABLE";
             case SchemaStatement.Analyze analyze -> analyze.vacuum() ? "VACUUM" : "ANALYZE";
+            case SchemaStatement.Reindex _ -> "REINDEX";
             case SchemaStatement.Comment _, SchemaStatement.CommentOnColumn _, SchemaStatement.CommentOnConstraint _ ->
                 "COMMENT";
         };

@@ -47,7 +47,7 @@ final class ObjectLookup {
 
     /** Returns whether the schema in a name exists, or else fails unless {@code ifExists}. */
     boolean hasSchema(QualifiedName name, boolean ifExists) {
-        if (name.database() != null && !name.database().equals("headgate")) {
+        if (name.database() != null && !name.database().equals(SchemaCatalog.DATABASE)) {
             throw SqlException.unsupported("the cross-database reference " + name);
         }
         String schema = name.schema();

@@ -1,6 +1,7 @@
 package io.headgate.sql.ddl;
 
 import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.catalog.TableDefinition;
@@ -17,7 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/** Executes {@code TRUNCATE}, {@code ANALYZE} and {@code VACUUM}. */
+/** Executes {@code TRUNCATE}, {@code ANALYZE}, {@code VACUUM} and {@code REINDEX}. */
 final class TableMaintenance {
     private final SchemaEdit edit;
 
@@ -52,6 +53,22 @@ final class TableMaintenance {
                     .filter(sequence -> tables.contains(sequence.ownerTable()))
                     .forEach(sequence -> edit.put(sequence.restarted(
                             edit.newId(sequence.schema()), sequence.options().start())));
+        }
+    }
+
+    /** Only checks the statement: the entries of an index are keys in the store, and do not bloat. */
+    void reindex(SchemaStatement.Reindex reindex) {
+        if (reindex.needsOwnTransaction()) {
+            edit.requireNoBlock("REINDEX");
+        }
+        if (reindex.kind() == SchemaStatement.ObjectKind.SCHEMA) {
+            edit.lookup().schema(reindex.name().name(), false);
+        } else if (reindex.kind() != null) {
+            CatalogRelation relation =
+                    edit.lookup().readable(reindex.name(), false).orElseThrow();
+            ObjectLookup.requireKind(relation, reindex.kind());
+        } else if (!reindex.name().name().equals(SchemaCatalog.DATABASE)) {
+            throw SqlException.unsupported("REINDEX of another database");
         }
     }
 

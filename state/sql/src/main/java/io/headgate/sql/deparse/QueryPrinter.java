@@ -95,7 +95,7 @@ public final class QueryPrinter {
                 values(values, names);
                 tail(values.tail(), List.of());
             }
-            case SqlQuery.Insert _, SqlQuery.Update _, SqlQuery.Delete _ -> throw new Unprintable();
+            case SqlQuery.Insert _, SqlQuery.Update _, SqlQuery.Delete _, SqlQuery.Merge _ -> throw new Unprintable();
         }
         from.release(declared);
         text.indent = indent;

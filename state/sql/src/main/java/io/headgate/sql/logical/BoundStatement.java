@@ -23,6 +23,7 @@ public record BoundStatement(
         SELECT,
         INSERT,
         UPDATE,
-        DELETE
+        DELETE,
+        MERGE
     }
 }

@@ -96,7 +96,17 @@ public final class Plans {
             case RowChange.Update(var rowId, var oldRow, var newRow) ->
                 new RowChange.Update(rowId, oldRow, Exprs.map(newRow, e));
             case RowChange.Delete _ -> change;
+            case RowChange.Merge(var rowId, var actions) ->
+                new RowChange.Merge(rowId, each(actions, action -> mergeAction(action, e)));
         };
+    }
+
+    private static RowChange.MergeAction mergeAction(RowChange.MergeAction action, UnaryOperator<Expr> e) {
+        return new RowChange.MergeAction(
+                action.isMatched(),
+                e.apply(action.condition()),
+                assignments(action.shared(), e),
+                action.change() == null ? null : change(action.change(), e));
     }
 
     private static RowChange.OnConflict onConflict(RowChange.OnConflict onConflict, UnaryOperator<Expr> e) {

@@ -18,6 +18,20 @@ public sealed interface RowChange {
     /** {@code DELETE}. */
     record Delete(PlanVariable rowId, List<PlanVariable> oldRow) implements RowChange {}
 
+    /** {@code MERGE}, which applies the first action that fits a row. The id is null in a row without a match. */
+    record Merge(PlanVariable rowId, List<MergeAction> actions) implements RowChange {}
+
+    /**
+     * {@code WHEN [NOT] MATCHED}. Without {@code change} it is {@code DO NOTHING}.
+     *
+     * @param shared values that several expressions of the change use, evaluated once if the action applies
+     */
+    record MergeAction(
+            boolean isMatched,
+            Expr condition,
+            List<Assignment> shared,
+            @Nullable RowChange change) {}
+
     /** {@code ON CONFLICT} on some unique indexes. Without {@code update} it is {@code DO NOTHING}. */
     record OnConflict(
             List<IndexDefinition> arbiters, @Nullable ConflictUpdate update) {}

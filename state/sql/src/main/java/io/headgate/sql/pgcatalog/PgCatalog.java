@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.type.DataType;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 /** The relations of {@code pg_catalog} and {@code information_schema}, and the source of each one's rows. */
 public final class PgCatalog {
     /** The name of the only database. */
-    public static final String DATABASE = "headgate";
+    public static final String DATABASE = SchemaCatalog.DATABASE;
 
     public static final int DATABASE_OID = CatalogOids.DATABASE;
 

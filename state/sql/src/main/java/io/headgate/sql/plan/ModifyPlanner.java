@@ -1,5 +1,6 @@
 package io.headgate.sql.plan;
 
+import io.headgate.sql.execute.operator.MergeWrite;
 import io.headgate.sql.execute.operator.ModifyOperator;
 import io.headgate.sql.execute.operator.RowWrite;
 import io.headgate.sql.logical.Assignment;
@@ -37,18 +38,12 @@ final class ModifyPlanner {
 
     PlanPath modify(LogicalPlan.Modify modify, PathDemand demand) {
         Set<PlanVariable> used = finder.facts().variables(Plans.expressions(modify));
+        addStoredRow(modify.change(), used);
         String verb = switch (modify.change()) {
             case RowChange.Insert _ -> "Insert";
-            case RowChange.Update update -> {
-                used.add(update.rowId());
-                used.addAll(update.oldRow());
-                yield "Update";
-            }
-            case RowChange.Delete delete -> {
-                used.add(delete.rowId());
-                used.addAll(delete.oldRow());
-                yield "Delete";
-            }
+            case RowChange.Update _ -> "Update";
+            case RowChange.Delete _ -> "Delete";
+            case RowChange.Merge _ -> "Merge";
         };
         PlanPath input = finder.path(modify.input(), demand.whole().plus(used));
         return input.then(input.rows(), Costs.SEEK, (node, rows) -> {
@@ -60,6 +55,26 @@ final class ModifyPlanner {
                     operator,
                     rows.layout().append(modify.stored()));
         });
+    }
+
+    /** Adds the variables of the row that a change replaces or deletes. */
+    private static void addStoredRow(@Nullable RowChange change, Set<PlanVariable> used) {
+        switch (change) {
+            case null -> {}
+            case RowChange.Insert _ -> {}
+            case RowChange.Update update -> {
+                used.add(update.rowId());
+                used.addAll(update.oldRow());
+            }
+            case RowChange.Delete delete -> {
+                used.add(delete.rowId());
+                used.addAll(delete.oldRow());
+            }
+            case RowChange.Merge merge -> {
+                used.add(merge.rowId());
+                merge.actions().forEach(action -> addStoredRow(action.change(), used));
+            }
+        }
     }
 
     private static RowWrite write(NodeBuilder node, RowChange change, RowLayout layout) {
@@ -74,7 +89,24 @@ final class ModifyPlanner {
                         node.compile(rowId, layout), node.compile(oldRow, layout), node.compile(newRow, layout));
             case RowChange.Delete(var rowId, var oldRow) ->
                 RowWrite.delete(node.compile(rowId, layout), node.compile(oldRow, layout));
+            case RowChange.Merge(var rowId, var actions) ->
+                new MergeWrite(
+                        node.compile(rowId, layout),
+                        actions.stream()
+                                .map(action -> mergeAction(node, action, layout))
+                                .toList());
         };
+    }
+
+    private static MergeWrite.Action mergeAction(NodeBuilder node, RowChange.MergeAction action, RowLayout layout) {
+        RowLayout withShared =
+                layout.append(action.shared().stream().map(Assignment::variable).toList());
+        return new MergeWrite.Action(
+                action.isMatched(),
+                node.compile(action.condition(), layout),
+                List.of(node.compile(
+                        action.shared().stream().map(Assignment::value).toList(), layout)),
+                action.change() == null ? null : write(node, action.change(), withShared));
     }
 
     private static RowWrite.@Nullable ConflictAction action(

@@ -68,6 +68,7 @@ final class ClientStatement implements SqlStatement {
         return switch (tree) {
             case SessionStatement.Discard(var target) -> target == SessionStatement.DiscardTarget.ALL;
             case SchemaStatement.Analyze analyze -> analyze.vacuum();
+            case SchemaStatement.Reindex reindex -> reindex.needsOwnTransaction();
             case SchemaStatement.CreateIndex index -> index.concurrently();
             case SchemaStatement.Drop drop -> drop.concurrently();
             case null, default -> false;

@@ -60,7 +60,10 @@ final class QueryCommand implements SqlCommand {
     }
 
     private boolean isModification() {
-        return query instanceof SqlQuery.Insert || query instanceof SqlQuery.Update || query instanceof SqlQuery.Delete;
+        return query instanceof SqlQuery.Insert
+                || query instanceof SqlQuery.Update
+                || query instanceof SqlQuery.Delete
+                || query instanceof SqlQuery.Merge;
     }
 
     @Override
@@ -69,6 +72,7 @@ final class QueryCommand implements SqlCommand {
             case SqlQuery.Insert insert -> !insert.returning().isEmpty();
             case SqlQuery.Update update -> !update.returning().isEmpty();
             case SqlQuery.Delete delete -> !delete.returning().isEmpty();
+            case SqlQuery.Merge _ -> false;
             case SqlQuery.Select _, SqlQuery.Values _, SqlQuery.SetOperation _ -> true;
         };
         return returnsRows ? SqlStatement.Kind.ROWS : SqlStatement.Kind.COMMAND;
@@ -241,6 +245,7 @@ final class QueryCommand implements SqlCommand {
                 case INSERT -> "INSERT 0 " + execution.affectedRows();
                 case UPDATE -> "UPDATE " + execution.affectedRows();
                 case DELETE -> "DELETE " + execution.affectedRows();
+                case MERGE -> "MERGE " + execution.affectedRows();
             };
         }
 

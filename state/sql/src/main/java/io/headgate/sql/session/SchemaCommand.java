@@ -38,7 +38,7 @@ final class SchemaCommand implements SqlCommand {
 
     @Override
     public CommandOutput start(@Nullable Object[] values) {
-        if (!(statement instanceof SchemaStatement.Analyze)) {
+        if (!(statement instanceof SchemaStatement.Analyze || statement instanceof SchemaStatement.Reindex)) {
             context.checkMayWrite();
         }
         context.checkWritePermission();

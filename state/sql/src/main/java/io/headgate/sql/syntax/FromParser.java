@@ -28,7 +28,7 @@ final class FromParser {
         return items;
     }
 
-    private static FromItem joined(TokenCursor in) {
+    static FromItem joined(TokenCursor in) {
         int mark = in.enter();
         FromItem item = single(in);
         while (JOIN_WORDS.contains(in.word())) {

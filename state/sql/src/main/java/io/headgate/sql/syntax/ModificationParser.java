@@ -9,10 +9,11 @@ import io.headgate.sql.syntax.tree.SqlQuery.Assignment;
 import io.headgate.sql.syntax.tree.SqlQuery.Overriding;
 import io.headgate.sql.syntax.tree.SqlQuery.TargetColumn;
 import io.headgate.sql.syntax.tree.SqlQuery.With;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Parses {@code INSERT}, {@code UPDATE} and {@code DELETE}. */
+/** Parses {@code INSERT}, {@code UPDATE}, {@code DELETE} and {@code MERGE}. */
 final class ModificationParser {
     private ModificationParser() {}
 
@@ -27,10 +28,7 @@ final class ModificationParser {
             if (in.at("(") && !in.atParenthesizedQuery()) {
                 columns = in.parenthesizedList(ModificationParser::column);
             }
-            if (in.accept("overriding")) {
-                overriding = in.either("system", "user") ? Overriding.SYSTEM_VALUE : Overriding.USER_VALUE;
-                in.expect("value");
-            }
+            overriding = overriding(in);
             source = SelectParser.select(in);
         }
         return new SqlQuery.Insert(
@@ -52,6 +50,64 @@ final class ModificationParser {
         in.expect("delete", "from");
         return new SqlQuery.Delete(
                 with, table(in), in.accept("using") ? FromParser.items(in) : List.of(), where(in), returning(in));
+    }
+
+    static SqlQuery merge(TokenCursor in, @Nullable With with) {
+        if (with != null && with.recursive()) {
+            throw in.error("WITH RECURSIVE is not supported for MERGE statement");
+        }
+        in.expect("merge", "into");
+        FromItem.Table table = table(in);
+        in.expect("using");
+        FromItem source = FromParser.joined(in);
+        in.expect("on");
+        SqlExpression on = ExpressionParser.expression(in);
+        var clauses = new ArrayList<SqlQuery.MergeClause>();
+        do {
+            clauses.add(mergeClause(in, table));
+        } while (in.at("when"));
+        return new SqlQuery.Merge(with, table, source, on, List.copyOf(clauses));
+    }
+
+    private static SqlQuery.MergeClause mergeClause(TokenCursor in, FromItem.Table table) {
+        in.expect("when");
+        boolean matched = !in.accept("not");
+        in.expect("matched");
+        SqlExpression condition = ExpressionParser.after(in, "and");
+        in.expect("then");
+        SqlQuery action;
+        if (in.accept("do", "nothing")) {
+            action = null;
+        } else if (!matched) {
+            action = mergeInsert(in, table);
+        } else if (in.either("update", "delete")) {
+            action = new SqlQuery.Update(null, table, assignments(in), List.of(), null, List.of());
+        } else {
+            action = new SqlQuery.Delete(null, table, List.of(), null, List.of());
+        }
+        return new SqlQuery.MergeClause(matched, condition, action);
+    }
+
+    private static SqlQuery mergeInsert(TokenCursor in, FromItem.Table table) {
+        in.expect("insert");
+        if (in.accept("default", "values")) {
+            return new SqlQuery.Insert(null, table, List.of(), Overriding.NONE, null, null, List.of());
+        }
+        List<TargetColumn> columns = in.at("(") ? in.parenthesizedList(ModificationParser::column) : List.of();
+        Overriding overriding = overriding(in);
+        in.expect("values");
+        var row = new SqlQuery.Values(
+                null, List.of(in.parenthesizedList(ExpressionParser::expression)), SqlQuery.Tail.NONE);
+        return new SqlQuery.Insert(null, table, columns, overriding, row, null, List.of());
+    }
+
+    private static Overriding overriding(TokenCursor in) {
+        if (!in.accept("overriding")) {
+            return Overriding.NONE;
+        }
+        Overriding overriding = in.either("system", "user") ? Overriding.SYSTEM_VALUE : Overriding.USER_VALUE;
+        in.expect("value");
+        return overriding;
     }
 
     private static FromItem.Table table(TokenCursor in) {

@@ -58,7 +58,7 @@ final class QueryTailParser {
             case SqlQuery.SetOperation set ->
                 new SqlQuery.SetOperation(
                         with, set.first(), set.branches(), new QueryTailParser(in, set.tail()).tail());
-            case SqlQuery.Insert _, SqlQuery.Update _, SqlQuery.Delete _ ->
+            case SqlQuery.Insert _, SqlQuery.Update _, SqlQuery.Delete _, SqlQuery.Merge _ ->
                 throw new IllegalArgumentException("the query writes");
         };
     }

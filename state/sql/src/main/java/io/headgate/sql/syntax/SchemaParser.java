@@ -102,8 +102,7 @@ final class SchemaParser {
                     throw TokenCursor.error("unrecognized option \"" + name + "\"", option.position());
                 }
                 if (name.equals("analyze")) {
-                    analyze = option.value() == null
-                            || !Set.of("false", "off", "0").contains(Identifiers.fold(option.value()));
+                    analyze = isOn(option);
                 }
             }
         } else if (vacuum) {
@@ -120,6 +119,32 @@ final class SchemaParser {
                 in.atStatementEnd()
                         ? List.of()
                         : in.list(_ -> new SchemaStatement.AnalyzedTable(in.qualifiedName(), in.optionalNames())));
+    }
+
+    static SchemaStatement reindex(TokenCursor in) {
+        boolean concurrently = false;
+        for (StatementOption option : in.at("(") ? OptionParser.utilityOptions(in) : List.<StatementOption>of()) {
+            switch (option.name()) {
+                case "verbose" -> {}
+                case "concurrently" -> concurrently = isOn(option);
+                case "tablespace" -> throw in.unsupported("TABLESPACE");
+                default -> throw TokenCursor.error("unrecognized option \"" + option.name() + "\"", option.position());
+            }
+        }
+        SchemaStatement.ObjectKind kind = switch (in.word()) {
+            case "index" -> SchemaStatement.ObjectKind.INDEX;
+            case "table" -> SchemaStatement.ObjectKind.TABLE;
+            case "schema" -> SchemaStatement.ObjectKind.SCHEMA;
+            case "database", "system" -> null;
+            default -> throw in.syntaxError();
+        };
+        in.next();
+        concurrently |= in.accept("concurrently");
+        return new SchemaStatement.Reindex(kind, in.qualifiedName(), concurrently);
+    }
+
+    private static boolean isOn(StatementOption option) {
+        return option.value() == null || !Set.of("false", "off", "0").contains(Identifiers.fold(option.value()));
     }
 
     static IndexElement indexElement(TokenCursor in) {

@@ -78,11 +78,11 @@ final class SelectParser {
 
     private SqlQuery readOrWrite() {
         With with = with();
-        in.reject("MERGE", "merge");
         return switch (in.word()) {
             case "insert" -> ModificationParser.insert(in, with);
             case "update" -> ModificationParser.update(in, with);
             case "delete" -> ModificationParser.delete(in, with);
+            case "merge" -> ModificationParser.merge(in, with);
             default -> read(with);
         };
     }

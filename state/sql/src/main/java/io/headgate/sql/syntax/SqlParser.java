@@ -16,7 +16,7 @@ import java.util.function.Function;
 public final class SqlParser {
     /** The first words of PostgreSQL's other statements. */
     private static final Set<String> UNSUPPORTED_STATEMENTS = KeywordCategory.words("""
-            call checkpoint cluster do grant import listen load notify reassign refresh reindex revoke security""");
+            call checkpoint cluster do grant import listen load notify reassign refresh revoke security""");
 
     private SqlParser() {}
 
@@ -80,6 +80,7 @@ public final class SqlParser {
             case "truncate" -> SchemaParser.truncate(in);
             case "comment" -> SchemaParser.comment(in);
             case "analyze", "analyse", "vacuum" -> SchemaParser.analyze(in, first.is("vacuum"));
+            case "reindex" -> SchemaParser.reindex(in);
             case "begin" -> SessionParser.begin(in);
             case "start" -> SessionParser.start(in);
             case "commit", "end" -> SessionParser.commit(in);

@@ -102,7 +102,7 @@ final class EnginePair implements AutoCloseable {
 
     private StatementOutcome runAndUndo(ScriptStep step) {
         PostgresSocket session = postgres.session();
-        if (step.startsWith("vacuum")) {
+        if (step.startsWith("vacuum") || step.startsWith("reindex")) {
             // It cannot run in a transaction block, and leaves nothing to undo.
             return session.run(step);
         }

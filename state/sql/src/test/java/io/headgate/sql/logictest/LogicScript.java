@@ -155,10 +155,15 @@ final class LogicScript {
 
     private void rejected(int line, String sql, SqlException rejected) {
         boolean isOfSqlite = rejected.state() == SqlState.SYNTAX_ERROR
-                && (sql.contains("IN ()") || sql.contains("INSERT OR REPLACE") || sql.startsWith("REPLACE") || sql.startsWith("REINDEX"));
+                && (sql.contains("IN ()")
+                        || sql.contains("INSERT OR REPLACE")
+                        || sql.startsWith("REPLACE")
+                        || sql.startsWith("REINDEX"));
         if (rejected.state() == SqlState.FEATURE_NOT_SUPPORTED) {
             skip(String.valueOf(rejected.getMessage()));
-        } else if (isOfSqlite || REJECTED_BY_POSTGRES.contains(rejected.state()) || POSTGRES_MESSAGES.contains(rejected.getMessage())) {
+        } else if (isOfSqlite
+                || REJECTED_BY_POSTGRES.contains(rejected.state())
+                || POSTGRES_MESSAGES.contains(rejected.getMessage())) {
             skip("PostgreSQL rejects it too: " + rejected.state());
         } else {
             failures.add(line + ": " + rejected.state() + " " + rejected.getMessage() + ": " + sql);

@@ -67,6 +67,5 @@ CREATE TABLE u (a int) PARTITION BY HASH (a); -- unsupported
 CREATE FUNCTION f() RETURNS int LANGUAGE sql AS 'SELECT 1'; -- unsupported
 CREATE TYPE pair AS (a int, b int); -- unsupported
 GRANT SELECT ON t TO PUBLIC; -- unsupported
-MERGE INTO t USING w ON true WHEN MATCHED THEN DELETE; -- unsupported
 SELECT * FROM t TABLESAMPLE SYSTEM (1); -- unsupported
 SELECT xmlelement(NAME a); -- unsupported

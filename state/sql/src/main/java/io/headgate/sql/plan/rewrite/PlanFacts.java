@@ -101,6 +101,9 @@ public final class PlanFacts {
                     update.shared().forEach(shared -> defined.add(shared.variable()));
                 }
             }
+            case LogicalPlan.Modify modify
+            when modify.change() instanceof RowChange.Merge merge ->
+                merge.actions().forEach(action -> action.shared().forEach(shared -> defined.add(shared.variable())));
             default -> {}
         }
         return defined;

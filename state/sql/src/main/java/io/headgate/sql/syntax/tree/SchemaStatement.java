@@ -128,6 +128,14 @@ public sealed interface SchemaStatement extends ParsedStatement {
             String constraint,
             @Nullable String text) implements SchemaStatement {}
 
+    /** {@code REINDEX} of an index, table or schema, or of the database if the kind is null. */
+    record Reindex(@Nullable ObjectKind kind, QualifiedName name, boolean concurrently) implements SchemaStatement {
+        /** Returns whether PostgreSQL needs several transactions for it, and so rejects it in a block. */
+        public boolean needsOwnTransaction() {
+            return concurrently || kind == null || kind == ObjectKind.SCHEMA;
+        }
+    }
+
     /** {@code VACUUM}, {@code ANALYZE} or both, on all tables if none is named. */
     record Analyze(boolean vacuum, boolean analyze, List<AnalyzedTable> tables) implements SchemaStatement {}
 

@@ -68,6 +68,22 @@ public sealed interface SqlQuery extends ParsedStatement {
             List<Target> returning)
             implements SqlQuery {}
 
+    /** {@code MERGE}. */
+    record Merge(
+            @Nullable With with, FromItem.Table table, FromItem source, SqlExpression on, List<MergeClause> clauses)
+            implements SqlQuery {}
+
+    /**
+     * {@code WHEN [NOT] MATCHED}.
+     *
+     * @param action an {@link Insert} of one row, or an {@link Update} or {@link Delete} without other tables or a
+     *     condition, on the merge's table; null for {@code DO NOTHING}
+     */
+    record MergeClause(
+            boolean matched,
+            @Nullable SqlExpression condition,
+            @Nullable SqlQuery action) {}
+
     record With(boolean recursive, List<CommonTable> tables) {}
 
     /** A common table expression. {@code materialized} is null unless {@code [NOT] MATERIALIZED} is written. */

@@ -1,0 +1,20 @@
+-- Statements that earlier releases accepted.
+create table users (id int primary key, name text);
+create view names as select name from users;
+reindex table users;
+reindex index users_pkey;
+reindex (verbose) table concurrently public.users;
+reindex schema public;
+reindex table missing;
+reindex table users_pkey;
+reindex table names;
+reindex index users;
+reindex schema missing;
+reindex database missing;
+reindex (missing) table users;
+reindex users;
+begin read only;
+reindex table users;
+reindex (concurrently off) table users;
+reindex (concurrently) table users;
+rollback;
