@@ -55,7 +55,7 @@ record ArrayCodec(DataType element, Notation notation) implements ValueCodec<Arr
         }
         var out = new StringBuilder();
         if (value.dimensions().stream().anyMatch(dimension -> dimension.lowerBound() != 1)) {
-            out.append(value.bounds()).append('=');
+            out.append(ArrayValue.bounds(value.dimensions())).append('=');
         }
         formatLevel(value, 0, 0, out, context);
         return out.toString();

@@ -46,13 +46,13 @@ public final class ArrayValue {
         checkRank(dimensions.size());
         long size = dimensions.isEmpty() ? 0 : 1;
         for (Dimension dimension : dimensions) {
-            size *= Integer.toUnsignedLong(dimension.length());
-            checkSize(size);
+            size = (dimension.length() < 0 || size < 0) ? -1 : Math.min(size * dimension.length(), Integer.MAX_VALUE);
             if ((long) dimension.lowerBound() + dimension.length() > Integer.MAX_VALUE) {
                 throw new SqlException(
                         SqlState.PROGRAM_LIMIT_EXCEEDED, "array lower bound is too large: " + dimension.lowerBound());
             }
         }
+        checkSize(size);
         return (int) size;
     }
 
@@ -75,8 +75,8 @@ public final class ArrayValue {
         }
     }
 
-    /** Returns the dimensions as text, such as {@code [1:2][0:3]}. */
-    public String bounds() {
+    /** Returns dimensions as text, such as {@code [1:2][0:3]}. */
+    public static String bounds(List<Dimension> dimensions) {
         return dimensions.stream()
                 .map(dimension -> "[" + dimension.lowerBound() + ":" + dimension.upperBound() + "]")
                 .collect(Collectors.joining());

@@ -53,7 +53,7 @@ final class ContainerCodecs {
     }
 
     static void requireOrder(DataType type) {
-        if (!type.codec().isOrdered()) {
+        if (!type.codec().isOrdered() || type == Types.UNKNOWN) {
             throw new SqlException(
                     SqlState.UNDEFINED_FUNCTION, "could not identify a comparison function for type " + type);
         }

@@ -8,6 +8,7 @@ SELECT '{{1},{2,3}}'::int[];
 SELECT '{{1},2}'::int[];
 SELECT '{1,{2}}'::int[];
 SELECT '{{}}'::int[];
+SELECT '{{1},{{2}}}'::int[]; -- unsupported
 SELECT '{1} 2'::int[];
 SELECT '1'::int[];
 SELECT '{x}'::int[];
@@ -69,7 +70,8 @@ SELECT array_to_string(a, ', '), array_to_string(a, '', '?'), array_to_string(a,
 SELECT array_to_string(ARRAY[true, false], '/'), trim_array('[0:2]={1,2,3}'::int[], 1), trim_array(ARRAY[1], 1);
 SELECT trim_array(ARRAY[1], 2);
 SELECT array_fill(7, ARRAY[2, 1]), array_fill(NULL::text, ARRAY[2], ARRAY[0]), array_fill(1, ARRAY[0]), array_fill(1, '{}');
-SELECT array_fill(1, ARRAY[-1]);
+SELECT array_fill(1, ARRAY[2000000000, 0]), array_dims(''::int2vector);
+SELECT array_fill(1, ARRAY[0, -1]);
 SELECT array_fill(1, ARRAY[100000, 100000]);
 SELECT array_fill(1, ARRAY[1], ARRAY[1, 1]);
 SELECT array_fill(1, ARRAY[NULL::int]);
@@ -94,6 +96,9 @@ SELECT p, count(*) FROM pairs p GROUP BY p ORDER BY p;
 SELECT * FROM unnest((SELECT array_agg(p) FROM pairs p));
 SELECT x = y FROM (SELECT ROW(1) x, ROW(1::int8) y) t;
 SELECT x = y FROM (SELECT ROW(1) x, ROW(1, 2) y) t;
+SELECT x = x FROM (SELECT ROW('a') x) t;
+SELECT array_send(a), record_send(ROW(id, a, NULL::text, '[1]'::jsonb, ' 1'::json, '$.a'::jsonpath, '1 2'::int2vector))
+FROM samples;
 
 -- Enums
 CREATE TYPE tide AS ENUM ('low', 'high');

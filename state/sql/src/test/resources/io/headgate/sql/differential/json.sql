@@ -45,6 +45,7 @@ SELECT e.* FROM documents, jsonb_each_text(b) e WHERE id = 1;
 SELECT json_each_text(j), jsonb_each(b), json_object_keys(j), jsonb_object_keys(b) FROM documents WHERE id = 1;
 SELECT json_array_elements(j), json_array_elements_text(j), jsonb_array_elements(b), jsonb_array_elements_text(b),
     json_array_length(j), jsonb_array_length(b) FROM documents WHERE id = 2;
+SELECT '{"a":{"b":1},"a":2}'::json #> '{a,b}';
 SELECT json_each('[]');
 SELECT jsonb_object_keys('1');
 SELECT jsonb_array_elements('{}');

@@ -12,6 +12,7 @@ SELECT '$.'::jsonpath;
 SELECT '1a'::jsonpath;
 SELECT '00'::jsonpath;
 SELECT 'TRUE'::jsonpath;
+SELECT '\$'::jsonpath;
 SELECT '$ ? (1)'::jsonpath;
 SELECT '1 < 2 < 3'::jsonpath;
 SELECT '$.nothing()'::jsonpath;
@@ -28,6 +29,7 @@ INSERT INTO documents VALUES ('1.5'), ('"1e2"'), ('null'), ('[]'), ('{}'), ('[1,
 CREATE TABLE paths (p text);
 INSERT INTO paths SELECT unnest(ARRAY['$.a', '$.a.a[*]', '$.*', '$[*]', '$[*].a', '$[0]', '$[last]', '$[1 to 2, 0.9]',
     '$[-1 to 9]', '$[$.size() - 1]', '$["a"]', '$.**', '$.**.a', '$.**[0]', '$.**{2 to 3}', '$.**{last}', '$.**.size()',
+    '$.**.abs()',
     '$.type()', '$[*].type()', '$.size()', '$.abs()', '$.floor()', '$[*].ceiling()', '$.double()', '$.keyvalue()',
     '$.*.keyvalue()', '$.keyvalue().value.keyvalue()', '-$[*]', '+$', '$ + 1', '$[0] / 3', '$[0] % 0.4 * 2', '1 / 0',
     '$ ? (@ > 0)', '$[*] ? (@.a >= 2)', '$[*] ? (@ != null)', '$[*] ? ((@ > 0) is unknown)', '$[*] ? (exists (@.b))',
@@ -52,6 +54,7 @@ SELECT jsonb_path_query('1', '$.keyvalue()');
 SELECT jsonb_path_query('1', '$ / 0');
 SELECT jsonb_path_query('1', '$ ? (@ == $x)', silent => true);
 SELECT jsonb_path_query('1', '$', '[]');
+SELECT jsonb_path_query('"2024-02-29"', '$.datetime()'); -- unsupported
 SELECT jsonb_path_match('1', '$');
 SELECT jsonb_path_exists('[{"a": 1}, 2]', 'strict $[*].a');
 SELECT jsonb_path_query_first('[1, 2]', '$[*]'), jsonb_path_query_first_tz('[]', '$[*]'), jsonb_path_match('1', '$ > "a"');

@@ -16,6 +16,7 @@ import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.ArrayValue.Dimension;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.EnumValue;
+import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
 import java.util.Iterator;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class ArrayFunctions {
     private ArrayFunctions() {}
 
     public static void register(FunctionTableBuilder table) {
-        shape(table);
+        registerShape(table);
         table.function("unnest", ANYARRAY)
                 .setReturning(call -> call.get(0, ArrayValue.class).elements().iterator());
         table.function("generate_subscripts", ANYARRAY, INT4).setReturning(ArrayFunctions::subscripts);
@@ -40,6 +41,8 @@ public final class ArrayFunctions {
         table.function("btarraycmp", ANYARRAY, ANYARRAY).general(ArrayFunctions::compare);
         table.function("btrecordcmp", RECORD, RECORD).general(ArrayFunctions::compare);
         table.function("enum_cmp", ANYENUM, ANYENUM).general(ArrayFunctions::compare);
+        table.function("array_send", ANYARRAY).general(ArrayFunctions::send);
+        table.function("record_send", RECORD).general(ArrayFunctions::send);
         table.function("enum_first", ANYENUM).general(call -> labels(call).getFirst());
         table.function("enum_last", ANYENUM).general(call -> labels(call).getLast());
         table.function("enum_range", ANYENUM)
@@ -50,12 +53,12 @@ public final class ArrayFunctions {
         ArrayAggregates.register(table);
     }
 
-    private static void shape(FunctionTableBuilder table) {
+    private static void registerShape(FunctionTableBuilder table) {
         table.function("cardinality", ANYARRAY).unary(ArrayValue::size);
         table.function("array_ndims", ANYARRAY)
-                .unary((ArrayValue array) ->
-                        array.size() == 0 ? null : array.dimensions().size());
-        table.function("array_dims", ANYARRAY).unary((ArrayValue array) -> array.size() == 0 ? null : array.bounds());
+                .general(call -> shape(call).isEmpty() ? null : shape(call).size());
+        table.function("array_dims", ANYARRAY)
+                .general(call -> shape(call).isEmpty() ? null : ArrayValue.bounds(shape(call)));
         ofDimension(table, "array_length", Dimension::length);
         ofDimension(table, "array_lower", Dimension::lowerBound);
         ofDimension(table, "array_upper", Dimension::upperBound);
@@ -63,18 +66,24 @@ public final class ArrayFunctions {
 
     private static void ofDimension(FunctionTableBuilder table, String name, Function<Dimension, Integer> property) {
         table.function(name, ANYARRAY, INT4)
-                .binary((ArrayValue array, Integer number) ->
-                        dimension(array, number).map(property).orElse(null));
+                .general(call -> dimension(call).map(property).orElse(null));
     }
 
-    private static Optional<Dimension> dimension(ArrayValue array, int number) {
-        List<Dimension> shape = array.dimensions();
+    /** An {@code int2vector} or {@code oidvector} has its one dimension even if it is empty. */
+    private static List<Dimension> shape(FunctionArguments call) {
+        ArrayValue array = call.get(0, ArrayValue.class);
+        boolean isVector = call.type(0) == Types.INT2VECTOR || call.type(0) == Types.OIDVECTOR;
+        return isVector ? List.of(new Dimension(0, array.size())) : array.dimensions();
+    }
+
+    private static Optional<Dimension> dimension(FunctionArguments call) {
+        List<Dimension> shape = shape(call);
+        int number = call.int4(1);
         return number >= 1 && number <= shape.size() ? Optional.of(shape.get(number - 1)) : Optional.empty();
     }
 
     private static Iterator<Integer> subscripts(FunctionArguments call) {
-        Dimension dimension =
-                dimension(call.get(0, ArrayValue.class), call.int4(1)).orElse(new Dimension(1, 0));
+        Dimension dimension = dimension(call).orElse(new Dimension(1, 0));
         boolean isReversed = call.size() > 2 && call.bool(2);
         return IntStream.range(0, dimension.length())
                 .map(i -> isReversed ? dimension.upperBound() - i : dimension.lowerBound() + i)
@@ -98,6 +107,10 @@ public final class ArrayFunctions {
             }
         }
         return out.toString();
+    }
+
+    private static byte[] send(FunctionArguments call) {
+        return call.type(0).codec().send(call.get(0, Object.class), call.context());
     }
 
     private static int compare(FunctionArguments call) {

@@ -52,11 +52,28 @@ final class JsonPathEvaluator {
      * @param current the value of {@code @}
      * @param lastIndex the value of {@code last}
      * @param isLenient whether a missing member or element yields nothing instead of an error
+     * @param isSilent whether an error of the path will be suppressed
      * @param origin the value that the items are part of
      */
-    record Scope(JsonbValue current, int lastIndex, boolean isLenient, JsonbObjectIds origin) {
+    record Scope(JsonbValue current, int lastIndex, boolean isLenient, boolean isSilent, JsonbObjectIds origin) {
+        Scope at(JsonbValue item) {
+            return new Scope(item, lastIndex, isLenient, isSilent, origin);
+        }
+
+        Scope withLastIndex(int index) {
+            return new Scope(current, index, isLenient, isSilent, origin);
+        }
+
+        Scope lenient() {
+            return new Scope(current, lastIndex, /* isLenient= */ true, isSilent, origin);
+        }
+
+        Scope silent() {
+            return new Scope(current, lastIndex, isLenient, /* isSilent= */ true, origin);
+        }
+
         Scope within(JsonbObjectIds value) {
-            return new Scope(current, lastIndex, isLenient, value);
+            return new Scope(current, lastIndex, isLenient, isSilent, value);
         }
     }
 
@@ -68,13 +85,18 @@ final class JsonPathEvaluator {
     private final Scope top;
     private int nextOrigin;
 
-    JsonPathEvaluator(JsonbValue document, @Nullable JsonbValue variables, boolean isStrict, ValueContext context) {
+    JsonPathEvaluator(
+            JsonbValue document,
+            @Nullable JsonbValue variables,
+            boolean isStrict,
+            boolean isSilent,
+            ValueContext context) {
         this.document = document;
         this.variables = variables;
         this.isStrict = isStrict;
         this.context = context;
         conditions = new JsonPathConditions(this, isStrict, context);
-        top = new Scope(document, -1, !isStrict, new JsonbObjectIds(document, 0));
+        top = new Scope(document, -1, !isStrict, isSilent, new JsonbObjectIds(document, 0));
         nextOrigin = variables == null ? 1 : 2;
     }
 
@@ -133,7 +155,7 @@ final class JsonPathEvaluator {
             case Calculation(Operator operator, Term left, Term right) ->
                 sink.accept(JsonPathNumbers.calculate(operator, operands(left, scope), operands(right, scope)));
             case Condition condition ->
-                sink.accept(conditions.test(condition, scope).item());
+                sink.accept(conditions.test(condition, scope.silent()).item());
         };
     }
 
@@ -165,12 +187,8 @@ final class JsonPathEvaluator {
             case Wildcard.MEMBERS -> unwrap(item, each -> members(each, scope, next));
             case Wildcard.ELEMENTS -> !isIndexable(item, scope) || each(wrap(item), next);
             case Subscripts(List<Range> ranges) -> !isIndexable(item, scope) || select(wrap(item), ranges, scope, next);
-            case Descendants levels -> {
-                var lenient = new Scope(scope.current(), scope.lastIndex(), /* isLenient= */ true, scope.origin());
-                var found = new ArrayList<JsonbValue>();
-                descend(item, 0, levels, found);
-                yield each(found, each -> follow(each, rest, lenient, sink));
-            }
+            case Descendants levels ->
+                descendants(item, levels, scope, each -> follow(each, rest, scope.lenient(), sink));
             case Filter(Condition condition) ->
                 unwrap(item, each -> !passes(each, condition, scope) || next.accept(each));
             case Method.TYPE -> next.accept(new JsonbString(item.kind().typeName()));
@@ -184,8 +202,7 @@ final class JsonPathEvaluator {
     }
 
     private boolean passes(JsonbValue item, Condition condition, Scope scope) {
-        var inner = new Scope(item, scope.lastIndex(), scope.isLenient(), scope.origin());
-        return conditions.test(condition, inner) == JsonPathConditions.Truth.TRUE;
+        return conditions.test(condition, scope.at(item).silent()) == JsonPathConditions.Truth.TRUE;
     }
 
     private static boolean member(JsonbValue item, String key, Scope scope, Sink next) {
@@ -213,7 +230,7 @@ final class JsonPathEvaluator {
 
     private boolean select(List<JsonbValue> elements, List<Range> ranges, Scope scope, Sink next) {
         int last = elements.size() - 1;
-        var inner = new Scope(scope.current(), last, scope.isLenient(), scope.origin());
+        Scope inner = scope.withLastIndex(last);
         for (Range range : ranges) {
             int from = JsonPathNumbers.subscript(items(range.from(), inner));
             int to = range.to() == null ? from : JsonPathNumbers.subscript(items(range.to(), inner));
@@ -228,6 +245,25 @@ final class JsonPathEvaluator {
             }
         }
         return true;
+    }
+
+    private boolean descendants(JsonbValue item, Descendants levels, Scope scope, Sink next) {
+        var found = new ArrayList<JsonbValue>();
+        descend(item, 0, levels, found);
+        if (!scope.isSilent() || levels.firstLevel() > 0 || item.kind().isScalar()) {
+            return each(found, next);
+        }
+        try {
+            if (!next.accept(item)) {
+                return false;
+            }
+        } catch (SqlException e) {
+            // After a suppressed error on the container itself, PostgreSQL continues with its content.
+            if (!isPathError(e)) {
+                throw e;
+            }
+        }
+        return each(found.subList(1, found.size()), next);
     }
 
     /** Collects in document order. The level {@code last} alone selects the scalars at any depth. */

@@ -35,7 +35,8 @@ final class JsonPathFunctions {
         }
         path = call.get(1, JsonPath.class);
         isSilent = isOperator || call.bool(3);
-        evaluator = new JsonPathEvaluator(call.get(0, JsonbValue.class), variables, path.isStrict(), call.context());
+        evaluator = new JsonPathEvaluator(
+                call.get(0, JsonbValue.class), variables, path.isStrict(), isSilent, call.context());
     }
 
     static void register(FunctionTableBuilder table) {

@@ -4,6 +4,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.value.json.JsonItem;
 import io.headgate.sql.value.json.JsonLimits;
+import io.headgate.sql.value.json.JsonText;
 import io.headgate.sql.value.json.JsonbValue;
 import io.headgate.sql.value.json.JsonbValue.JsonbArray;
 import io.headgate.sql.value.json.JsonbValue.JsonbNull;
@@ -31,19 +32,32 @@ public final class JsonbSubscripts {
 
     /** Returns the part at a path, or null if there is none or a step is null. */
     static @Nullable JsonItem follow(JsonItem root, List<? extends @Nullable Object> path) {
-        JsonItem item = root;
-        for (Object step : path) {
-            if (item == null || step == null) {
-                return null;
-            }
-            if (item.kind() == JsonItem.Kind.ARRAY) {
-                Integer index = parseIndex(step.toString());
-                item = index == null ? null : item.element(index);
-            } else {
-                item = item.member(step.toString());
+        if (path.isEmpty()) {
+            return root;
+        }
+        if (path.getFirst() == null) {
+            return null;
+        }
+        for (JsonItem child : children(root, path.getFirst().toString()).reversed()) {
+            JsonItem found = follow(child, path.subList(1, path.size()));
+            if (found != null) {
+                return found;
             }
         }
-        return item;
+        return null;
+    }
+
+    /** A step can select several values, because {@code json} keeps duplicate keys. */
+    private static List<JsonItem> children(JsonItem item, String step) {
+        if (item instanceof JsonText && item.kind() == JsonItem.Kind.OBJECT) {
+            return item.members().stream()
+                    .filter(member -> member.key().equals(step))
+                    .<JsonItem>map(JsonItem.Member::value)
+                    .toList();
+        }
+        Integer index = item.kind() == JsonItem.Kind.ARRAY ? parseIndex(step) : null;
+        JsonItem child = index == null ? item.member(step) : item.element(index);
+        return child == null ? List.of() : List.of(child);
     }
 
     /** Returns the array index that a step of a path must be. */

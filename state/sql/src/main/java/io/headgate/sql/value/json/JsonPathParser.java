@@ -299,8 +299,8 @@ final class JsonPathParser {
     }
 
     private boolean isAt(String expected) {
-        return (token.type() == TokenType.SYMBOL || token.type() == TokenType.WORD)
-                && token.text().equalsIgnoreCase(expected);
+        TokenType type = Character.isLetter(expected.charAt(0)) ? TokenType.WORD : TokenType.SYMBOL;
+        return token.type() == type && token.text().equalsIgnoreCase(expected);
     }
 
     private boolean accept(String expected) {
