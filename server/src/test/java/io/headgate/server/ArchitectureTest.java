@@ -79,7 +79,7 @@ class ArchitectureTest {
             replica           | pki consensus log store pages disk libc | com.sun.management io.netty javax.net org.slf4j
             grpcjson          | ''                              | com.google io.grpc io.netty org.slf4j tools.jackson
             bbolt             | ''                              | ''
-            sql               | store libc                      | com.sun.management org.slf4j
+            sql               | store libc                      | ''
             pgwire            | sql pki                         | javax.net javax.security org.slf4j
             http              | ''                              | ''
             balance           | ''                              | javax.crypto

@@ -1,6 +1,7 @@
 package io.headgate.sql.session;
 
-import static io.headgate.sql.type.Types.*;
+import static io.headgate.sql.type.Types.INT4;
+import static io.headgate.sql.type.Types.INT8;
 
 import io.headgate.sql.error.SqlNotice;
 import io.headgate.sql.error.SqlState;

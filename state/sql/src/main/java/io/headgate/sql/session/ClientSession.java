@@ -23,7 +23,7 @@ final class ClientSession implements SqlSession {
     private final SessionContext context;
     private final TransactionControl transactions;
     private final StatementRunner runner;
-    private final SqlCommands commands;
+    private final CommandFactory commands;
     private final Runnable onClose;
     private boolean isClosed;
 
@@ -32,7 +32,7 @@ final class ClientSession implements SqlSession {
         context = new SessionContext(node, user, client);
         transactions = context.transactions();
         runner = new StatementRunner(context);
-        commands = new SqlCommands(runner);
+        commands = new CommandFactory(runner);
     }
 
     @Override
@@ -51,7 +51,7 @@ final class ClientSession implements SqlSession {
             var statements = new ArrayList<SqlStatement>();
             for (ScriptStatement each : SqlParser.statements(text)) {
 
-                SqlCommand command = commands.of(each.statement(), text, /* parameterTypes= */ null);
+                ExecutableCommand command = commands.of(each.statement(), text, /* parameterTypes= */ null);
                 statements.add(new ClientStatement(runner, command, each.statement(), text, Origin.SCRIPT));
             }
             return statements;
@@ -68,7 +68,7 @@ final class ClientSession implements SqlSession {
                         SqlState.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
             }
             ParsedStatement tree = parsed.isEmpty() ? null : parsed.getFirst().statement();
-            SqlCommand command = tree == null ? SqlCommands.EMPTY : commands.of(tree, sql, parameterTypes);
+            ExecutableCommand command = tree == null ? CommandFactory.EMPTY : commands.of(tree, sql, parameterTypes);
             var statement = new ClientStatement(runner, command, tree, sql, Origin.PREPARED);
             statement.analyze();
             return statement;
@@ -148,7 +148,7 @@ final class ClientSession implements SqlSession {
     @Override
     public void commitImplicitTransaction() {
         if (transactions.block() == Block.IMPLICIT) {
-            SqlCommand commit = _ -> {
+            ExecutableCommand commit = _ -> {
                 transactions.commit(context);
                 return CommandOutput.done("COMMIT");
             };

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A statement as the client sees it: a {@link SqlCommand} with its text. */
+/** A statement as the client sees it: a {@link ExecutableCommand} with its text. */
 final class ClientStatement implements SqlStatement {
     /** The ways in which a statement reaches the session. */
     enum Origin {
@@ -22,7 +22,7 @@ final class ClientStatement implements SqlStatement {
     }
 
     private final StatementRunner runner;
-    private final SqlCommand command;
+    private final ExecutableCommand command;
     private final @Nullable ParsedStatement tree;
     private final String text;
     private final Origin origin;
@@ -30,7 +30,11 @@ final class ClientStatement implements SqlStatement {
 
     /** @param tree null for an empty statement */
     ClientStatement(
-            StatementRunner runner, SqlCommand command, @Nullable ParsedStatement tree, String text, Origin origin) {
+            StatementRunner runner,
+            ExecutableCommand command,
+            @Nullable ParsedStatement tree,
+            String text,
+            Origin origin) {
         this.runner = runner;
         this.command = command;
         this.tree = tree;
@@ -38,7 +42,7 @@ final class ClientStatement implements SqlStatement {
         this.origin = origin;
     }
 
-    SqlCommand command() {
+    ExecutableCommand command() {
         return command;
     }
 

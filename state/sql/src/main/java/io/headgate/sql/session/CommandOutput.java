@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The rows and the command tag of a started {@link SqlCommand}. */
+/** The rows and the command tag of a started {@link ExecutableCommand}. */
 interface CommandOutput {
     List<DataType.Field> columns();
 

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** {@code COPY TO STDOUT}, which runs a query and encodes its rows. */
-final class CopyToCommand implements SqlCommand {
+final class CopyToCommand implements ExecutableCommand {
     private final SessionContext context;
     private final SessionStatement.CopyTo statement;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code DECLARE}. */
 record DeclareCommand(SessionContext context, SessionStatement.DeclareCursor statement, QueryCommand query)
-        implements SqlCommand {
+        implements ExecutableCommand {
 
     DeclareCommand(
             SessionContext context,

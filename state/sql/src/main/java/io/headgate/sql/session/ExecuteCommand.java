@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code EXECUTE}. */
-record ExecuteCommand(SessionContext context, SessionStatement.Execute statement) implements SqlCommand {
+record ExecuteCommand(SessionContext context, SessionStatement.Execute statement) implements ExecutableCommand {
     @Override
     public SqlStatement.Kind kind() {
         boolean returnsRows = context.preparedStatements()

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code EXPLAIN}. Options that only add or remove details of PostgreSQL's plans are accepted and have no effect. */
-record ExplainCommand(SessionContext context, SqlCommand explained, List<StatementOption> options)
-        implements SqlCommand {
+record ExplainCommand(SessionContext context, ExecutableCommand explained, List<StatementOption> options)
+        implements ExecutableCommand {
     private static final List<DataType.Field> COLUMNS = List.of(new DataType.Field("QUERY PLAN", Types.TEXT));
 
     @Override

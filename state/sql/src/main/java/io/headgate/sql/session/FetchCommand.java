@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verb the first word in the command tag of a fetch
  */
-record FetchCommand(SessionContext context, SessionStatement.Fetch statement, String verb) implements SqlCommand {
+record FetchCommand(SessionContext context, SessionStatement.Fetch statement, String verb)
+        implements ExecutableCommand {
     @Override
     public SqlStatement.Kind kind() {
         return statement.move() ? SqlStatement.Kind.COMMAND : SqlStatement.Kind.ROWS;

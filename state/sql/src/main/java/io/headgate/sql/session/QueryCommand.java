@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A query or data-modifying statement, with its cached plan. */
-final class QueryCommand implements SqlCommand {
+final class QueryCommand implements ExecutableCommand {
     private final SessionContext context;
     private final SqlQuery query;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A statement that defines or maintains schema objects. Only {@code CREATE TABLE AS} can use parameters. */
-final class SchemaCommand implements SqlCommand {
+final class SchemaCommand implements ExecutableCommand {
     private final SessionContext context;
     private final SchemaStatement statement;
 

@@ -1,6 +1,9 @@
 package io.headgate.sql.session;
 
-import static io.headgate.sql.type.Types.*;
+import static io.headgate.sql.type.Types.BOOL;
+import static io.headgate.sql.type.Types.FLOAT8;
+import static io.headgate.sql.type.Types.INTERVAL;
+import static io.headgate.sql.type.Types.TIMESTAMPTZ;
 
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.function.FunctionArguments;

@@ -1,6 +1,7 @@
 package io.headgate.sql.session;
 
-import static io.headgate.sql.type.Types.*;
+import static io.headgate.sql.type.Types.BOOL;
+import static io.headgate.sql.type.Types.TEXT;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name null for {@code ALL}
  */
-record ShowCommand(SessionSettings settings, @Nullable String name) implements SqlCommand {
+record ShowCommand(SessionSettings settings, @Nullable String name) implements ExecutableCommand {
     @Override
     public SqlStatement.Kind kind() {
         return SqlStatement.Kind.ROWS;

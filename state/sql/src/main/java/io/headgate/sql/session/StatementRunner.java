@@ -40,7 +40,7 @@ final class StatementRunner {
     }
 
     /** Runs a statement up to its first rows. Outside a block it is retried, as the client has seen nothing of it. */
-    SqlResult execute(SqlCommand command, String text, @Nullable Object[] parameters) {
+    SqlResult execute(ExecutableCommand command, String text, @Nullable Object[] parameters) {
         startClock(command.isBulkTransfer());
         boolean isAlone = !transactions.isInBlock();
         long lockChanges = context.locks().sessionLockChanges();

@@ -7,7 +7,6 @@ import io.headgate.sql.type.Types;
 import io.headgate.sql.value.datetime.JavaTime;
 import io.headgate.sql.value.number.NumericValue;
 import java.math.BigDecimal;
-import java.time.*;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;

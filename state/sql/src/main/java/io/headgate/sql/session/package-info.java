@@ -4,10 +4,11 @@
  *
  * <h2>The path of a statement</h2>
  *
- * <p>{@code ClientSession} parses the text, and {@code SqlCommands} turns each statement into a {@code SqlCommand}.
- * {@code StatementRunner} executes it: it starts the clock, takes a CPU turn, commits or rolls back a statement outside
- * a transaction block, and retries it after a conflict. A {@code QueryCommand} keeps its plan while the catalog stays
- * the same. Its rows are computed in chunks as the client reads them, and the turn is free in between.
+ * <p>{@code ClientSession} parses the text, and {@code CommandFactory} turns each statement into a {@code
+ * ExecutableCommand}. {@code StatementRunner} executes it: it starts the clock, takes a CPU turn, commits or rolls back
+ * a statement outside a transaction block, and retries it after a conflict. A {@code QueryCommand} keeps its plan while
+ * the catalog stays the same. Its rows are computed in chunks as the client reads them, and the turn is free in
+ * between.
  *
  * <p>{@code SessionContext} is what functions and the executor see of the session. {@code TransactionControl} keeps
  * the transaction block and its savepoints, and rolls back settings, locks and cursors together with the data.

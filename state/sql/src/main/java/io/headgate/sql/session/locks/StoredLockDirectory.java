@@ -1,10 +1,12 @@
 package io.headgate.sql.session.locks;
 
-import io.headgate.store.*;
+import io.headgate.store.AbortedException;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
+import io.headgate.store.LeaseHold;
+import io.headgate.store.Store;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

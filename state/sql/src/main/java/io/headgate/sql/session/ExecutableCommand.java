@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The behaviour of one kind of statement. {@link StatementRunner} calls it with a statement scope and a CPU turn. */
-interface SqlCommand {
+interface ExecutableCommand {
     /** Resolves the statement's names, so that {@link #parameters} and {@link #columns} are known. */
     default void analyze() {}
 

@@ -8,7 +8,29 @@ import io.headgate.sql.storage.SessionTransaction;
 import io.headgate.sql.syntax.tree.ParsedStatement;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.SessionStatement;
-import io.headgate.sql.syntax.tree.SessionStatement.*;
+import io.headgate.sql.syntax.tree.SessionStatement.Begin;
+import io.headgate.sql.syntax.tree.SessionStatement.CloseCursor;
+import io.headgate.sql.syntax.tree.SessionStatement.Commit;
+import io.headgate.sql.syntax.tree.SessionStatement.CopyFrom;
+import io.headgate.sql.syntax.tree.SessionStatement.CopyTo;
+import io.headgate.sql.syntax.tree.SessionStatement.Deallocate;
+import io.headgate.sql.syntax.tree.SessionStatement.DeclareCursor;
+import io.headgate.sql.syntax.tree.SessionStatement.Discard;
+import io.headgate.sql.syntax.tree.SessionStatement.DiscardTarget;
+import io.headgate.sql.syntax.tree.SessionStatement.Execute;
+import io.headgate.sql.syntax.tree.SessionStatement.Explain;
+import io.headgate.sql.syntax.tree.SessionStatement.Fetch;
+import io.headgate.sql.syntax.tree.SessionStatement.LockTables;
+import io.headgate.sql.syntax.tree.SessionStatement.Prepare;
+import io.headgate.sql.syntax.tree.SessionStatement.Release;
+import io.headgate.sql.syntax.tree.SessionStatement.Reset;
+import io.headgate.sql.syntax.tree.SessionStatement.Rollback;
+import io.headgate.sql.syntax.tree.SessionStatement.RollbackTo;
+import io.headgate.sql.syntax.tree.SessionStatement.SetConstraints;
+import io.headgate.sql.syntax.tree.SessionStatement.SetSetting;
+import io.headgate.sql.syntax.tree.SessionStatement.SetTransaction;
+import io.headgate.sql.syntax.tree.SessionStatement.Show;
+import io.headgate.sql.syntax.tree.SessionStatement.Unlisten;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.syntax.tree.TypeName;
 import io.headgate.sql.type.DataType;
@@ -18,10 +40,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the {@link SqlCommand} for a parsed statement, and implements those that need no class of their own. */
-final class SqlCommands {
+/**
+ * Chooses the {@link ExecutableCommand} for a parsed statement, and implements those that need no class of their own.
+ */
+final class CommandFactory {
     /** The command for text without a statement. */
-    static final SqlCommand EMPTY = new SqlCommand() {
+    static final ExecutableCommand EMPTY = new ExecutableCommand() {
         @Override
         public SqlStatement.Kind kind() {
             return SqlStatement.Kind.EMPTY;
@@ -38,7 +62,7 @@ final class SqlCommands {
         }
     };
 
-    private static final SqlCommand COPY_FROM = new SqlCommand() {
+    private static final ExecutableCommand COPY_FROM = new ExecutableCommand() {
         @Override
         public SqlStatement.Kind kind() {
             return SqlStatement.Kind.COPY_IN;
@@ -55,7 +79,7 @@ final class SqlCommands {
     private final TransactionCommands transactions;
     private final SettingChanges settings;
 
-    SqlCommands(StatementRunner runner) {
+    CommandFactory(StatementRunner runner) {
         this.runner = runner;
         context = runner.context();
         transactions = new TransactionCommands(context);
@@ -68,7 +92,7 @@ final class SqlCommands {
      * @param text the text that the positions in the statement refer to
      * @param parameterTypes null if the statement cannot have parameters
      */
-    SqlCommand of(ParsedStatement statement, String text, @Nullable List<@Nullable DataType> parameterTypes) {
+    ExecutableCommand of(ParsedStatement statement, String text, @Nullable List<@Nullable DataType> parameterTypes) {
         return switch (statement) {
             case SqlQuery query -> new QueryCommand(context, query, parameterTypes);
             case SchemaStatement schema -> new SchemaCommand(context, schema, parameterTypes);
@@ -101,7 +125,7 @@ final class SqlCommands {
         };
     }
 
-    private static SqlCommand action(String tag, Runnable action) {
+    private static ExecutableCommand action(String tag, Runnable action) {
         return _ -> {
             action.run();
             return CommandOutput.done(tag);
@@ -109,7 +133,7 @@ final class SqlCommands {
     }
 
     /** A command that is allowed in a failed transaction block. */
-    private record Recovery(Supplier<CommandOutput> action) implements SqlCommand {
+    private record Recovery(Supplier<CommandOutput> action) implements ExecutableCommand {
         @Override
         public boolean endsFailure() {
             return true;
@@ -128,7 +152,7 @@ final class SqlCommands {
                     Binder.type(name, context.bindContext(context.catalog())).type();
             types.add(type == Types.UNKNOWN ? null : type);
         }
-        SqlCommand query = of(prepare.query(), text, types);
+        ExecutableCommand query = of(prepare.query(), text, types);
         var statement = new ClientStatement(runner, query, prepare.query(), text, Origin.PREPARED);
         statement.analyze();
         context.preparedStatements()
