@@ -86,6 +86,10 @@ final class ColumnResolver {
         return columns;
     }
 
+    static boolean isSystemColumn(String name) {
+        return name.equals("tableoid") || STORAGE_COLUMNS.contains(name);
+    }
+
     /** Returns whether a name is a column of this very level. */
     boolean isLocalColumn(String name) {
         return findInLevel(level, name) != null;

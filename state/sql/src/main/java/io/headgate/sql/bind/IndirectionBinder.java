@@ -10,6 +10,7 @@ import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.CastSignature;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
@@ -42,7 +43,7 @@ final class IndirectionBinder {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "type " + row.type() + " is not composite");
         }
         List<DataType.Field> fields = row.type().fields();
-        if (fields.isEmpty() && row.type().isSame(Types.RECORD) && !(row instanceof Expr.RowOf)) {
+        if (hidesFields(row)) {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "record type has not been registered");
         }
         var outputs = new ArrayList<BoundQuery.Output>();
@@ -55,8 +56,19 @@ final class IndirectionBinder {
 
     /** Returns a row's field, or null if the value has none of that name. */
     static @Nullable Expr field(Expr row, String name) {
-        int index = fieldIndex(row.type(), name);
+        int index = hidesFields(row) ? -1 : fieldIndex(row.type(), name);
         return index < 0 ? null : fieldOf(row, index);
+    }
+
+    /** PostgreSQL knows the fields of an anonymous row only if it can trace them to a constructor or function. */
+    private static boolean hidesFields(Expr row) {
+        return row.type().isSame(Types.RECORD)
+                && switch (row) {
+                    case Expr.RowOf _ -> false;
+                    case PlanVariable _, Expr.Call _, Expr.FieldOf _ ->
+                        row.type().fields().isEmpty();
+                    default -> true;
+                };
     }
 
     static List<Expr> fieldsOf(Expr row) {

@@ -37,6 +37,11 @@ final class RowAssignments {
 
     /** Returns the position in the table of the column that is assigned. */
     static int position(TableDefinition table, SqlQuery.TargetColumn target) {
+        if (ColumnResolver.isSystemColumn(target.name())
+                && table.column(target.name()).isEmpty()) {
+            throw SqlException.unsupported("an assignment to the system column " + target.name())
+                    .at(target.position());
+        }
         return table.position(table.column(target.name())
                 .orElseThrow(() -> new SqlException(
                                 SqlState.UNDEFINED_COLUMN,
