@@ -85,9 +85,11 @@ final class SubqueryBinder {
 
     private BoundQuery bind(SqlQuery query) {
         level.clause().checkSubquery();
-        BoundQuery bound =
-                level.statement().withoutRecursion("a subquery", () -> QueryBinder.typed(query, level.child()));
-        level.statement().note(notes -> notes.subqueries.put(bound.plan(), query));
+        // The enclosing expression takes stack too, so the subquery counts as a further level.
+        StatementState statement = level.statement();
+        BoundQuery bound = statement.nested(
+                () -> statement.withoutRecursion("a subquery", () -> QueryBinder.typed(query, level.child())));
+        statement.note(notes -> notes.subqueries.put(bound.plan(), query));
         return bound;
     }
 

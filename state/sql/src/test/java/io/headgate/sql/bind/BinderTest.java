@@ -104,6 +104,8 @@ class BinderTest {
                                         .mapToObj(i -> ", w%d as (table w%d)".formatted(i + 1, i))
                                         .collect(Collectors.joining())
                                 + " select",
+                        "select " + "(select ".repeat(SqlLimits.MAX_DEPTH / 2) + "1"
+                                + ")".repeat(SqlLimits.MAX_DEPTH / 2),
                         "select 1 group by " + joined(13, "rollup (1 + %d)", ", ")))
                 .map(client::failure)
                 .containsOnly(SqlState.STATEMENT_TOO_COMPLEX);
