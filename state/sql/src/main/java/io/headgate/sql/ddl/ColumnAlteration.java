@@ -11,10 +11,12 @@ import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.plan.QueryPlanner;
 import io.headgate.sql.storage.TableScans;
 import io.headgate.sql.storage.format.RowCodec;
+import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.syntax.tree.AlterAction;
 import io.headgate.sql.syntax.tree.TableElement;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Executes one action of {@code ALTER TABLE} on a column. */
 final class ColumnAlteration {
@@ -114,6 +116,43 @@ final class ColumnAlteration {
                     SqlState.INVALID_TABLE_DEFINITION, "column \"" + column.name() + "\" is in a primary key");
         }
         edit.put(table.with(column.withNotNull(change.notNull())));
+    }
+
+    /** The statistics target, like the storage mode and the compression method, is checked and has no effect. */
+    void checkStatistics(AlterAction.SetStatistics change) {
+        if (change.target() < -1) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "statistics target " + change.target() + " is too low");
+        }
+        ObjectLookup.column(table, change.column());
+    }
+
+    void checkStorage(AlterAction.SetStorage change) {
+        String mode = Identifiers.fold(change.mode());
+        if (!Set.of("plain", "external", "extended", "main").contains(mode)) {
+            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid storage type \"" + change.mode() + "\"");
+        }
+        ColumnDefinition column = ObjectLookup.column(table, change.column());
+        if (!mode.equals("plain")) {
+            requireVariableLength(column);
+        }
+    }
+
+    void checkCompression(AlterAction.SetCompression change) {
+        ColumnDefinition column = ObjectLookup.column(table, change.column());
+        if (!change.method().equals("default")) {
+            requireVariableLength(column);
+            if (!Set.of("pglz", "lz4").contains(change.method())) {
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE, "invalid compression method \"" + change.method() + "\"");
+            }
+        }
+    }
+
+    private static void requireVariableLength(ColumnDefinition column) {
+        if (column.type().definition().length() > 0) {
+            throw SqlException.unsupported("compressed or external storage of type " + column.type());
+        }
     }
 
     void addIdentity(AlterAction.AddIdentity add) {

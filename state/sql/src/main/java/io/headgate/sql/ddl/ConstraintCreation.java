@@ -220,6 +220,10 @@ final class ConstraintCreation {
                     "table \"" + table.name() + "\" cannot reference \"" + parent.name()
                             + "\", whose persistence differs");
         }
+        if (parent.options().onCommit() == SchemaStatement.OnCommit.DELETE_ROWS
+                && table.options().onCommit() != SchemaStatement.OnCommit.DELETE_ROWS) {
+            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "unsupported ON COMMIT and foreign key combination");
+        }
         List<Integer> columns = ObjectLookup.columnNumbers(table, rule.columns());
         List<Integer> onDeleteColumns = ObjectLookup.columnNumbers(table, rule.onDeleteColumns());
         if (!columns.containsAll(onDeleteColumns)) {

@@ -17,6 +17,7 @@ import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.TableElement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Executes the actions of {@code ALTER TABLE}. */
@@ -45,14 +46,7 @@ final class TableAlteration {
         edit.requireNoPendingChecks(table, "ALTER TABLE");
         int oid = table.oid();
         var constraints = new ArrayList<TableElement.Constraint>();
-        actions.stream().filter(TableAlteration::isRemoval).forEach(action -> apply(edit.table(oid), action));
-        new TypeChange(edit)
-                .change(
-                        edit.table(oid),
-                        actions.stream()
-                                .filter(AlterAction.SetType.class::isInstance)
-                                .map(AlterAction.SetType.class::cast)
-                                .toList());
+        removeAndRetype(table, actions);
         for (AlterAction action : actions) {
             if (action instanceof AlterAction.AddColumn add && new ColumnAlteration(edit, edit.table(oid)).add(add)) {
                 constraints.addAll(add.column().constraints());
@@ -69,6 +63,26 @@ final class TableAlteration {
                 constraints, actions.size() == 1 && actions.getFirst() instanceof AlterAction.AddConstraint);
         creation.addForeignKeys(constraints);
         actions.stream().filter(TableAlteration::usesConstraint).forEach(action -> apply(edit.table(oid), action));
+    }
+
+    /** Removals come first, except those of columns that a {@code USING} clause reads. */
+    private void removeAndRetype(TableDefinition table, List<AlterAction> actions) {
+        int oid = table.oid();
+        List<AlterAction.SetType> typeChanges = actions.stream()
+                .filter(AlterAction.SetType.class::isInstance)
+                .map(AlterAction.SetType.class::cast)
+                .toList();
+        Set<String> sources = new TypeChange(edit).otherColumnsRead(table, typeChanges);
+        var postponed = new ArrayList<AlterAction>();
+        for (AlterAction action : actions) {
+            if (action instanceof AlterAction.DropColumn drop && sources.contains(drop.column())) {
+                postponed.add(action);
+            } else if (isRemoval(action)) {
+                apply(edit.table(oid), action);
+            }
+        }
+        new TypeChange(edit).change(edit.table(oid), typeChanges);
+        postponed.forEach(action -> apply(edit.table(oid), action));
     }
 
     private static boolean isRemoval(AlterAction action) {
@@ -91,7 +105,13 @@ final class TableAlteration {
         var columns = new ColumnAlteration(edit, table);
         TableDefinition.Options options = table.options();
         switch (action) {
-            case AlterAction.AddColumn _, AlterAction.AddConstraint _, AlterAction.SetType _ -> {}
+            case AlterAction.AddColumn _,
+                    AlterAction.AddConstraint _,
+                    AlterAction.SetType _,
+                    AlterAction.NoChange _ -> {}
+            case AlterAction.SetStatistics change -> columns.checkStatistics(change);
+            case AlterAction.SetStorage change -> columns.checkStorage(change);
+            case AlterAction.SetCompression change -> columns.checkCompression(change);
             case AlterAction.DropColumn drop -> columns.drop(drop);
             case AlterAction.SetDefault change -> columns.setDefault(change);
             case AlterAction.SetNotNull change -> columns.setNotNull(change);
@@ -99,11 +119,7 @@ final class TableAlteration {
             case AlterAction.AlterIdentity change -> columns.alterIdentity(change);
             case AlterAction.DropIdentity drop -> columns.dropIdentity(drop);
             case AlterAction.DropExpression drop -> columns.dropExpression(drop);
-            case AlterAction.DropConstraint drop ->
-                edit.lookup()
-                        .constraint(table, drop.name(), drop.ifExists())
-                        .ifPresent(oid -> new Dropping(edit)
-                                .remove(List.of(SchemaObject.constraint(table, oid)), drop.cascade()));
+            case AlterAction.DropConstraint drop -> dropConstraint(table, drop);
             case AlterAction.AlterConstraint change -> alterConstraint(table, change);
             case AlterAction.ValidateConstraint(var name) -> validate(table, name);
             case AlterAction.SetOptions change ->
@@ -113,6 +129,15 @@ final class TableAlteration {
                         changed(StorageParameters.TABLE, options.parameters(), change))));
             case AlterAction.SetLogged(var isLogged) -> setLogged(table, isLogged);
         }
+    }
+
+    private void dropConstraint(TableDefinition table, AlterAction.DropConstraint drop) {
+        edit.lookup().constraint(table, drop.name(), drop.ifExists()).ifPresent(oid -> {
+            table.foreignKeys().stream()
+                    .filter(key -> key.oid() == oid)
+                    .forEach(key -> edit.requireNoPendingChecks(edit.table(key.parent()), "ALTER TABLE"));
+            new Dropping(edit).remove(List.of(SchemaObject.constraint(table, oid)), drop.cascade());
+        });
     }
 
     private static List<String> changed(

@@ -32,6 +32,7 @@ import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -45,6 +46,23 @@ final class TypeChange {
         this.edit = edit;
     }
 
+    /** Returns the columns that the {@code USING} clauses read, without those whose type changes. */
+    Set<String> otherColumnsRead(TableDefinition table, List<AlterAction.SetType> actions) {
+        var names = new HashSet<String>();
+        for (AlterAction.SetType action : actions) {
+            if (action.using() != null) {
+                edit
+                        .bind(action.using(), table, TableExpressionKind.USING, /* target= */ null)
+                        .columnNumbers(table.oid())
+                        .stream()
+                        .filter(number -> number > 0)
+                        .forEach(number -> names.add(table.column(number).name()));
+            }
+        }
+        actions.forEach(action -> names.remove(action.column()));
+        return names;
+    }
+
     void change(TableDefinition before, List<AlterAction.SetType> actions) {
         if (actions.isEmpty()) {
             return;
@@ -54,6 +72,11 @@ final class TypeChange {
         boolean needsRewrite = before.indexes().stream().anyMatch(index -> !index.isReady());
         for (AlterAction.SetType action : actions) {
             ColumnDefinition old = ObjectLookup.column(before, action.column());
+            if (action.using() != null && old.generatedSql() != null) {
+                throw new SqlException(
+                        SqlState.INVALID_COLUMN_DEFINITION,
+                        "cannot specify USING when altering type of generated column");
+            }
             ColumnDefinition column = retyped(old, action);
             if (conversions.put(old.number(), conversion(before, old, column, action.using())) != null) {
                 throw SqlException.unsupported("altering the type of column \"" + old.name() + "\" twice");

@@ -298,7 +298,10 @@ final class TransactionControl {
 
     void release(String name) {
         requireExplicitBlock("RELEASE SAVEPOINT");
-        savepoints.subList(indexOf(name), savepoints.size()).clear();
+        int index = indexOf(name);
+        // Unlike other settings, READ ONLY ends with the savepoint.
+        settings.restore(SettingTable.READ_ONLY, savepoints.get(index).settings);
+        savepoints.subList(index, savepoints.size()).clear();
     }
 
     void rollBackTo(String name) {

@@ -81,7 +81,7 @@ final class ConstraintQueue {
             @Nullable Object @Nullable [] after) {
         if (before != null) {
             for (StoredCatalog.Reference reference : context.catalog().references(table)) {
-                referencedRowChanged(table, reference, before, after);
+                referencedRowChanged(context, table, reference, before, after);
             }
         }
         if (after == null) {
@@ -98,13 +98,15 @@ final class ConstraintQueue {
     }
 
     private void referencedRowChanged(
+            QueryContext context,
             TableDefinition table,
             StoredCatalog.Reference reference,
             @Nullable Object[] before,
             @Nullable Object @Nullable [] after) {
         ForeignKeyConstraint key = reference.key();
         List<@Nullable Object> values = ReferenceValues.project(table, key.parentColumns(), before);
-        if (values.contains(null) || (after != null && isUnchanged(table, key.parentColumns(), before, after))) {
+        if (values.contains(null)
+                || (after != null && isIdentical(context, table, key.parentColumns(), before, after))) {
             return;
         }
         boolean isCheckOnly = (after == null ? key.onDelete() : key.onUpdate()) == TableElement.Action.NO_ACTION;
@@ -115,6 +117,23 @@ final class ConstraintQueue {
                 table.oid(),
                 values,
                 after == null ? null : ReferenceValues.project(table, key.parentColumns(), after)));
+    }
+
+    /** A referenced key also changes when it becomes an equal value with another form, such as 1.00 for 1.0. */
+    private static boolean isIdentical(
+            QueryContext context,
+            TableDefinition table,
+            List<Integer> columns,
+            @Nullable Object[] before,
+            @Nullable Object[] after) {
+        for (int number : columns) {
+            int position = table.position(number);
+            if (!ReferenceValues.isIdentical(
+                    table.columns().get(position).type(), before[position], after[position], context)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isUnchanged(

@@ -11,6 +11,7 @@ import io.headgate.sql.value.ValueContext;
 import io.headgate.sql.value.number.NumericValue;
 import io.headgate.sql.value.text.CodePoints;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,12 @@ final class ReferenceValues {
         return (a == null || b == null)
                 ? (a == null && b == null)
                 : type.codec().compare(a, b) == 0;
+    }
+
+    static boolean isIdentical(DataType type, @Nullable Object a, @Nullable Object b, ValueContext context) {
+        return (a == null || b == null)
+                ? (a == null && b == null)
+                : Arrays.equals(type.codec().send(a, context), type.codec().send(b, context));
     }
 
     /** Returns the values of some columns of a row. */

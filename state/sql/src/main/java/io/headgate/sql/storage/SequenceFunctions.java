@@ -80,14 +80,7 @@ public final class SequenceFunctions {
 
     private static Long setval(FunctionArguments arguments, boolean isCalled) {
         SequenceDefinition sequence = sequence(arguments);
-        SequenceDefinition.Options options = sequence.options();
         long value = arguments.int8(1);
-        if (value < options.min() || value > options.max()) {
-            throw new SqlException(
-                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
-                    "setval: value " + value + " is out of bounds for sequence \"" + sequence.name() + "\" ("
-                            + options.min() + ".." + options.max() + ")");
-        }
         sequences(arguments).set(sequence, new SequencePosition(value, isCalled));
         return value;
     }

@@ -1,6 +1,8 @@
 package io.headgate.sql.storage;
 
 import io.headgate.sql.catalog.SequenceDefinition;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.sql.storage.transaction.SessionHooks;
 import io.headgate.sql.storage.transaction.StoreErrors;
@@ -88,6 +90,13 @@ final class SessionSequences {
 
     void set(SequenceDefinition sequence, SequencePosition position) {
         checkMayChange(sequence);
+        SequenceDefinition.Options options = sequence.options();
+        if (position.last() < options.min() || position.last() > options.max()) {
+            throw new SqlException(
+                    SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                    "setval: value " + position.last() + " is out of bounds for sequence \"" + sequence.name() + "\" ("
+                            + options.min() + ".." + options.max() + ")");
+        }
         if (isPrivate(sequence)) {
             positions.put(sequence.storageId(), position);
         } else {

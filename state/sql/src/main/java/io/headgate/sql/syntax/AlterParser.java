@@ -17,8 +17,6 @@ final class AlterParser {
     private static final Set<String> UNSUPPORTED_ACTIONS = KeywordCategory.words("""
             set enable disable force no not cluster inherit of owner replica options attach detach depends""");
 
-    private static final Set<String> UNSUPPORTED_COLUMN_SETTINGS = Set.of("statistics", "storage", "compression");
-
     private AlterParser() {}
 
     static SchemaStatement alter(TokenCursor in) {
@@ -104,7 +102,7 @@ final class AlterParser {
         if (in.accept("alter")) {
             in.accept("column");
             if (in.at(SqlToken.Kind.NUMBER)) {
-                throw in.unsupported("SET STATISTICS");
+                throw in.unsupported("SET STATISTICS on an index");
             }
             return column(in, in.name());
         }
@@ -129,9 +127,19 @@ final class AlterParser {
             in.next();
             return new AlterAction.SetLogged(in.either("logged", "unlogged"));
         }
+        if (in.accept("set", "without", "oids")
+                || in.accept("set", "without", "cluster")
+                || in.accept("replica", "identity", "default")
+                || in.accept("disable", "row", "level", "security")
+                || in.accept("no", "force", "row", "level", "security")) {
+            return new AlterAction.NoChange();
+        }
         in.reject("ALTER TABLE ... SET WITH OIDS", "set", "with");
         if (UNSUPPORTED_ACTIONS.contains(in.word())) {
-            throw in.unsupported("ALTER ... " + (in.word() + " " + in.peek(1).text()).toUpperCase(Locale.ROOT));
+            boolean nameFollows = in.at("inherit") || in.at("of");
+            String action =
+                    nameFollows ? in.word() : in.word() + " " + in.peek(1).text();
+            throw in.unsupported("ALTER ... " + action.toUpperCase(Locale.ROOT));
         }
         throw in.syntaxError();
     }
@@ -156,8 +164,14 @@ final class AlterParser {
         if (in.accept("drop")) {
             return dropFromColumn(in, column);
         }
-        if (in.at("set") && UNSUPPORTED_COLUMN_SETTINGS.contains(in.peek(1).text())) {
-            throw in.unsupported("SET " + in.peek(1).text().toUpperCase(Locale.ROOT));
+        if (in.accept("set", "statistics")) {
+            return new AlterAction.SetStatistics(column, in.signedInteger());
+        }
+        if (in.accept("set", "storage")) {
+            return new AlterAction.SetStorage(column, in.name());
+        }
+        if (in.accept("set", "compression")) {
+            return new AlterAction.SetCompression(column, in.accept("default") ? "default" : in.name());
         }
         if (in.at("set", "(") || in.at("reset") || in.at("options")) {
             throw in.unsupported("a column option");

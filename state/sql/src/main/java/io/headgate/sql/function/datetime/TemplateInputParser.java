@@ -48,6 +48,40 @@ final class TemplateInputParser {
         return parser.reading;
     }
 
+    /** Requires each character of the template in the text, and nothing more but trailing blanks. */
+    static TemplateReading parseStrictly(String text, String template, ValueContext context) {
+        var parser = new TemplateInputParser(text);
+        parser.readStrictly(new DateTimeTemplate(template, context));
+        return parser.reading;
+    }
+
+    private void readStrictly(DateTimeTemplate template) {
+        for (DateTimeTemplate.Item item = template.next(); item != null; item = following) {
+            following = template.next();
+            if (in.atEnd()) {
+                throw mismatch();
+            }
+            switch (item) {
+                case Placeholder placeholder -> field(placeholder);
+                case DateTimeTemplate.Verbatim verbatim -> {
+                    if (text.codePointAt(in.position()) != verbatim.codePoint()) {
+                        throw mismatch();
+                    }
+                    in.skipOne();
+                }
+            }
+        }
+        in.skip(FieldScanner::isSpace);
+        if (!in.atEnd()) {
+            throw mismatch();
+        }
+    }
+
+    private SqlException mismatch() {
+        return new SqlException(
+                SqlState.INVALID_DATETIME_FORMAT, "\"" + text + "\" does not match the datetime template");
+    }
+
     private void read(DateTimeTemplate template) {
         DateTimeTemplate.Item item = template.next();
         if (item instanceof DateTimeTemplate.Verbatim) {

@@ -48,6 +48,14 @@ enum TemplatePattern {
         WORD
     }
 
+    /** What a pattern says about a moment. */
+    enum Part {
+        DATE,
+        TIME,
+        ZONE,
+        NONE
+    }
+
     final Kind kind;
 
     /** The digits of a number, or 0 if its spelling decides. */
@@ -59,6 +67,16 @@ enum TemplatePattern {
         this.kind = kind;
         this.width = width;
         this.spellings = spellings;
+    }
+
+    Part part() {
+        return switch (this) {
+            case HOUR_12, HOUR_24, MINUTE, SECOND, MILLISECOND, MICROSECOND, FRACTION, SECOND_OF_DAY, MERIDIEM ->
+                Part.TIME;
+            case ZONE_ABBREVIATION, ZONE_HOURS, ZONE_MINUTES, ZONE_OFFSET -> Part.ZONE;
+            case FIXED_FORMAT -> Part.NONE;
+            default -> Part.DATE;
+        };
     }
 
     /** Returns the ways to write the pattern, which include each in lower case. */

@@ -10,6 +10,7 @@ import io.headgate.sql.value.datetime.Micros;
 import io.headgate.sql.value.datetime.SqlTimeZone;
 import io.headgate.sql.value.datetime.TimeZones;
 import io.headgate.sql.value.datetime.Timestamps;
+import io.headgate.sql.value.datetime.TypedDateTime;
 import java.time.LocalDate;
 import java.util.EnumMap;
 import java.util.Map;
@@ -152,7 +153,24 @@ final class TemplateReading {
         Resolved resolved = resolve();
         long local = Timestamps.local(resolved.days, resolved.time);
         long instant = Timestamps.toInstant(local, resolved.zone == null ? sessionZone : resolved.zone);
-        return get(Slot.PRECISION) == 0 ? instant : Timestamps.round(instant, get(Slot.PRECISION));
+        return rounded(instant);
+    }
+
+    TypedDateTime toTyped(TypedDateTime.Kind kind) {
+        Resolved resolved = resolve();
+        int offset = resolved.zone == null ? 0 : resolved.zone.offsetAt(0);
+        return switch (kind) {
+            case DATE -> new TypedDateTime(kind, Dates.checked(resolved.days), 0, 0);
+            case TIME, TIMETZ -> new TypedDateTime(kind, 0, rounded(resolved.time), offset);
+            case TIMESTAMP, TIMESTAMPTZ -> {
+                long local = toInstant(Timestamps.UTC) + offset * Micros.SECOND;
+                yield new TypedDateTime(kind, Math.floorDiv(local, Micros.DAY), DateTimeCasts.timeOfDay(local), offset);
+            }
+        };
+    }
+
+    private long rounded(long micros) {
+        return get(Slot.PRECISION) == 0 ? micros : Timestamps.round(micros, get(Slot.PRECISION));
     }
 
     private record Resolved(long days, long time, @Nullable SqlTimeZone zone) {}

@@ -1,6 +1,7 @@
 package io.headgate.sql.function.json;
 
 import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.ComparisonOperator;
 import io.headgate.sql.function.json.JsonPathEvaluator.Scope;
 import io.headgate.sql.value.ValueContext;
@@ -20,10 +21,11 @@ import io.headgate.sql.value.json.JsonbValue.JsonbBoolean;
 import io.headgate.sql.value.json.JsonbValue.JsonbNull;
 import io.headgate.sql.value.json.JsonbValue.JsonbString;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Function;
 
 /** Evaluates the predicates of a {@code jsonpath}. An error in an operand makes a predicate unknown. */
-record JsonPathConditions(JsonPathEvaluator evaluator, boolean isStrict, ValueContext context) {
+record JsonPathConditions(JsonPathEvaluator evaluator, boolean isStrict, boolean usesTimeZone, ValueContext context) {
     /** The values of three-valued logic. */
     enum Truth {
         FALSE,
@@ -100,7 +102,7 @@ record JsonPathConditions(JsonPathEvaluator evaluator, boolean isStrict, ValueCo
                 : Truth.UNKNOWN;
     }
 
-    private static Truth holds(Operator operator, JsonbValue left, JsonbValue right) {
+    private Truth holds(Operator operator, JsonbValue left, JsonbValue right) {
         if (operator == Operator.STARTS_WITH) {
             return left instanceof JsonbString(String text) && right instanceof JsonbString(String prefix)
                     ? Truth.of(text.startsWith(prefix))
@@ -110,8 +112,28 @@ record JsonPathConditions(JsonPathEvaluator evaluator, boolean isStrict, ValueCo
             boolean hasNull = left.kind() == Kind.NULL || right.kind() == Kind.NULL;
             return hasNull ? Truth.of(operator == Operator.NOT_EQUAL) : Truth.UNKNOWN;
         }
-        return left.kind().isScalar()
-                ? Truth.of(ComparisonOperator.valueOf(operator.name()).test(JsonbOrder.compare(left, right)))
+        OptionalInt order = compare(left, right);
+        return order.isPresent()
+                ? Truth.of(ComparisonOperator.valueOf(operator.name()).test(order.getAsInt()))
                 : Truth.UNKNOWN;
+    }
+
+    /** Orders two items of one kind, if they are comparable. */
+    private OptionalInt compare(JsonbValue left, JsonbValue right) {
+        if (left instanceof JsonbValue.JsonbDateTime(var first)
+                && right instanceof JsonbValue.JsonbDateTime(var second)) {
+            if (first.kind().hasDate() != second.kind().hasDate()) {
+                return OptionalInt.empty();
+            }
+            if (first.kind().hasZone() != second.kind().hasZone() && !usesTimeZone) {
+                throw new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED, "cannot compare values with and without time zone")
+                        .withHint("Use the function whose name ends in _tz.");
+            }
+            return OptionalInt.of(first.compareTo(second, context));
+        }
+        return left.kind().isScalar() && left.getClass() == right.getClass()
+                ? OptionalInt.of(JsonbOrder.compare(left, right))
+                : OptionalInt.empty();
     }
 }

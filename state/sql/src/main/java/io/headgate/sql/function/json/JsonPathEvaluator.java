@@ -1,5 +1,6 @@
 package io.headgate.sql.function.json;
 
+import io.headgate.sql.function.datetime.StrictDateTimes;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.value.ValueContext;
@@ -89,13 +90,12 @@ final class JsonPathEvaluator {
             JsonbValue document,
             @Nullable JsonbValue variables,
             boolean isStrict,
-            boolean isSilent,
-            ValueContext context) {
+            boolean isSilent, boolean usesTimeZone, ValueContext context) {
         this.document = document;
         this.variables = variables;
         this.isStrict = isStrict;
         this.context = context;
-        conditions = new JsonPathConditions(this, isStrict, context);
+        conditions = new JsonPathConditions(this, isStrict, usesTimeZone, context);
         top = new Scope(document, -1, !isStrict, isSilent, new JsonbObjectIds(document, 0));
         nextOrigin = variables == null ? 1 : 2;
     }
@@ -106,7 +106,7 @@ final class JsonPathEvaluator {
     }
 
     void collect(Term term, List<JsonbValue> items) {
-        evaluate(term, top, item -> add(item, items));
+        evaluate(term, top, item -> add(item instanceof JsonbValue.JsonbDateTime moment ? moment.asString() : item, items));
     }
 
     boolean exists(Term term) {
@@ -191,15 +191,26 @@ final class JsonPathEvaluator {
                 descendants(item, levels, scope, each -> follow(each, rest, scope.lenient(), sink));
             case Filter(Condition condition) ->
                 unwrap(item, each -> !passes(each, condition, scope) || next.accept(each));
-            case Method.TYPE -> next.accept(new JsonbString(item.kind().typeName()));
+            case Method.TYPE -> next.accept(new JsonbString(typeName(item)));
             case Method.SIZE ->
                 !isIndexable(item, scope)
                         || next.accept(JsonPathNumbers.of(wrap(item).size()));
             case Method.KEYVALUE -> unwrap(item, each -> keyValues(each, rest, scope, sink));
             case Method method -> unwrap(item, each -> next.accept(JsonPathNumbers.apply(method, each, context)));
-            case ToDateTime _ -> throw SqlException.unsupported("the jsonpath method .datetime()");
-        };
-    }
+            case ToDateTime(var template) -> unwrap(item, each -> next.accept(toDateTime(each, template)));
+};
+}
+
+private static String typeName(JsonbValue item) {
+return item instanceof JsonbValue.JsonbDateTime(var value) ? value.kind().sqlName() : item.kind().typeName();
+}
+
+private JsonbValue toDateTime(JsonbValue item, @Nullable String template) {
+if (!(item instanceof JsonbString(String text))) {
+throw new SqlException(SqlState.INVALID_ARGUMENT_FOR_SQL_JSON_DATETIME_FUNCTION, "jsonpath method .datetime() needs a string");
+}
+return new JsonbValue.JsonbDateTime(template == null ? StrictDateTimes.parse(text, context) : StrictDateTimes.parse(text, template, context));
+}
 
     private boolean passes(JsonbValue item, Condition condition, Scope scope) {
         return conditions.test(condition, scope.at(item).silent()) == JsonPathConditions.Truth.TRUE;

@@ -27,7 +27,7 @@ final class JsonPathFunctions {
     /** Whether errors of the path are suppressed. The operators always suppress them. */
     private final boolean isSilent;
 
-    private JsonPathFunctions(FunctionArguments call) {
+    private JsonPathFunctions(FunctionArguments call, boolean usesTimeZone) {
         boolean isOperator = call.size() == 2;
         JsonbValue variables = isOperator ? null : call.get(2, JsonbValue.class);
         if (variables != null && variables.kind() != Kind.OBJECT) {
@@ -36,22 +36,23 @@ final class JsonPathFunctions {
         path = call.get(1, JsonPath.class);
         isSilent = isOperator || call.bool(3);
         evaluator = new JsonPathEvaluator(
-                call.get(0, JsonbValue.class), variables, path.isStrict(), isSilent, call.context());
+                call.get(0, JsonbValue.class), variables, path.isStrict(), isSilent, usesTimeZone, call.context());
     }
 
     static void register(FunctionTableBuilder table) {
-        table.operator("@?", JSONB, JSONPATH).general(call -> new JsonPathFunctions(call).exists());
-        table.operator("@@", JSONB, JSONPATH).general(call -> new JsonPathFunctions(call).match());
+        table.operator("@?", JSONB, JSONPATH).general(call -> new JsonPathFunctions(call, /* usesTimeZone= */ false).exists());
+        table.operator("@@", JSONB, JSONPATH).general(call -> new JsonPathFunctions(call, /* usesTimeZone= */ false).match());
         for (String suffix : List.of("", "_tz")) {
+boolean usesTimeZone = !suffix.isEmpty();
             Function<String, FunctionTableBuilder.Slot> function =
                     name -> table.function("jsonb_path_" + name + suffix, JSONB, JSONPATH, JSONB, BOOL);
-            function.apply("exists").general(call -> new JsonPathFunctions(call).exists());
-            function.apply("match").general(call -> new JsonPathFunctions(call).match());
+            function.apply("exists").general(call -> new JsonPathFunctions(call, usesTimeZone).exists());
+            function.apply("match").general(call -> new JsonPathFunctions(call, usesTimeZone).match());
             function.apply("query")
-                    .setReturning(call -> new JsonPathFunctions(call).query().iterator());
-            function.apply("query_array").general(call -> new JsonbArray(new JsonPathFunctions(call).query()));
+                    .setReturning(call -> new JsonPathFunctions(call, usesTimeZone).query().iterator());
+            function.apply("query_array").general(call -> new JsonbArray(new JsonPathFunctions(call, usesTimeZone).query()));
             function.apply("query_first")
-                    .general(call -> new JsonPathFunctions(call)
+                    .general(call -> new JsonPathFunctions(call, usesTimeZone)
                             .query().stream().findFirst().orElse(null));
         }
     }

@@ -210,6 +210,11 @@ public final class SessionSettings {
         }
     }
 
+    /** Gives a mode of the running transaction the value that it had earlier. */
+    public void restore(SessionSetting<Boolean> mode, State earlier) {
+        setMode(mode, (Boolean) earlier.current.getOrDefault(mode, mode.initial()));
+    }
+
     public State state() {
         return state;
     }

@@ -41,6 +41,18 @@ public sealed interface AlterAction {
     /** {@code SET (fillfactor = 70)}, or {@code RESET (fillfactor)}. */
     record SetOptions(List<StatementOption> options, boolean reset) implements AlterAction {}
 
+    /** {@code SET STATISTICS} of a column. */
+    record SetStatistics(String column, int target) implements AlterAction {}
+
+    /** {@code SET STORAGE} of a column. */
+    record SetStorage(String column, String mode) implements AlterAction {}
+
+    /** {@code SET COMPRESSION} of a column. */
+    record SetCompression(String column, String method) implements AlterAction {}
+
+    /** Turns off what no table has, as {@code SET WITHOUT OIDS} or {@code DISABLE ROW LEVEL SECURITY} does. */
+    record NoChange() implements AlterAction {}
+
     /** {@code SET LOGGED} or {@code SET UNLOGGED}. */
     record SetLogged(boolean logged) implements AlterAction {}
 }

@@ -21,8 +21,21 @@ public final class IsoDateTimes {
             return DateTimeText.infinity(timestamp);
         }
         int offset = context.setting(DateTimeSettings.TIME_ZONE).offsetAt(timestamp);
-        return format(
-                timestamp + offset * Micros.SECOND, DateTimeText.offset(offset) + (offset % 3_600 == 0 ? ":00" : ""));
+        return format(timestamp + offset * Micros.SECOND, offset(offset));
+    }
+
+    /** Formats a value with its own zone offset. */
+    public static String typed(TypedDateTime value) {
+        String offset = value.kind().hasZone() ? offset(value.offsetSeconds()) : "";
+        return switch (value.kind()) {
+            case DATE -> date((int) value.days());
+            case TIME, TIMETZ -> DateTimeText.appendTime(new StringBuilder(), value.micros()) + offset;
+            case TIMESTAMP, TIMESTAMPTZ -> format(Timestamps.local(value.days(), value.micros()), offset);
+        };
+    }
+
+    private static String offset(int seconds) {
+        return DateTimeText.offset(seconds) + (seconds % 3_600 == 0 ? ":00" : "");
     }
 
     private static String format(long local, String offset) {

@@ -59,6 +59,7 @@ public final class JsonWriter {
             case JsonbBoolean(boolean bool) -> out.append(bool);
             case JsonbNumber(BigDecimal number) -> out.append(number.toPlainString());
             case JsonbString(String text) -> quote(text, out);
+            case JsonbValue.JsonbDateTime moment -> quote(moment.asString().value(), out);
             case JsonbArray array -> {
                 out.append('[');
                 for (int i = 0; i < array.elements().size(); i++) {

@@ -1,5 +1,7 @@
 package io.headgate.sql.value.json;
 
+import io.headgate.sql.value.datetime.IsoDateTimes;
+import io.headgate.sql.value.datetime.TypedDateTime;
 import io.headgate.sql.value.json.JsonItem.Member;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -84,6 +86,18 @@ public sealed interface JsonbValue extends JsonItem {
         @Override
         public long heapBytes() {
             return 56L + value.length();
+        }
+    }
+
+    /** The result of {@code .datetime()}. It exists only while a {@code jsonpath} runs, and leaves it as a string. */
+    record JsonbDateTime(TypedDateTime value) implements JsonbValue {
+        @Override
+        public Kind kind() {
+            return Kind.STRING;
+        }
+
+        public JsonbString asString() {
+            return new JsonbString(IsoDateTimes.typed(value));
         }
     }
 
