@@ -5,6 +5,9 @@ import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.typing.CastRules;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.CastSignature;
 import io.headgate.sql.logical.BoundStatement;
 import io.headgate.sql.syntax.tree.SqlExpression;
@@ -33,6 +36,18 @@ public final class Binder {
     /** Binds a statement in which a parameter is an error. */
     public static BoundStatement statement(SqlQuery query, BindContext context) {
         return statement(query, new StatementState(context));
+    }
+
+    /** Returns the columns of a view that can be assigned; none if it is not updatable. */
+    public static List<ColumnDefinition> updatableColumns(ViewDefinition view, BindContext context) {
+        try {
+            return new WriteTarget(QueryLevel.top(new StatementState(context)), view).assignableColumns();
+        } catch (SqlException e) {
+            if (e.state() == SqlState.QUERY_CANCELED) {
+                throw e;
+            }
+            return List.of();
+        }
     }
 
     /** Binds a query in order to print it. */

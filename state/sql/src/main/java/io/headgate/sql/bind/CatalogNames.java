@@ -10,9 +10,13 @@ import io.headgate.sql.syntax.tree.TypeName;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ValueCodec;
 import java.util.List;
+import java.util.Set;
 
 /** Resolves the names of relations, types and schemas, with PostgreSQL's errors. */
 final class CatalogNames {
+    private static final Set<String> STANDARD_DOMAINS =
+            Set.of("cardinal_number", "character_data", "sql_identifier", "time_stamp", "yes_or_no");
+
     private CatalogNames() {}
 
     static CatalogRelation relation(QualifiedName name, SchemaCatalog catalog) {
@@ -25,6 +29,10 @@ final class CatalogNames {
 
     static DataType.Field type(TypeName name, SchemaCatalog catalog) {
         checkSchema(name.name(), catalog);
+        if ("information_schema".equals(name.name().schema())
+                && STANDARD_DOMAINS.contains(name.name().name())) {
+            throw SqlException.unsupported("the domain " + name.name()).at(name.position());
+        }
         try {
             DataType type = catalog.type(name.name().schema(), name.name().name())
                     .filter(found -> !name.array() || found.hasArray())

@@ -14,7 +14,7 @@ import io.headgate.sql.logical.RowChange;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** Binds {@code INSERT}. */
 final class InsertBinder {
@@ -35,7 +34,9 @@ final class InsertBinder {
     private final TableDefinition table;
     private final ColumnDefaults defaults;
     private final List<SqlQuery.TargetColumn> columns;
-    private final int[] positions;
+
+    /** The positions in the table of the first columns. A view's later ones need not be assignable. */
+    private final List<Integer> positions = new ArrayList<>();
 
     InsertBinder(QueryLevel level, SqlQuery.Insert insert) {
         this.level = level;
@@ -43,16 +44,14 @@ final class InsertBinder {
         target = new ModificationBinder(level, insert.table());
         table = target.table();
         defaults = new ColumnDefaults(level.statement(), table);
+        WriteTarget written = target.target();
+        written.requireAssignableColumn();
         if (insert.columns().isEmpty()) {
-            columns = table.columns().stream()
+            columns = written.relation().columns().stream()
                     .map(column -> new SqlQuery.TargetColumn(column.name(), List.of(), 0))
                     .toList();
-            positions = IntStream.range(0, columns.size()).toArray();
         } else {
             columns = insert.columns();
-            positions = columns.stream()
-                    .mapToInt(column -> RowAssignments.position(table, column))
-                    .toArray();
             checkDistinctColumns();
         }
     }
@@ -66,6 +65,9 @@ final class InsertBinder {
             case SqlQuery query -> query(query);
         };
         List<Expr> row = withDefaults(source.values());
+        if (insert.onConflict() != null && target.target().isView()) {
+            throw SqlException.unsupported("ON CONFLICT on a view");
+        }
         RowChange.OnConflict onConflict =
                 insert.onConflict() == null ? null : new ConflictBinder(level, target).bind(insert.onConflict());
         level.scope().replace(List.of());
@@ -151,12 +153,14 @@ final class InsertBinder {
             throw new SqlException(SqlState.SYNTAX_ERROR, "INSERT has more target columns than expressions")
                     .at(columns.get(values.size()).position());
         }
+        resolvePositions(values.size());
         var row = new RowAssignments(level, table, defaults);
         for (int i = 0; i < values.size(); i++) {
-            ColumnDefinition column = table.columns().get(positions[i]);
+            int position = positions.get(i);
+            ColumnDefinition column = table.columns().get(position);
             try {
                 var absent = new Expr.Constant(column.type(), column.modifier(), null);
-                row.assign(positions[i], columns.get(i), values.get(i).orElse(null), absent);
+                row.assign(position, columns.get(i), values.get(i).orElse(null), absent);
             } catch (SqlException e) {
                 throw e.at(position(written, i));
             }
@@ -170,6 +174,12 @@ final class InsertBinder {
         return row.values();
     }
 
+    private void resolvePositions(int count) {
+        while (positions.size() < count) {
+            positions.add(RowAssignments.position(table, target.target().inTable(columns.get(positions.size()))));
+        }
+    }
+
     private static int position(List<SqlExpression> written, int index) {
         return written.isEmpty()
                 ? 0
@@ -178,17 +188,19 @@ final class InsertBinder {
 
     /** Only parts of a column can be listed more than once. */
     private void checkDistinctColumns() {
-        var whole = new BitSet();
-        var listed = new BitSet();
-        for (int i = 0; i < positions.length; i++) {
-            SqlQuery.TargetColumn column = columns.get(i);
-            if ((column.steps().isEmpty() ? listed : whole).get(positions[i])) {
+        var whole = new HashSet<String>();
+        var listed = new HashSet<String>();
+        for (SqlQuery.TargetColumn column : columns) {
+            resolvePositions(positions.size() + 1);
+            if ((column.steps().isEmpty() ? listed : whole).contains(column.name())) {
                 throw new SqlException(
                                 SqlState.DUPLICATE_COLUMN, "column \"" + column.name() + "\" specified more than once")
                         .at(column.position());
             }
-            listed.set(positions[i]);
-            whole.set(positions[i], column.steps().isEmpty());
+            listed.add(column.name());
+            if (column.steps().isEmpty()) {
+                whole.add(column.name());
+            }
         }
     }
 }

@@ -28,6 +28,9 @@ final class MergeBinder {
         this.merge = merge;
         checkReachable(merge.clauses());
         target = new ModificationBinder(level, merge.table());
+        if (target.target().isView()) {
+            throw SqlException.unsupported("MERGE into a view");
+        }
         scan = target.scan();
         rowId = Objects.requireNonNull(scan.rowId());
     }

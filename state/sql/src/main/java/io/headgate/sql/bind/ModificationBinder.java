@@ -2,10 +2,7 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.algebra.PlanSteps;
-import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.TableDefinition;
-import io.headgate.sql.catalog.ViewDefinition;
-import io.headgate.sql.catalog.VirtualTable;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -13,7 +10,9 @@ import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.logical.RowChange;
 import io.headgate.sql.syntax.tree.FromItem;
+import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -23,38 +22,41 @@ import java.util.stream.Stream;
 final class ModificationBinder {
     private final QueryLevel level;
     private final FromItem.Table written;
+    private final WriteTarget target;
     private final TableDefinition table;
 
     ModificationBinder(QueryLevel level, FromItem.Table written) {
         this.level = level;
         this.written = written;
-        table = writable(
-                FromBinder.relation(written, level.statement()), written.name().position());
+        try {
+            target = new WriteTarget(level, FromBinder.relation(written, level.statement()));
+        } catch (SqlException e) {
+            throw e.at(written.name().position());
+        }
+        table = target.table();
+        if (target.hasSubquery()) {
+            throw SqlException.unsupported("writing to a view with a subquery among its columns");
+        }
         level.statement().markWriting();
     }
 
-    private static TableDefinition writable(CatalogRelation relation, int position) {
-        if (relation instanceof TableDefinition table) {
-            return table;
-        }
-        SqlException error = switch (relation) {
-            case ViewDefinition _ -> SqlException.unsupported("writing to the view \"" + relation.name() + "\"");
-            case VirtualTable _ ->
-                new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table " + relation.name())
-                        .withDetail("System tables are read-only.");
-            default ->
-                new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot change sequence \"" + relation.name() + "\"");
-        };
-        throw error.at(position);
+    WriteTarget target() {
+        return target;
     }
 
     TableDefinition table() {
         return table;
     }
 
-    /** Returns the changed table as an entry with the given columns. */
-    FromEntry entry(List<PlanVariable> columns) {
-        return FromEntry.ofRelation(level, table, written.alias(), columns);
+    /** Returns the changed relation as an entry, for a row of its table. */
+    FromEntry entry(List<PlanVariable> row) {
+        return entry(row, target.project(row));
+    }
+
+    private FromEntry entry(List<PlanVariable> row, WriteTarget.Projection projection) {
+        FromEntry entry = FromEntry.ofRelation(level, target.relation(), written.alias(), projection.columns());
+        row.forEach(variable -> level.statement().origins().put(variable, entry));
+        return entry;
     }
 
     BoundQuery update(SqlQuery.Update update) {
@@ -62,10 +64,29 @@ final class ModificationBinder {
         Supplier<LogicalPlan> source = from(scan, update.from());
         Expr where = level.condition(update.where(), Clause.WHERE);
         Returning returning = returning(update.returning());
-        SetClause set = SetClause.bind(update.assignments(), table, scan.columns(), level);
+        SetClause set = SetClause.bind(inTable(update.assignments()), table, scan.columns(), level);
         LogicalPlan input = PlanSteps.extend(PlanSteps.filter(source.get(), where), set.shared());
         return returning.above(
                 input, new RowChange.Update(Objects.requireNonNull(scan.rowId()), scan.columns(), set.newRow()));
+    }
+
+    private List<SqlQuery.Assignment> inTable(List<SqlQuery.Assignment> assignments) {
+        if (!target.isView()) {
+            return assignments;
+        }
+        target.requireAssignableColumn();
+        var renamed = new ArrayList<SqlQuery.Assignment>();
+        for (SqlQuery.Assignment each : assignments) {
+            List<SqlExpression> values =
+                    each.value() instanceof SqlExpression.RowConstructor row ? row.fields() : List.of(each.value());
+            if (values.stream().anyMatch(SqlExpression.Default.class::isInstance)) {
+                // PostgreSQL assigns null there, whatever the default of the table's column is.
+                throw SqlException.unsupported("SET ... = DEFAULT on a view");
+            }
+            renamed.add(new SqlQuery.Assignment(
+                    each.columns().stream().map(target::inTable).toList(), each.multiple(), each.value()));
+        }
+        return renamed;
     }
 
     BoundQuery delete(SqlQuery.Delete delete) {
@@ -116,6 +137,9 @@ final class ModificationBinder {
     }
 
     private Supplier<LogicalPlan> from(LogicalPlan.Scan scan, List<FromItem> others) {
-        return new FromBinder(level, RowLocks.NONE).bind(FromSource.of(entry(scan.columns()), scan), others);
+        WriteTarget.Projection projection = target.project(scan.columns());
+        FromSource rows =
+                FromSource.of(entry(scan.columns(), projection), PlanSteps.filter(scan, projection.condition()));
+        return new FromBinder(level, RowLocks.NONE).bind(rows, others);
     }
 }

@@ -1,6 +1,5 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.algebra.ExprKey;
 import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.text.TextReference;
@@ -206,16 +205,16 @@ final class StatementState {
     }
 
     /** Binds the query of a view. */
-    BoundQuery expand(ViewDefinition view, Function<SqlQuery, BoundQuery> binding) {
+    <T> T expand(ViewDefinition view, Function<SqlQuery, T> binding) {
         if (!expandingViews.add(view.oid())) {
             throw new SqlException(
                     SqlState.INVALID_OBJECT_DEFINITION, "infinite recursion detected in view \"" + view.name() + "\"");
         }
         // A view takes more stack than a subquery, so it counts as a further level.
-        BoundQuery query = nested(() -> inStoredText(
+        T bound = nested(() -> inStoredText(
                 () -> binding.apply(parsedViews.computeIfAbsent(view.oid(), _ -> SqlParser.query(view.querySql())))));
         expandingViews.remove(view.oid());
-        return query;
+        return bound;
     }
 
     /** Starts to keep the notes that a printer needs. */

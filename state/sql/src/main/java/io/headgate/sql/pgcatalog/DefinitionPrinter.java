@@ -47,6 +47,10 @@ final class DefinitionPrinter {
         binding = new BindContext(snapshot.catalog(), snapshot.functions(), context);
     }
 
+    BindContext binding() {
+        return binding;
+    }
+
     /** Returns the expression that a node tree refers to; empty if its object has been dropped. */
     Optional<String> expression(NodeTree tree) {
         return snapshot.relation(tree.relation()).flatMap(relation -> switch (relation) {

@@ -1,5 +1,6 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.bind.Binder;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.ObjectIds;
@@ -60,9 +61,19 @@ final class StandardRows {
             scan.add()
                     .name("table", relation.schema(), relation.name())
                     .set("table_type", type)
-                    .flag("is_insertable_into", relation instanceof TableDefinition)
+                    .flag(
+                            "is_insertable_into",
+                            relation instanceof TableDefinition
+                                    || !updatableColumns(scan, relation).isEmpty())
                     .flag("is_typed", false);
         }
+    }
+
+    /** Returns the columns through which a view can be changed; none for other relations. */
+    private static List<ColumnDefinition> updatableColumns(CatalogScan scan, CatalogRelation relation) {
+        return relation instanceof ViewDefinition view
+                ? Binder.updatableColumns(view, scan.printer().binding())
+                : List.of();
     }
 
     static void views(CatalogScan scan) {
@@ -70,11 +81,12 @@ final class StandardRows {
             if (RelationRows.kind(relation) != 'v') {
                 continue;
             }
+            boolean isUpdatable = !updatableColumns(scan, relation).isEmpty();
             CatalogRow row = scan.add()
                     .name("table", relation.schema(), relation.name())
                     .set("check_option", "NONE")
-                    .flag("is_updatable", false)
-                    .flag("is_insertable_into", false)
+                    .flag("is_updatable", isUpdatable)
+                    .flag("is_insertable_into", isUpdatable)
                     .flag("is_trigger_updatable", false)
                     .flag("is_trigger_deletable", false)
                     .flag("is_trigger_insertable_into", false);
@@ -119,6 +131,7 @@ final class StandardRows {
 
     static void columns(CatalogScan scan) {
         for (CatalogRelation relation : scan.tablesAndViews()) {
+            List<ColumnDefinition> updatable = updatableColumns(scan, relation);
             for (ColumnDefinition column : relation.columns()) {
                 boolean isGenerated = column.generatedSql() != null;
                 CatalogRow row = scan.add()
@@ -132,7 +145,7 @@ final class StandardRows {
                         .flag("is_nullable", !column.isNotNull())
                         .flag("is_self_referencing", false)
                         .set("is_generated", isGenerated ? "ALWAYS" : "NEVER")
-                        .flag("is_updatable", relation instanceof TableDefinition);
+                        .flag("is_updatable", relation instanceof TableDefinition || updatable.contains(column));
                 type(row, column.type(), column.modifier());
                 identity(row, column, scan.catalog());
             }

@@ -157,3 +157,22 @@ select conname, convalidated, condeferrable from pg_constraint where conrelid = 
 truncate parent;
 truncate parent cascade;
 select count(*) from cascading;
+
+-- An equal key in another form cascades.
+CREATE TABLE rates (rate numeric PRIMARY KEY);
+CREATE TABLE loans (rate numeric CONSTRAINT at_rate REFERENCES rates ON UPDATE CASCADE DEFERRABLE INITIALLY DEFERRED);
+INSERT INTO rates VALUES (1.5), (2);
+INSERT INTO loans VALUES (1.5);
+UPDATE rates SET rate = 1.500 WHERE rate = 1.5;
+SELECT * FROM loans;
+-- A foreign key cannot be dropped while a change of its parent awaits a check.
+BEGIN;
+DELETE FROM rates;
+ALTER TABLE loans DROP CONSTRAINT at_rate;
+ROLLBACK;
+DROP TABLE loans, rates;
+-- Rows that outlast a commit cannot reference rows that do not.
+CREATE TEMP TABLE fleeting (id int PRIMARY KEY) ON COMMIT DELETE ROWS;
+CREATE TEMP TABLE also_fleeting (id int REFERENCES fleeting) ON COMMIT DELETE ROWS;
+CREATE TEMP TABLE lasting (id int REFERENCES fleeting); -- unsupported
+DROP TABLE also_fleeting, fleeting;

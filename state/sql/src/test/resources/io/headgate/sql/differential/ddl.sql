@@ -254,3 +254,20 @@ select id from documents where tags = '{x}' and body @> '{}' order by id;
 select indexdef from pg_indexes where tablename = 'documents' order by 1;
 select opcname from pg_index, pg_opclass c where indrelid = 'documents'::regclass and c.oid = any (indclass) order by 1;
 insert into documents (id) values (2) on conflict (id) do update set body = to_jsonb(excluded.twice) returning body;
+
+-- USING may read a column that the same statement drops.
+CREATE TABLE prices (whole int, cents int, note text, doubled int GENERATED ALWAYS AS (2) STORED);
+INSERT INTO prices VALUES (3, 25, 'x');
+ALTER TABLE prices DROP cents, ALTER whole TYPE numeric USING whole + cents / 100.0;
+SELECT * FROM prices;
+ALTER TABLE prices ALTER doubled TYPE text USING 'a';
+-- Settings of physical storage are checked.
+ALTER TABLE prices ALTER note SET STORAGE EXTERNAL, ALTER note SET COMPRESSION pglz, ALTER whole SET STATISTICS 500;
+ALTER TABLE prices SET WITHOUT OIDS, SET WITHOUT CLUSTER, DISABLE ROW LEVEL SECURITY, NO FORCE ROW LEVEL SECURITY, REPLICA IDENTITY DEFAULT;
+ALTER TABLE prices ALTER note SET STORAGE elsewhere;
+ALTER TABLE prices ALTER note SET COMPRESSION zip;
+ALTER TABLE prices ALTER note SET STATISTICS -2;
+ALTER TABLE prices ALTER absent SET STATISTICS 1;
+ALTER TABLE prices ALTER doubled SET STORAGE MAIN;
+DROP TABLE prices;
+SELECT 1::information_schema.cardinal_number; -- unsupported

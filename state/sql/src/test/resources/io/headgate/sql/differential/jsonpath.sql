@@ -58,3 +58,23 @@ SELECT jsonb_path_query('"2024-02-29"', '$.datetime()'); -- unsupported
 SELECT jsonb_path_match('1', '$');
 SELECT jsonb_path_exists('[{"a": 1}, 2]', 'strict $[*].a');
 SELECT jsonb_path_query_first('[1, 2]', '$[*]'), jsonb_path_query_first_tz('[]', '$[*]'), jsonb_path_match('1', '$ > "a"');
+
+-- .datetime()
+SET TIME ZONE 'Europe/Oslo';
+SELECT t, jsonb_path_query(to_jsonb(t), '$.datetime()'), jsonb_path_query(to_jsonb(t), '$.datetime().type()')
+    FROM unnest(ARRAY['2024-02-29', '7:08:09', '07:08:09.25', '07:08:09-2', '07:08:09.5+05:45', '2024-02-29 23:00:01 ',
+    '2024-02-29T23:00:01.125', '2024-02-29T23:00:01-00:30', '2024-02-29 23:00:01.5+11']) t;
+SELECT t, jsonb_path_query_array(to_jsonb(t), '$.datetime()', silent => true)
+    FROM unnest(ARRAY['2023-02-29', '2024/02/29', '07:08', '2024-02-29t23:00:01', '2024-02-29 23:00:01Z', '']) t;
+SELECT jsonb_path_query('["29.02.24 um 11:59:59.996 PM"]', '$.datetime("DD.MM.YY \"um\" HH:MI:SS.FF2 AM")');
+SELECT jsonb_path_query('"0044-03-15 BC"', '$.datetime("YYYY-MM-DD BC")');
+SELECT jsonb_path_query('"soon"', '$.datetime()');
+SELECT jsonb_path_query('7', '$.datetime()');
+SELECT jsonb_path_query('"2024-02-29 x"', '$.datetime("YYYY-MM-DD")');
+SELECT jsonb_path_query('"2024 +01"', '$.datetime("YYYY TZH")');
+SELECT jsonb_path_query_array('["2024-03-01", "2024-02-29 23:59:59", "12:00:00", null, 1]', '$[*] ? (@.datetime() < "2024-03-01".datetime())');
+SELECT jsonb_path_match('"2024-03-01"', '$.datetime() == $'), jsonb_path_match('"2024-03-01"', '$.datetime() != null');
+SELECT jsonb_path_match('"2024-03-01"', '$.datetime() == "2024-02-29 23:00:00+00".datetime()');
+SELECT jsonb_path_match_tz('"2024-03-01"', '$.datetime() == "2024-02-29 23:00:00+00".datetime()');
+SELECT jsonb_path_match('"10:00:00+01"', '$.datetime() < "09:30:00+00".datetime()');
+RESET TIME ZONE;

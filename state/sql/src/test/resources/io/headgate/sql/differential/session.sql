@@ -256,3 +256,15 @@ SELECT classid, objid, objsubid, mode, granted FROM pg_locks WHERE locktype = 'a
 SELECT pg_advisory_unlock(1), pg_advisory_unlock(1), pg_advisory_unlock(1), pg_advisory_unlock(2, -3);
 SELECT pg_advisory_unlock_all();
 SELECT pg_advisory_unlock_shared(2, -3);
+
+-- READ ONLY ends with the savepoint after which it was set.
+CREATE SEQUENCE bounded MAXVALUE 5;
+BEGIN;
+SAVEPOINT reading;
+SET TRANSACTION READ ONLY;
+RELEASE reading;
+SHOW transaction_read_only;
+SET TRANSACTION READ ONLY;
+SELECT setval('bounded', 6);
+ROLLBACK;
+DROP SEQUENCE bounded;

@@ -1,8 +1,8 @@
 package io.headgate.sql.function.json;
 
-import io.headgate.sql.function.datetime.StrictDateTimes;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.function.datetime.StrictDateTimes;
 import io.headgate.sql.value.ValueContext;
 import io.headgate.sql.value.json.JsonItem.Kind;
 import io.headgate.sql.value.json.JsonItem.Member;
@@ -90,7 +90,9 @@ final class JsonPathEvaluator {
             JsonbValue document,
             @Nullable JsonbValue variables,
             boolean isStrict,
-            boolean isSilent, boolean usesTimeZone, ValueContext context) {
+            boolean isSilent,
+            boolean usesTimeZone,
+            ValueContext context) {
         this.document = document;
         this.variables = variables;
         this.isStrict = isStrict;
@@ -106,7 +108,10 @@ final class JsonPathEvaluator {
     }
 
     void collect(Term term, List<JsonbValue> items) {
-        evaluate(term, top, item -> add(item instanceof JsonbValue.JsonbDateTime moment ? moment.asString() : item, items));
+        evaluate(
+                term,
+                top,
+                item -> add(item instanceof JsonbValue.JsonbDateTime moment ? moment.asString() : item, items));
     }
 
     boolean exists(Term term) {
@@ -198,19 +203,26 @@ final class JsonPathEvaluator {
             case Method.KEYVALUE -> unwrap(item, each -> keyValues(each, rest, scope, sink));
             case Method method -> unwrap(item, each -> next.accept(JsonPathNumbers.apply(method, each, context)));
             case ToDateTime(var template) -> unwrap(item, each -> next.accept(toDateTime(each, template)));
-};
-}
+        };
+    }
 
-private static String typeName(JsonbValue item) {
-return item instanceof JsonbValue.JsonbDateTime(var value) ? value.kind().sqlName() : item.kind().typeName();
-}
+    private static String typeName(JsonbValue item) {
+        return item instanceof JsonbValue.JsonbDateTime(var value)
+                ? value.kind().sqlName()
+                : item.kind().typeName();
+    }
 
-private JsonbValue toDateTime(JsonbValue item, @Nullable String template) {
-if (!(item instanceof JsonbString(String text))) {
-throw new SqlException(SqlState.INVALID_ARGUMENT_FOR_SQL_JSON_DATETIME_FUNCTION, "jsonpath method .datetime() needs a string");
-}
-return new JsonbValue.JsonbDateTime(template == null ? StrictDateTimes.parse(text, context) : StrictDateTimes.parse(text, template, context));
-}
+    private JsonbValue toDateTime(JsonbValue item, @Nullable String template) {
+        if (!(item instanceof JsonbString(String text))) {
+            throw new SqlException(
+                    SqlState.INVALID_ARGUMENT_FOR_SQL_JSON_DATETIME_FUNCTION,
+                    "jsonpath method .datetime() needs a string");
+        }
+        return new JsonbValue.JsonbDateTime(
+                template == null
+                        ? StrictDateTimes.parse(text, context)
+                        : StrictDateTimes.parse(text, template, context));
+    }
 
     private boolean passes(JsonbValue item, Condition condition, Scope scope) {
         return conditions.test(condition, scope.at(item).silent()) == JsonPathConditions.Truth.TRUE;

@@ -40,17 +40,21 @@ final class JsonPathFunctions {
     }
 
     static void register(FunctionTableBuilder table) {
-        table.operator("@?", JSONB, JSONPATH).general(call -> new JsonPathFunctions(call, /* usesTimeZone= */ false).exists());
-        table.operator("@@", JSONB, JSONPATH).general(call -> new JsonPathFunctions(call, /* usesTimeZone= */ false).match());
+        table.operator("@?", JSONB, JSONPATH)
+                .general(call -> new JsonPathFunctions(call, /* usesTimeZone= */ false).exists());
+        table.operator("@@", JSONB, JSONPATH)
+                .general(call -> new JsonPathFunctions(call, /* usesTimeZone= */ false).match());
         for (String suffix : List.of("", "_tz")) {
-boolean usesTimeZone = !suffix.isEmpty();
+            boolean usesTimeZone = !suffix.isEmpty();
             Function<String, FunctionTableBuilder.Slot> function =
                     name -> table.function("jsonb_path_" + name + suffix, JSONB, JSONPATH, JSONB, BOOL);
             function.apply("exists").general(call -> new JsonPathFunctions(call, usesTimeZone).exists());
             function.apply("match").general(call -> new JsonPathFunctions(call, usesTimeZone).match());
             function.apply("query")
-                    .setReturning(call -> new JsonPathFunctions(call, usesTimeZone).query().iterator());
-            function.apply("query_array").general(call -> new JsonbArray(new JsonPathFunctions(call, usesTimeZone).query()));
+                    .setReturning(call ->
+                            new JsonPathFunctions(call, usesTimeZone).query().iterator());
+            function.apply("query_array")
+                    .general(call -> new JsonbArray(new JsonPathFunctions(call, usesTimeZone).query()));
             function.apply("query_first")
                     .general(call -> new JsonPathFunctions(call, usesTimeZone)
                             .query().stream().findFirst().orElse(null));

@@ -47,6 +47,7 @@ final class JsonbObjectIds {
         return switch (value) {
             case JsonbNull _, JsonbBoolean _ -> offset;
             case JsonbString(String text) -> offset + Utf8Text.length(text);
+            case JsonbValue.JsonbDateTime _ -> throw new IllegalArgumentException("not part of a document: " + value);
             case JsonbNumber(BigDecimal number) -> aligned + numberBytes(number);
             case JsonbArray array -> {
                 long end = aligned + WORD * (1L + array.elements().size());

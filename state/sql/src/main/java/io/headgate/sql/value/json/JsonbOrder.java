@@ -31,6 +31,7 @@ public final class JsonbOrder {
             case JsonbBoolean(boolean value) -> Boolean.compare(value, ((JsonbBoolean) right).value());
             case JsonbNumber(BigDecimal value) -> value.compareTo(((JsonbNumber) right).value());
             case JsonbString(String value) -> CodePoints.compare(value, ((JsonbString) right).value());
+            case JsonbValue.JsonbDateTime _ -> throw new IllegalArgumentException("not part of a document: " + left);
             case JsonbArray array -> compareElements(array.elements(), right.elements());
             case JsonbObject object -> compareMembers(object.members(), right.members());
         };
