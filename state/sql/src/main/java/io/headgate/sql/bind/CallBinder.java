@@ -8,6 +8,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionSignature;
+import io.headgate.sql.function.SupportFunctions;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.syntax.tree.QualifiedName;
@@ -57,6 +58,9 @@ final class CallBinder {
                 && call.name().schema() == null
                 && clauseOf(call) == null) {
             bound = IndirectionBinder.field(arguments.getFirst(), call.name().name());
+        }
+        if (bound == null && SupportFunctions.NAMES.containsValue(call.name().name())) {
+            throw SqlException.unsupported("function " + call.name());
         }
         if (bound == null) {
             throw new SqlException(

@@ -14,8 +14,8 @@ import java.util.Set;
 
 /** Resolves the names of relations, types and schemas, with PostgreSQL's errors. */
 final class CatalogNames {
-    private static final Set<String> STANDARD_DOMAINS =
-            Set.of("cardinal_number", "character_data", "sql_identifier", "time_stamp", "yes_or_no");
+    /** The domains of {@code information_schema} that differ from their base types. */
+    private static final Set<String> UNSUPPORTED_DOMAINS = Set.of("cardinal_number", "time_stamp", "yes_or_no");
 
     private CatalogNames() {}
 
@@ -30,7 +30,7 @@ final class CatalogNames {
     static DataType.Field type(TypeName name, SchemaCatalog catalog) {
         checkSchema(name.name(), catalog);
         if ("information_schema".equals(name.name().schema())
-                && STANDARD_DOMAINS.contains(name.name().name())) {
+                && UNSUPPORTED_DOMAINS.contains(name.name().name())) {
             throw SqlException.unsupported("the domain " + name.name()).at(name.position());
         }
         try {

@@ -64,7 +64,8 @@ final class FromBinder {
                 .toList());
         return () -> sources.stream()
                 .map(source -> source.plan().get())
-                .reduce((left, right) -> new LogicalPlan.Join(LogicalPlan.Join.Kind.INNER, left, right, Expr.TRUE))
+                .reduce((left, right) ->
+                        new LogicalPlan.Join(LogicalPlan.Join.Kind.INNER, left, right, Expr.Constant.TRUE))
                 .orElse(LogicalPlan.SINGLE_ROW);
     }
 

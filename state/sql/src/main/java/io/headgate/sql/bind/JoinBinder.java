@@ -134,7 +134,7 @@ final class JoinBinder {
             equalities.add(statement.operators().infix("=", one.value(), other.value()));
         }
         return equalities.isEmpty()
-                ? Expr.TRUE
+                ? Expr.Constant.TRUE
                 : equalities.size() == 1 ? equalities.getFirst() : new Expr.And(equalities);
     }
 

@@ -103,7 +103,7 @@ final class QueryLevel {
     /** Binds a boolean clause, which is true if it is absent. */
     Expr condition(@Nullable SqlExpression expression, Clause place) {
         if (expression == null) {
-            return Expr.TRUE;
+            return Expr.Constant.TRUE;
         }
         Expr condition = in(place, () -> new ExpressionBinder(this).condition(expression, place.toString()));
         note(expression, condition);

@@ -32,7 +32,7 @@ final class SubqueryBinder {
 
     Expr exists(SqlQuery query) {
         return new Expr.Subquery(
-                Expr.Subquery.Kind.EXISTS, bind(query).plan(), Expr.TRUE, Types.BOOL, ValueCodec.NO_MODIFIER);
+                Expr.Subquery.Kind.EXISTS, bind(query).plan(), Expr.Constant.TRUE, Types.BOOL, ValueCodec.NO_MODIFIER);
     }
 
     Expr quantified(SqlExpression.QuantifiedSubquery test) {
@@ -71,7 +71,8 @@ final class SubqueryBinder {
 
     private static Expr value(Expr.Subquery.Kind kind, BoundQuery query, UnaryOperator<DataType> resultType) {
         Expr column = query.values().getFirst();
-        return new Expr.Subquery(kind, query.plan(), Expr.TRUE, resultType.apply(column.type()), column.modifier());
+        return new Expr.Subquery(
+                kind, query.plan(), Expr.Constant.TRUE, resultType.apply(column.type()), column.modifier());
     }
 
     private BoundQuery singleColumn(SqlQuery query) {

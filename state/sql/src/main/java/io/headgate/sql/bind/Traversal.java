@@ -149,7 +149,7 @@ final class Traversal {
                                     row)
                             : infix("||", order, path(search.columns(), row)));
         }
-        Expr continues = Expr.TRUE;
+        Expr continues = Expr.Constant.TRUE;
         SqlQuery.Cycle cycle = table.cycle();
         if (cycle != null) {
             continues = infix("<>", previous.next(), marks.getFirst());

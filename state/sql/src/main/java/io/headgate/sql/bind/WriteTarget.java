@@ -152,7 +152,7 @@ final class WriteTarget {
     private Projection project(CatalogRelation named, List<PlanVariable> row) {
         return named instanceof ViewDefinition view
                 ? level.statement().expand(view, query -> project(view, (SqlQuery.Select) query, row))
-                : new Projection(List.copyOf(row), Expr.TRUE, /* hasSubquery= */ false);
+                : new Projection(List.copyOf(row), Expr.Constant.TRUE, /* hasSubquery= */ false);
     }
 
     private Projection project(ViewDefinition view, SqlQuery.Select select, List<PlanVariable> row) {
@@ -180,7 +180,7 @@ final class WriteTarget {
         }
         return new Projection(
                 columns,
-                below.condition().equals(Expr.TRUE) ? where : new Expr.And(List.of(below.condition(), where)),
+                below.condition().equals(Expr.Constant.TRUE) ? where : new Expr.And(List.of(below.condition(), where)),
                 below.hasSubquery() || columns.stream().anyMatch(ExprSearch::hasSubquery));
     }
 

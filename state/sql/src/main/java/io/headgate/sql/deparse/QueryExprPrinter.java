@@ -257,7 +257,7 @@ final class QueryExprPrinter {
     }
 
     private void filter(Expr condition) {
-        if (!condition.equals(Expr.TRUE)) {
+        if (!condition.equals(Expr.Constant.TRUE)) {
             out.append(") FILTER (WHERE ");
             plain.write(condition, false);
         }

@@ -140,7 +140,7 @@ public final class QueryPrinter {
             out.append(" CYCLE ");
             exprs.each(cycle.columns(), column -> out.append(Identifiers.quote(column)));
             out.append(" SET ").append(Identifiers.quote(cycle.mark()));
-            if (!Expr.TRUE.equals(notes.values.get(cycle.marked()))
+            if (!Expr.Constant.TRUE.equals(notes.values.get(cycle.marked()))
                     || !Expr.FALSE.equals(notes.values.get(cycle.unmarked()))) {
                 out.append(" TO ");
                 exprs.noted(cycle.marked());

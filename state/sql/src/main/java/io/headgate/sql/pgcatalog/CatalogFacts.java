@@ -8,12 +8,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -25,11 +23,6 @@ final class CatalogFacts {
 
     private static final List<Map<String, String>> METHODS = rows("pg_am");
     private static final List<Map<String, String>> OPERATOR_CLASSES = rows("pg_opclass");
-
-    /** The input, output and handler functions, which SQL cannot call but by whose names drivers recognize types. */
-    static final Map<Integer, String> SUPPORT_FUNCTIONS =
-            Collections.unmodifiableMap(new TreeMap<>(rows("support-functions").stream()
-                    .collect(Collectors.toMap(row -> number(row, "oid"), row -> text(row, "name")))));
 
     private CatalogFacts() {}
 

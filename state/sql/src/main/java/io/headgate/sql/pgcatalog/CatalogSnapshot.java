@@ -8,6 +8,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.function.FunctionTable;
+import io.headgate.sql.function.SupportFunctions;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.syntax.tree.QualifiedName;
@@ -60,7 +61,7 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
                         .map(function ->
                                 (functions.functions(function.name()).size() > 1 ? SchemaCatalog.SYSTEM + "." : "")
                                         + Identifiers.quote(function.name()))
-                        .or(() -> Optional.ofNullable(CatalogFacts.SUPPORT_FUNCTIONS.get((int) oid)));
+                        .or(() -> Optional.ofNullable(SupportFunctions.NAMES.get((int) oid)));
             case FUNCTION_WITH_PARAMETERS ->
                 function(oid)
                         .map(function -> function.parameters().stream()
@@ -155,7 +156,7 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
         QualifiedName name = Identifiers.qualifiedName(text);
         List<Integer> found = Stream.concat(
                         overloads(name).stream().map(FunctionSignature::oid),
-                        CatalogFacts.SUPPORT_FUNCTIONS.entrySet().stream()
+                        SupportFunctions.NAMES.entrySet().stream()
                                 .filter(entry ->
                                         isSystem(name) && entry.getValue().equals(name.name()))
                                 .map(Map.Entry::getKey))

@@ -2,6 +2,7 @@ package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.function.CastSignature;
+import io.headgate.sql.function.SupportFunctions;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.EnumValue;
@@ -45,7 +46,7 @@ final class TypeRows {
     }
 
     static void functions(CatalogScan scan) {
-        CatalogFacts.SUPPORT_FUNCTIONS.forEach((oid, name) -> function(scan, oid, name));
+        SupportFunctions.NAMES.forEach((oid, name) -> function(scan, oid, name));
         scan.snapshot().functions().allFunctions().forEach(function -> {
             char kind = switch (function.kind()) {
                 case PLAIN -> 'f';

@@ -65,8 +65,8 @@ record KeyCondition(Expr key, Test test, Expr value, Expr conjunct) {
             case Expr.Or or -> alternatives(or, isKnown);
             case Expr.IsNull test
             when !test.isNegated() && !test.testsFields() ->
-                List.of(new KeyCondition(withoutRelabel(test.operand()), Test.IS_NULL, Expr.TRUE, conjunct));
-            case PlanVariable flag -> List.of(new KeyCondition(flag, Test.EQUAL, Expr.TRUE, conjunct));
+                List.of(new KeyCondition(withoutRelabel(test.operand()), Test.IS_NULL, Expr.Constant.TRUE, conjunct));
+            case PlanVariable flag -> List.of(new KeyCondition(flag, Test.EQUAL, Expr.Constant.TRUE, conjunct));
             case Expr.Not(PlanVariable flag) -> List.of(new KeyCondition(flag, Test.EQUAL, Expr.FALSE, conjunct));
             default -> List.of();
         };

@@ -96,6 +96,8 @@ final class CommandFactory {
         return switch (statement) {
             case SqlQuery query -> new QueryCommand(context, query, parameterTypes);
             case SchemaStatement schema -> new SchemaCommand(context, schema, parameterTypes);
+            case SessionStatement.CreateTableAsExecute create ->
+                _ -> new ExecuteCommand(context, create.source()).createTable(create);
             case Begin begin -> _ -> transactions.begin(begin);
             case Commit(var chain) -> new Recovery(() -> transactions.commit(chain));
             case Rollback(var chain) -> new Recovery(() -> transactions.rollback(chain));

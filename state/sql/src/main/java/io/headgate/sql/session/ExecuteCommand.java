@@ -7,9 +7,12 @@ import io.headgate.sql.bind.TableExpressionKind;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.plan.QueryPlanner;
+import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.SessionStatement;
+import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ValueCodec;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,26 @@ record ExecuteCommand(SessionContext context, SessionStatement.Execute statement
     @Override
     public CommandOutput start(@Nullable Object[] parameters) {
         return target().start(arguments());
+    }
+
+    /** Stores the statement's rows in a new table. */
+    CommandOutput createTable(SessionStatement.CreateTableAsExecute create) {
+        QueryCommand source = target();
+        SqlQuery query = source.query();
+        if (!(query instanceof SqlQuery.Select
+                || query instanceof SqlQuery.Values
+                || query instanceof SqlQuery.SetOperation)) {
+            throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "prepared statement is not a SELECT");
+        }
+        var command = new SchemaCommand(
+                context,
+                new SchemaStatement.CreateTableAs(create.table(), create.columns(), query, create.withData()),
+                new ArrayList<@Nullable DataType>(
+                        ParameterDecoder.currentTypes(source.parameters(), context.catalog())));
+        command.analyze();
+        CommandOutput output = command.start(arguments());
+        // PostgreSQL counts the rows here, although it does not for a query that is written out.
+        return create.withData() ? output : CommandOutput.done("SELECT 0");
     }
 
     QueryCommand target() {

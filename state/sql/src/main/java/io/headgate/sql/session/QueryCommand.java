@@ -44,6 +44,10 @@ final class QueryCommand implements ExecutableCommand {
         mayBeStandalone = mayBeStandalone(query);
     }
 
+    SqlQuery query() {
+        return query;
+    }
+
     /** Rules out the common statements that would fail to bind without stored objects. */
     private boolean mayBeStandalone(SqlQuery candidate) {
         if (candidate instanceof SqlQuery.Select select

@@ -48,6 +48,9 @@ final class SchemaCommand implements ExecutableCommand {
         context.scope().isSchemaChange = true;
         context.transaction().setInBlock(transactions.isInBlock());
         String tag = DdlExecutor.execute(statement, context, BuiltInFunctions.TABLE, parameters, values);
+        if (statement instanceof SchemaStatement.CreateSchema schema) {
+            SchemaContents.create(schema, context);
+        }
         context.cursors().checkTablesUnchanged(context.catalog());
         return CommandOutput.done(tag);
     }

@@ -1,6 +1,7 @@
 package io.headgate.sql.syntax;
 
 import io.headgate.sql.syntax.tree.IndexElement;
+import io.headgate.sql.syntax.tree.ParsedStatement;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.SchemaStatement.ObjectKind;
@@ -34,7 +35,7 @@ final class SchemaParser {
 
     private SchemaParser() {}
 
-    static SchemaStatement create(TokenCursor in) {
+    static ParsedStatement create(TokenCursor in) {
         boolean orReplace = in.accept("or", "replace");
         Persistence persistence = TableParser.persistence(in);
         if (in.at("view") || in.at("recursive")) {
@@ -253,14 +254,14 @@ final class SchemaParser {
         boolean ifNotExists = in.accept("if", "not", "exists");
         String name = in.at("authorization") ? null : in.name();
         String owner = in.accept("authorization") ? role(in) : null;
-        if (in.at("create") || in.at("grant")) {
-            throw in.unsupported("CREATE SCHEMA with nested statements");
+        if (ifNotExists) {
+            in.reject("CREATE SCHEMA IF NOT EXISTS with nested statements", "create");
         }
         name = name == null ? owner : name;
         if (name == null) {
             throw in.unsupported("CREATE SCHEMA without a name");
         }
-        return new SchemaStatement.CreateSchema(name, ifNotExists, owner);
+        return new SchemaStatement.CreateSchema(name, ifNotExists, owner, SchemaElementParser.elements(in, name));
     }
 
     private static SchemaStatement enumType(TokenCursor in) {

@@ -84,7 +84,7 @@ final class SessionParser {
         return new SessionStatement.Prepare(name, types, query, in.textFrom(position));
     }
 
-    static SessionStatement execute(TokenCursor in) {
+    static SessionStatement.Execute execute(TokenCursor in) {
         return new SessionStatement.Execute(
                 in.name(), in.at("(") ? in.parenthesizedList(ExpressionParser::expression) : List.of());
     }

@@ -1,11 +1,12 @@
 package io.headgate.sql.syntax;
 
+import io.headgate.sql.syntax.tree.ParsedStatement;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.SchemaStatement.NewTable;
 import io.headgate.sql.syntax.tree.SchemaStatement.OnCommit;
 import io.headgate.sql.syntax.tree.SchemaStatement.Persistence;
-import io.headgate.sql.syntax.tree.SqlQuery;
+import io.headgate.sql.syntax.tree.SessionStatement;
 import io.headgate.sql.syntax.tree.StatementOption;
 import io.headgate.sql.syntax.tree.TableElement;
 import io.headgate.sql.syntax.tree.TableElement.LikeOption;
@@ -27,7 +28,7 @@ final class TableParser {
     }
 
     /** Parses what follows {@code CREATE TABLE}. */
-    static SchemaStatement create(TokenCursor in, Persistence persistence) {
+    static ParsedStatement create(TokenCursor in, Persistence persistence) {
         boolean ifNotExists = in.accept("if", "not", "exists");
         QualifiedName name = in.qualifiedName();
         in.reject("a typed table", "of");
@@ -42,13 +43,13 @@ final class TableParser {
         List<String> columns = in.optionalNames();
         NewTable table = clauses(in, name, persistence, ifNotExists);
         in.expect("as");
-        in.reject("CREATE TABLE AS EXECUTE", "execute");
-        SqlQuery query = SelectParser.select(in);
-        boolean withData = !in.accept("with", "no", "data");
-        if (withData) {
-            in.accept("with", "data");
-        }
-        return new SchemaStatement.CreateTableAs(table, columns, query, withData);
+        return in.accept("execute")
+                ? new SessionStatement.CreateTableAsExecute(table, columns, SessionParser.execute(in), withData(in))
+                : new SchemaStatement.CreateTableAs(table, columns, SelectParser.select(in), withData(in));
+    }
+
+    private static boolean withData(TokenCursor in) {
+        return in.accept("with", "data") || !in.accept("with", "no", "data");
     }
 
     private static NewTable clauses(TokenCursor in, QualifiedName name, Persistence persistence, boolean ifNotExists) {

@@ -271,3 +271,27 @@ ALTER TABLE prices ALTER absent SET STATISTICS 1;
 ALTER TABLE prices ALTER doubled SET STORAGE MAIN;
 DROP TABLE prices;
 SELECT 1::information_schema.cardinal_number; -- unsupported
+
+-- Statements inside CREATE SCHEMA run in the order of their kinds.
+CREATE SCHEMA shop
+    CREATE VIEW cheap AS SELECT id FROM goods WHERE price < 5
+    CREATE INDEX ON goods (price)
+    CREATE TABLE goods (id int DEFAULT nextval('ids'), price int)
+    CREATE SEQUENCE shop.ids START 7;
+INSERT INTO shop.goods (price) VALUES (1), (9);
+SELECT *, current_schema FROM shop.cheap;
+CREATE SCHEMA broken CREATE TABLE public.elsewhere (a int);
+CREATE SCHEMA broken CREATE TEMP TABLE brief (a int);
+CREATE SCHEMA broken CREATE TABLE filled AS SELECT 1;
+CREATE SCHEMA broken CREATE TABLE twice () CREATE TABLE twice ();
+SELECT current_schemas(false), to_regnamespace('broken');
+-- CREATE TABLE AS EXECUTE
+PREPARE dearer AS SELECT id, price - $1 FROM shop.goods WHERE price > $1;
+PREPARE clearance AS DELETE FROM shop.goods RETURNING id;
+CREATE TABLE shop.margins (id, margin) AS EXECUTE dearer(1 + 1);
+CREATE TABLE shop.no_margins AS EXECUTE dearer('0') WITH NO DATA;
+CREATE TABLE shop.sold AS EXECUTE clearance;
+CREATE TABLE shop.sold AS EXECUTE dearer;
+TABLE shop.margins UNION ALL TABLE shop.no_margins;
+DROP SCHEMA shop CASCADE;
+SELECT int4out(1); -- unsupported

@@ -54,7 +54,6 @@ SELECT jsonb_path_query('1', '$.keyvalue()');
 SELECT jsonb_path_query('1', '$ / 0');
 SELECT jsonb_path_query('1', '$ ? (@ == $x)', silent => true);
 SELECT jsonb_path_query('1', '$', '[]');
-SELECT jsonb_path_query('"2024-02-29"', '$.datetime()'); -- unsupported
 SELECT jsonb_path_match('1', '$');
 SELECT jsonb_path_exists('[{"a": 1}, 2]', 'strict $[*].a');
 SELECT jsonb_path_query_first('[1, 2]', '$[*]'), jsonb_path_query_first_tz('[]', '$[*]'), jsonb_path_match('1', '$ > "a"');

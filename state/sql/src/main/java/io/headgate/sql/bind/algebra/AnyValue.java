@@ -50,7 +50,8 @@ public final class AnyValue implements Accumulator {
                 Expr.Notation.FUNCTION,
                 "");
         String name = column instanceof PlanVariable variable ? variable.name() : "row";
-        return new AggregateCall(PlanVariable.of(name, column), call, /* isDistinct= */ false, List.of(), Expr.TRUE);
+        return new AggregateCall(
+                PlanVariable.of(name, column), call, /* isDistinct= */ false, List.of(), Expr.Constant.TRUE);
     }
 
     @Override

@@ -62,7 +62,7 @@ public record ExprKey(List<Object> tokens) {
                 }
                 case Expr.RowOf _, Expr.ArrayOf _, Expr.Case _, Expr.Coalesce _ -> {}
                 // The node without its operands compares the remaining properties.
-                default -> tokens.add(Exprs.mapOperands(expr, _ -> Expr.TRUE));
+                default -> tokens.add(Exprs.mapOperands(expr, _ -> Expr.Constant.TRUE));
             }
             operands.forEach(this::add);
         }

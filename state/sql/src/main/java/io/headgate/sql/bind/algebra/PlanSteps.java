@@ -15,7 +15,7 @@ public final class PlanSteps {
     private PlanSteps() {}
 
     public static LogicalPlan filter(LogicalPlan input, Expr condition) {
-        return condition.equals(Expr.TRUE) ? input : new LogicalPlan.Filter(input, condition);
+        return condition.equals(Expr.Constant.TRUE) ? input : new LogicalPlan.Filter(input, condition);
     }
 
     /** Adds variables to the outputs of the input. */

@@ -21,7 +21,7 @@ public final class Conjuncts {
 
     public static Expr and(List<Expr> conjuncts) {
         return switch (conjuncts.size()) {
-            case 0 -> Expr.TRUE;
+            case 0 -> Expr.Constant.TRUE;
             case 1 -> conjuncts.getFirst();
             default -> new Expr.And(List.copyOf(conjuncts));
         };

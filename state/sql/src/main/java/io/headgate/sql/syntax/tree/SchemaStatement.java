@@ -72,9 +72,14 @@ public sealed interface SchemaStatement extends ParsedStatement {
             QualifiedName name, Persistence persistence, boolean ifNotExists, List<SequenceOption> options)
             implements SchemaStatement {}
 
-    /** {@code CREATE SCHEMA}, whose owner is null if absent or the current user. */
+    /**
+     * {@code CREATE SCHEMA}, whose owner is null if absent or the current user.
+     *
+     * @param elements the nested statements, in the order in which they run
+     */
     record CreateSchema(
-            String name, boolean ifNotExists, @Nullable String owner) implements SchemaStatement {}
+            String name, boolean ifNotExists, @Nullable String owner, List<SchemaStatement> elements)
+            implements SchemaStatement {}
 
     record CreateEnum(QualifiedName name, List<String> labels) implements SchemaStatement {}
 

@@ -56,6 +56,10 @@ public sealed interface SessionStatement extends ParsedStatement {
 
     record Execute(String name, List<SqlExpression> arguments) implements SessionStatement {}
 
+    /** {@code CREATE TABLE AS} with the rows of a prepared statement. */
+    record CreateTableAsExecute(SchemaStatement.NewTable table, List<String> columns, Execute source, boolean withData)
+            implements SessionStatement {}
+
     /** {@code DEALLOCATE}, whose name is null for {@code ALL}. */
     record Deallocate(@Nullable String name) implements SessionStatement {}
 
