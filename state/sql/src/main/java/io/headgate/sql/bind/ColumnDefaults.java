@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.logical.Expr;
@@ -40,8 +41,12 @@ final class ColumnDefaults {
         if (column.defaultSql() == null) {
             return new Expr.Constant(column.type(), column.modifier(), null);
         }
+        try {
         return new TableExpressionBinder(statement, TableExpressionKind.DEFAULT)
                 .bind(SqlParser.expression(column.defaultSql()), table, column.type(), column.modifier())
                 .expression();
+        } catch (SqlException e) {
+            throw e.within("default of column \"" + column.name() + "\"");
+        }
     }
 }

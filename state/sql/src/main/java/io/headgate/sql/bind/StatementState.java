@@ -211,10 +211,14 @@ final class StatementState {
                     SqlState.INVALID_OBJECT_DEFINITION, "infinite recursion detected in view \"" + view.name() + "\"");
         }
         // A view takes more stack than a subquery, so it counts as a further level.
+        try {
         T bound = nested(() -> inStoredText(
                 () -> binding.apply(parsedViews.computeIfAbsent(view.oid(), _ -> SqlParser.query(view.querySql())))));
         expandingViews.remove(view.oid());
         return bound;
+        } catch (SqlException e) {
+            throw e.within("view \"" + view.name() + "\"");
+        }
     }
 
     /** Starts to keep the notes that a printer needs. */

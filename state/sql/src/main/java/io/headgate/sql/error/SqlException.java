@@ -66,6 +66,11 @@ public final class SqlException extends RuntimeException {
         return this;
     }
 
+    /** Sets the context to a stored definition, unless one that it uses is named already. */
+    public SqlException within(String definition) {
+        return where == null ? withWhere(definition) : this;
+    }
+
     /** Sets the context, such as the line of a {@code COPY}. */
     public SqlException withWhere(String where) {
         this.where = where;

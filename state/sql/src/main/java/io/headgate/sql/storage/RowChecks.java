@@ -1,5 +1,7 @@
 package io.headgate.sql.storage;
 
+import io.headgate.sql.storage.format.LegacyValues;
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.catalog.CheckConstraint;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
@@ -51,7 +53,20 @@ final class RowChecks {
                 throw ConstraintErrors.check(context, table, check.constraint(), row);
             }
         }
+        if (!table.isTemporary() && context.transaction().isInFormat1()) {
+            checkForOlderNodes(row);
+        }
         return row;
+    }
+
+    private void checkForOlderNodes(@Nullable Object[] row) {
+        for (int i = 0; i < table.columns().size(); i++) {
+            ColumnDefinition column = table.columns().get(i);
+            Object value = row[i];
+            if (value != null && !LegacyValues.isReadable(column, value) && context.transaction().hasOlderNodes()) {
+                throw LegacyValues.unsupported(column);
+            }
+        }
     }
 
     private Compiled compile() {
@@ -66,8 +81,12 @@ final class RowChecks {
         }
         var checks = new ArrayList<Check>();
         for (CheckConstraint check : table.checks()) {
-            checks.add(new Check(
-                    check, context.expressions().compile(table, check.sql(), Types.BOOL, ValueCodec.NO_MODIFIER)));
+            try {
+                checks.add(new Check(
+                        check, context.expressions().compile(table, check.sql(), Types.BOOL, ValueCodec.NO_MODIFIER)));
+            } catch (SqlException e) {
+                throw e.within("check constraint \"" + check.name() + "\"");
+            }
         }
         // PostgreSQL reports the first violated constraint in the order of names.
         checks.sort(Comparator.comparing(check -> check.constraint().name()));

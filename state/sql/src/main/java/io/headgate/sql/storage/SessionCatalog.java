@@ -120,6 +120,10 @@ final class SessionCatalog {
         return number >= base.nextId() && number < nextId;
     }
 
+    int storedFormat() {
+        return version.format();
+    }
+
     int formatToWrite() {
         if (formatToWrite == 0) {
             formatToWrite = version.format() == 1 && !storage.mayWriteFormat2() ? 1 : CatalogCodec.FORMAT;

@@ -182,6 +182,16 @@ public final class SessionTransaction implements AutoCloseable {
         return catalog.newId(isTemporary);
     }
 
+    /** Returns whether the stored catalog is in format 1, which nodes of older releases may be using. */
+    boolean isInFormat1() {
+        return catalog.storedFormat() == 1;
+    }
+
+    /** Returns whether such nodes are registered. The first call in a transaction may read the store. */
+    boolean hasOlderNodes() {
+        return catalog.formatToWrite() == 1;
+    }
+
     /** Returns the format of the keys of a new index. */
     public int keyFormat(boolean isTemporary) {
         return isTemporary ? CatalogCodec.FORMAT : catalog.formatToWrite();

@@ -1,6 +1,8 @@
 package io.headgate.sql.storage;
 
+import io.headgate.sql.error.SqlException;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.TestDatabase;
@@ -160,6 +162,33 @@ class FormatUpgradeTest {
         client.run(statement);
 
         assertThat(format()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"dt = 'infinity'", "m = 'NaN'", "c = '😀😀'", "j = '1e9999999999'", "j = '\"\\ud800\"'"})
+    void valuesThatOlderNodesFailOnWaitForTheLastOfThem(String assignment) {
+        assertThat(client.failure("update kinds set " + assignment)).isEqualTo(SqlState.FEATURE_NOT_SUPPORTED);
+
+        isFleetUpgraded = true;
+        client.run("update kinds set " + assignment);
+    }
+
+    @Test
+    void tableWithoutColumnsFitsFormat1() {
+        client.run("create table empty ()");
+
+        assertThat(format()).isEqualTo(1);
+    }
+
+    @Test
+    void rejectedExpressionIsNamedInTheError() {
+        assertThatExceptionOfType(SqlException.class)
+                .isThrownBy(() -> client.run("select * from only_h2"))
+                .returns("view \"only_h2\"", SqlException::where);
+        assertThatExceptionOfType(SqlException.class)
+                .isThrownBy(() -> client.run("insert into lenient values (2, 1, '')"))
+                .returns("check constraint \"lenient_a_check\"", SqlException::where);
     }
 
     @Test

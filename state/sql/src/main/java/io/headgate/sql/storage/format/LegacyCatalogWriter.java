@@ -53,11 +53,15 @@ final class LegacyCatalogWriter {
 
     private static void require(boolean isExpressible, String feature) {
         if (!isExpressible) {
-            throw new SqlException(
-                            SqlState.FEATURE_NOT_SUPPORTED,
-                            feature + " is not supported while nodes of an older release are running")
-                    .withHint("Upgrade all nodes first.");
+            throw unsupported(feature);
         }
+    }
+
+    static SqlException unsupported(String feature) {
+        return new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        feature + " is not supported while nodes of an older release are running")
+                .withHint("Upgrade all nodes first.");
     }
 
     private TableDefinition tableOf(int oid) {
@@ -66,7 +70,6 @@ final class LegacyCatalogWriter {
 
     private void table(TableDefinition table) {
         require(table.options().equals(TableDefinition.Options.DEFAULT), "a storage option");
-        require(!table.columns().isEmpty(), "a table without columns");
         out.int32(table.storageId());
         writeText(out, table.name());
         writeList(out, table.columns(), column -> column(table, column));

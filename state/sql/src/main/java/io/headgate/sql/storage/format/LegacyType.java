@@ -1,5 +1,6 @@
 package io.headgate.sql.storage.format;
 
+import org.jspecify.annotations.Nullable;
 import java.util.UUID;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.LegacyJson;
@@ -30,12 +31,21 @@ enum LegacyType {
     JSON(LegacyJson.TYPE);
 
     /** PostgreSQL's modifiers of lengths count a header. */
-    private static final int HEADER = 4;
+    static final int HEADER = 4;
 
     private final DataType type;
 
     LegacyType(DataType type) {
         this.type = type;
+    }
+
+    static @Nullable LegacyType of(DataType type) {
+        for (LegacyType each : values()) {
+            if (each.type.isSame(type)) {
+                return each;
+            }
+        }
+        return null;
     }
 
     DataType type() {
@@ -51,10 +61,7 @@ enum LegacyType {
 
     /** Writes a column's type, and returns false if format 1 has none that behaves alike. */
     static boolean write(EncodingBuffer out, ColumnDefinition column) {
-        LegacyType found = Arrays.stream(values())
-                .filter(each -> each.type.isSame(column.type()))
-                .findFirst()
-                .orElse(null);
+        LegacyType found = of(column.type());
         if (found == null) {
             return false;
         }
