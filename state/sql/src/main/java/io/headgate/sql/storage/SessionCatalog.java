@@ -1,5 +1,6 @@
 package io.headgate.sql.storage;
 
+import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.EnumTypes;
 import io.headgate.sql.catalog.ForeignKeyConstraint;
@@ -23,10 +24,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The definitions that a session sees: those at its revision, its uncommitted changes, and its temporary objects. */
 final class SessionCatalog {
+    private static final Pattern SYSTEM_SCHEMA = Pattern.compile("\\b(headgate|pg_catalog|information_schema)\\.");
+
     private final SqlStorage storage;
 
     private SqlStorage.CatalogVersion version = SqlStorage.CatalogVersion.ABSENT;
@@ -197,7 +201,24 @@ final class SessionCatalog {
     }
 
     Bytes encode() {
-        return CatalogCodec.encode(stored().withNextId(nextId), formatToWrite());
+        StoredCatalog catalog = stored().withNextId(nextId);
+        return CatalogCodec.encode(formatToWrite() == 1 ? withOriginalViews(catalog) : catalog, formatToWrite());
+    }
+
+    /**
+     * Restores the stored text of the unchanged views on system tables. Their completed text has {@code *} expanded to
+     * the columns of this release, and a node that lacks one of those would reject the view and every schema change.
+     */
+    private StoredCatalog withOriginalViews(StoredCatalog changed) {
+        StoredCatalog restored = changed;
+        for (ViewDefinition original : version.catalog().all(ViewDefinition.class)) {
+            if (changed.relation(original.oid()).orElse(null) instanceof ViewDefinition completed
+                    && base.relation(original.oid()).equals(Optional.of(completed))
+                    && SYSTEM_SCHEMA.matcher(completed.querySql()).find()) {
+                restored = restored.with(original);
+            }
+        }
+        return restored;
     }
 
     StoredCatalog base() {
