@@ -55,11 +55,11 @@ final class PreviousReleaseSqlTest {
         String front = Files.writeString(directory.resolve("front.yaml"), FRONT).toString();
         assertThat(RunningStore.headgate("apply", front, "--wait", "0s", "--endpoints", store.endpoint))
                 .returns(0, RunningStore.Run::exitCode);
-        StoreLoopback ports = StoreLoopback.of(4);
+        StoreLoopback ports = StoreLoopback.of(6);
         Process olderNode = startOlder(arguments("older", store, ports, 0));
-        running.add(LiveCommand.start(arguments("current", store, ports, 2)));
+        running.add(LiveCommand.start(arguments("current", store, ports, 3)));
         Connection older = connect(ports, 0);
-        Connection current = connect(ports, 2);
+        Connection current = connect(ports, 3);
 
         run(older, "create table words (word text primary key, price numeric unique, at timestamptz default now())");
         run(older, "create table empty ()");
@@ -88,15 +88,15 @@ final class PreviousReleaseSqlTest {
         assertThat(run(current, "select word from uses")).containsExactly("é");
     }
 
-    /** Writes the file of a node that listens on two of the ports, and returns the arguments that run it. */
+    /** Writes the file of a node that listens on three of the ports, and returns the arguments that run it. */
     private String[] arguments(String name, RunningStore store, StoreLoopback ports, int first) throws IOException {
         Path file = Files.writeString(directory.resolve(name + ".yaml"), """
                 node: { name: %s }
                 store: { endpoints: ["%s"] }
-                admin: { bind: "127.0.0.1:0", tokens: { ada: { role: admin, sha256: %s } } }
+                admin: { bind: "127.0.0.1:%d", tokens: { ada: { role: admin, sha256: "%s" } } }
                 sql: { bind: "127.0.0.1:%d" }
                 listeners: { web: { bind: "127.0.0.1:%d" } }
-                """.formatted(name, store.endpoint, TOKEN_SHA256, ports.client(first).getPort(), ports.client(first + 1).getPort()));
+                """.formatted(name, store.endpoint, ports.client(first + 2).getPort(), TOKEN_SHA256, ports.client(first).getPort(), ports.client(first + 1).getPort()));
         return new String[] {"run", file.toString(), "--workers", "1", "--data", directory.resolve(name).toString()};
     }
 
