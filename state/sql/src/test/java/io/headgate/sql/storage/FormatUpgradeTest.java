@@ -135,6 +135,20 @@ class FormatUpgradeTest {
     }
 
     @Test
+    void jsonColumnsAreEmbeddedAsJson() {
+        assertThat(client.run("select json_agg(jb), jsonb_agg(jb) from kinds"))
+                .containsExactly("[{\"k\":\"v\"}]|[{\"k\": \"v\"}]");
+        assertThat(client.run("select (json_populate_record(kinds, '{\"j\": \"x\"}')).j from kinds"))
+                .containsExactly("\"x\"");
+    }
+
+    @Test
+    void partsOfJsonColumnsWorkAsJsonAndAsJsonb() {
+        assertThat(client.run("select json_typeof(j -> 'a'), jsonb_typeof(j -> 'a' -> 0) from kinds where j -> 'a' @> '2'"))
+                .containsExactly("array|number");
+    }
+
+    @Test
     void rejectedExpressionsHinderOnlyTheStatementsThatNeedThem() {
         assertThat(client.run("select * from lenient")).containsExactly("1|97|  ");
         assertThat(client.failure("select * from only_h2")).isEqualTo(SqlState.UNDEFINED_FUNCTION);

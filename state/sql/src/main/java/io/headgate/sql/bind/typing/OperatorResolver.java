@@ -49,7 +49,12 @@ public final class OperatorResolver {
             converted.add(casts.implicit(
                     operands.get(i), actual.resolve(function.parameters().get(i))));
         }
-        return call(name, function, converted, FunctionResolver.types(converted), actual.resolve(function.result()));
+        DataType result = actual.resolve(function.result());
+        if (result == Types.JSON && types.contains(LegacyJson.TYPE)) {
+            // A part of such a value can stand for jsonb too.
+            result = LegacyJson.TYPE;
+        }
+        return call(name, function, converted, FunctionResolver.types(converted), result);
     }
 
     /** Resolves {@code left operator ANY (array)} or {@code ALL}. */

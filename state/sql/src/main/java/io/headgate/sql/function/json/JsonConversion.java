@@ -39,7 +39,7 @@ final class JsonConversion {
             case null -> JsonbNull.INSTANCE;
             case JsonbValue jsonb -> jsonb;
             case Boolean bool -> new JsonbBoolean(bool);
-            case String json when type == JSON -> JsonbValue.parse(json);
+            case String json when type.isSame(JSON) -> JsonbValue.parse(json);
             case ArrayValue array -> nest(array, type.element(), context);
             case RowValue row -> object(row, context);
             default -> {
@@ -53,7 +53,7 @@ final class JsonConversion {
 
     /** Returns a value as the key of an object. */
     static String key(Object value, DataType type, ValueContext context) {
-        if (type.isArray() || type.isRow() || type == JSON || type == JSONB) {
+        if (type.isArray() || type.isRow() || type.isSame(JSON) || type == JSONB) {
             throw JsonFunctions.invalidArgument("key value must be scalar, not array, composite, or json");
         }
         return scalarText(value, type, context);

@@ -125,7 +125,7 @@ final class JsonRecords {
             return row(item, defaults == null ? type.fields() : defaults.fields(), defaults);
         }
         String text = Objects.requireNonNull(item.unquoted());
-        if (kind == Kind.STRING && (type == JSON || type == JSONB)) {
+        if (kind == Kind.STRING && (type.isSame(JSON) || type == JSONB)) {
             text = new JsonbString(text).text();
         }
         return type.codec().parse(text, modifier, context);
