@@ -82,7 +82,9 @@ final class PreviousReleaseSqlTest {
         assertUnsupported(current, NEW_DEFINITION);
         Await.until(
                 "the older node is removed",
-                () -> RunningStore.headgate("nodes", "remove", "older", "--endpoints", store.endpoint).exitCode() == 0);
+                () -> RunningStore.headgate("nodes", "remove", "older", "--endpoints", store.endpoint)
+                                .exitCode()
+                        == 0);
         run(current, NEW_DEFINITION);
         run(current, "delete from words where price = 1.5");
         assertThat(run(current, "select word from uses")).containsExactly("é");
@@ -96,14 +98,28 @@ final class PreviousReleaseSqlTest {
                 admin: { bind: "127.0.0.1:%d", tokens: { ada: { role: admin, sha256: "%s" } } }
                 sql: { bind: "127.0.0.1:%d" }
                 listeners: { web: { bind: "127.0.0.1:%d" } }
-                """.formatted(name, store.endpoint, ports.client(first + 2).getPort(), TOKEN_SHA256, ports.client(first).getPort(), ports.client(first + 1).getPort()));
-        return new String[] {"run", file.toString(), "--workers", "1", "--data", directory.resolve(name).toString()};
+                """.formatted(
+                        name,
+                        store.endpoint,
+                        ports.client(first + 2).getPort(),
+                        TOKEN_SHA256,
+                        ports.client(first).getPort(),
+                        ports.client(first + 1).getPort()));
+        return new String[] {
+            "run",
+            file.toString(),
+            "--workers",
+            "1",
+            "--data",
+            directory.resolve(name).toString()
+        };
     }
 
     private Process startOlder(String[] arguments) throws IOException {
         String classPath = StoreUpgrade.classPath(Path.of(System.getProperty(PreviousReleaseTest.PROPERTY)));
         Process process = new ProcessBuilder(QuickJava.headgate(List.of("-cp", classPath), arguments))
-                .redirectErrorStream(true).redirectOutput(directory.resolve("older.log").toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("older.log").toFile())
                 .start();
         running.add(() -> process.destroyForcibly().waitFor());
         return process;

@@ -1,8 +1,8 @@
 package io.headgate.sql.bind;
 
-import io.headgate.sql.error.SqlException;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.type.Types;
@@ -42,9 +42,9 @@ final class ColumnDefaults {
             return new Expr.Constant(column.type(), column.modifier(), null);
         }
         try {
-        return new TableExpressionBinder(statement, TableExpressionKind.DEFAULT)
-                .bind(SqlParser.expression(column.defaultSql()), table, column.type(), column.modifier())
-                .expression();
+            return new TableExpressionBinder(statement, TableExpressionKind.DEFAULT)
+                    .bind(SqlParser.expression(column.defaultSql()), table, column.type(), column.modifier())
+                    .expression();
         } catch (SqlException e) {
             throw e.within("default of column \"" + column.name() + "\"");
         }

@@ -212,10 +212,10 @@ final class StatementState {
         }
         // A view takes more stack than a subquery, so it counts as a further level.
         try {
-        T bound = nested(() -> inStoredText(
-                () -> binding.apply(parsedViews.computeIfAbsent(view.oid(), _ -> SqlParser.query(view.querySql())))));
-        expandingViews.remove(view.oid());
-        return bound;
+            T bound = nested(() -> inStoredText(() ->
+                    binding.apply(parsedViews.computeIfAbsent(view.oid(), _ -> SqlParser.query(view.querySql())))));
+            expandingViews.remove(view.oid());
+            return bound;
         } catch (SqlException e) {
             throw e.within("view \"" + view.name() + "\"");
         }

@@ -1,10 +1,10 @@
 package io.headgate.sql.storage;
 
-import io.headgate.sql.storage.format.LegacyValues;
-import io.headgate.sql.error.SqlException;
 import io.headgate.sql.catalog.CheckConstraint;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.storage.format.LegacyValues;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
@@ -63,7 +63,9 @@ final class RowChecks {
         for (int i = 0; i < table.columns().size(); i++) {
             ColumnDefinition column = table.columns().get(i);
             Object value = row[i];
-            if (value != null && !LegacyValues.isReadable(column, value) && context.transaction().hasOlderNodes()) {
+            if (value != null
+                    && !LegacyValues.isReadable(column, value)
+                    && context.transaction().hasOlderNodes()) {
                 throw LegacyValues.unsupported(column);
             }
         }

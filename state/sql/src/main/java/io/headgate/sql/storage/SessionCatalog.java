@@ -1,6 +1,5 @@
 package io.headgate.sql.storage;
 
-import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.EnumTypes;
 import io.headgate.sql.catalog.ForeignKeyConstraint;
@@ -9,6 +8,7 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.catalog.TableDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;

@@ -1,9 +1,9 @@
 package io.headgate.sql.storage;
 
-import io.headgate.sql.error.SqlException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.TestDatabase;
 import io.headgate.sql.storage.format.CatalogCodec;
@@ -144,7 +144,8 @@ class FormatUpgradeTest {
 
     @Test
     void partsOfJsonColumnsWorkAsJsonAndAsJsonb() {
-        assertThat(client.run("select json_typeof(j -> 'a'), jsonb_typeof(j -> 'a' -> 0) from kinds where j -> 'a' @> '2'"))
+        assertThat(client.run(
+                        "select json_typeof(j -> 'a'), jsonb_typeof(j -> 'a' -> 0) from kinds where j -> 'a' @> '2'"))
                 .containsExactly("array|number");
     }
 
@@ -179,8 +180,7 @@ class FormatUpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"dt = 'infinity'", "m = 'NaN'", "c = '😀😀'", "j = '1e9999999999'", "j = '\"\\ud800\"'"})
+    @ValueSource(strings = {"dt = 'infinity'", "m = 'NaN'", "c = '😀😀'", "j = '1e9999999999'", "j = '\"\\ud800\"'"})
     void valuesThatOlderNodesFailOnWaitForTheLastOfThem(String assignment) {
         assertThat(client.failure("update kinds set " + assignment)).isEqualTo(SqlState.FEATURE_NOT_SUPPORTED);
 

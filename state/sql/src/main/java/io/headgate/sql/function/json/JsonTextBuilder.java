@@ -53,7 +53,8 @@ final class JsonTextBuilder {
             case RowValue row -> row(row, separator);
             default -> {
                 String text = JsonConversion.scalarText(value, type, context);
-                boolean isJson = type == BOOL || type.isSame(JSON) || type == JSONB || JsonConversion.isNumber(type, text);
+                boolean isJson =
+                        type == BOOL || type.isSame(JSON) || type == JSONB || JsonConversion.isNumber(type, text);
                 yield isJson ? append(text) : string(text);
             }
         };

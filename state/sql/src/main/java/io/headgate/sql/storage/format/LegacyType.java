@@ -1,13 +1,12 @@
 package io.headgate.sql.storage.format;
 
-import org.jspecify.annotations.Nullable;
 import java.util.UUID;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.LegacyJson;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** The column types of catalog format 1, which stores the names of these constants with a length and a scale. */
 @SuppressWarnings("ImmutableEnumChecker") // DataType is immutable.

@@ -1,14 +1,14 @@
 package io.headgate.sql.storage.format;
 
-import io.headgate.sql.value.text.CodePoints;
 import io.headgate.sql.catalog.ColumnDefinition;
-import io.headgate.sql.value.datetime.Dates;
-import io.headgate.sql.value.json.JsonbValue;
-import io.headgate.sql.value.datetime.Micros;
-import io.headgate.sql.value.number.NumericValue;
 import io.headgate.sql.error.SqlException;
-import io.headgate.sql.value.datetime.Timestamps;
 import io.headgate.sql.value.ValueCodec;
+import io.headgate.sql.value.datetime.Dates;
+import io.headgate.sql.value.datetime.Micros;
+import io.headgate.sql.value.datetime.Timestamps;
+import io.headgate.sql.value.json.JsonbValue;
+import io.headgate.sql.value.number.NumericValue;
+import io.headgate.sql.value.text.CodePoints;
 
 /** Recognizes the values that the columns of format 1 can hold, but that older releases fail on or misread. */
 public final class LegacyValues {
@@ -39,7 +39,7 @@ public final class LegacyValues {
         return modifier == ValueCodec.NO_MODIFIER || text.length() <= modifier - LegacyType.HEADER;
     }
 
-    /** Older releases convert the strings and numbers in JSON when they read it, as {@code jsonb} does. */
+    /** Older releases convert the strings and numbers in JSON when they read it, and fail where jsonb does. */
     private static boolean isJsonb(String json) {
         try {
             JsonbValue _ = JsonbValue.parse(json);
