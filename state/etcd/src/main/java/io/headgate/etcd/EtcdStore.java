@@ -388,6 +388,12 @@ public final class EtcdStore implements Store {
         return hold;
     }
 
+    /** One operation of etcd's transaction writes the commit's marker. */
+    @Override
+    public int maxCommitWrites() {
+        return EtcdLimits.TXN_OPERATIONS - 1;
+    }
+
     @Override
     public void compact(long revision) {
         calls.compact(revision);

@@ -68,6 +68,11 @@ public interface Store extends AutoCloseable {
     /** Deletes the keys of a range. Returns how many there were. */
     long delete(KeyRange range);
 
+    /** Returns the most keys that one commit can write. */
+    default int maxCommitWrites() {
+        return Limits.MAX_COMMIT_WRITES;
+    }
+
     /** Follows changes. */
     Subscription watch(WatchRequest request);
 

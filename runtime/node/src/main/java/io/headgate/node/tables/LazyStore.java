@@ -177,6 +177,11 @@ final class LazyStore implements Store {
     }
 
     @Override
+    public int maxCommitWrites() {
+        return store(HEADGATE_KEYS).maxCommitWrites();
+    }
+
+    @Override
     public void compact(long revision) {
         store(HEADGATE_KEYS).compact(revision);
     }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the entries of a new secondary index for the rows that its table has. */
 public final class IndexBuilder {
-    /** The rows up to which an index is built in its statement's transaction even if it could be built online. */
-    private static final int FEW_ROWS = 1_000;
+    /** An index that takes at most a tenth of a commit is built in its transaction rather than online. */
+    private static final int SMALL_INDEXES_PER_COMMIT = 10;
 
     private IndexBuilder() {}
 
@@ -60,11 +60,8 @@ public final class IndexBuilder {
 
     private static boolean hasManyRows(TransactionKeys keys, StorageId rows) {
         KeyScan scan = keys.scanUnchecked(rows);
-        int count = 0;
-        while (count <= FEW_ROWS && scan.next()) {
-            count++;
-        }
-        return count > FEW_ROWS;
+        int few = keys.maxCommitWrites() / SMALL_INDEXES_PER_COMMIT;
+ int count = 0; while (count <= few && scan.next()) { count++; } return count > few;
     }
 
     private static void write(

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The storage that one transaction writes in steps of its own. Confined to the session's thread. */
 public final class StagedStorage {
-    /** The keys of a step: about ten milliseconds of a member's time. */
-    private static final int STEP_KEYS = Limits.MAX_COMMIT_WRITES / 2;
+    
 
     private static final int STEP_BYTES = Limits.MAX_REQUEST_BYTES / 2;
 
@@ -38,7 +37,7 @@ public final class StagedStorage {
 
     private final TreeMap<Bytes, @Nullable Bytes> unsent = new TreeMap<>();
     private long unsentBytes;
-    private int stepKeys = STEP_KEYS;
+    
     private long revision;
     private long advancedAtNanos;
 
@@ -85,7 +84,7 @@ public final class StagedStorage {
     /** Writes a key, or deletes it if the value is null. Scans see that after {@link #flush}. */
     public void put(Bytes key, @Nullable Bytes value) {
         long size = PendingWrites.size(key, value);
-        if (unsent.size() >= STEP_KEYS || unsentBytes + size > STEP_BYTES) {
+        if (unsent.size() >= snapshot.maxCommitWrites() / 2 || unsentBytes + size > STEP_BYTES) {
             flush();
         }
         unsent.put(key, value);
@@ -96,13 +95,7 @@ public final class StagedStorage {
     public void flush() {
         while (!unsent.isEmpty()) {
             hooks.checkCancelled();
-            Map<Bytes, @Nullable Bytes> step = unsent.size() <= stepKeys
-                    ? unsent
-                    : unsent.headMap(
-                            unsent.keySet().stream().skip(stepKeys).findFirst().orElseThrow());
-            if (hooks.whileWaiting(() -> StoreErrors.translating(() -> send(step)))) {
-                step.clear();
-            }
+            if (hooks.whileWaiting(() -> StoreErrors.translating(() -> send(unsent)))) { unsent.clear(); }
         }
         unsentBytes = 0;
     }
@@ -118,19 +111,8 @@ public final class StagedStorage {
         Transaction transaction = claims.beginStep(
                 step.keySet().stream().map(StoreKeys::storageNumber).distinct().toList());
         StoreSnapshot.write(transaction, step);
-        try {
-            // Each step rewrites its claims, so an attempt with an unknown outcome cannot be applied after a later one.
-            if (StoreErrors.commit(transaction) instanceof CommitOutcome.Committed(var committed)) {
-                revision = committed;
-                return true;
-            }
-        } catch (RefusedException refused) {
-            // etcd allows far fewer operations per transaction.
-            if (!(refused.refusal() instanceof Refusal.TooLarge) || step.size() == 1) {
-                throw refused;
-            }
-            stepKeys = step.size() / 2;
-        }
+        // Each step rewrites its claims, so an attempt with an unknown outcome cannot be applied after a later one.
+ if (StoreErrors.commit(transaction) instanceof CommitOutcome.Committed(var committed)) { revision = committed; return true; }
         return false;
     }
 

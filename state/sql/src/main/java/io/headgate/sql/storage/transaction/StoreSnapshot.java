@@ -34,6 +34,9 @@ final class StoreSnapshot {
 
     private long revision;
 
+ /** 0 until it is needed. */
+ private int maxCommitWrites;
+
     /** The reads at the level {@code SNAPSHOT}, which a commit does not depend on. */
     private final ReadRanges uncheckedReads = new ReadRanges();
 
@@ -58,6 +61,13 @@ final class StoreSnapshot {
 
     long revision() {
         return revision;
+    }
+
+    int maxCommitWrites() {
+        if (maxCommitWrites == 0) {
+            maxCommitWrites = store.maxCommitWrites();
+        }
+        return maxCommitWrites;
     }
 
     boolean isPast() {

@@ -252,9 +252,14 @@ public final class TransactionKeys {
                 + (long) ENTRY_HEAP * temporary.all().size();
     }
 
+    /** Returns the most keys that the store commits at once. */
+    public int maxCommitWrites() {
+        return snapshot().maxCommitWrites();
+    }
+
     /** Returns whether the buffered writes take more than half of a commit. */
     public boolean isHalfFull() {
-        return writes.all().size() > Limits.MAX_COMMIT_WRITES / 2 || writes.bytes() > Limits.MAX_REQUEST_BYTES / 2;
+        return snapshot != null && (writes.all().size() > snapshot.maxCommitWrites() / 2 || writes.bytes() > Limits.MAX_REQUEST_BYTES / 2);
     }
 
     /** Removes all keys of a storage that the catalog no longer names: at the commit if they are few, else by a job. */
@@ -344,7 +349,7 @@ public final class TransactionKeys {
         }
         if (locked.isEmpty()
                 || (bytes <= Limits.MAX_REQUEST_BYTES / 2
-                        && writes.all().size() + locked.size() < Limits.MAX_COMMIT_WRITES)) {
+                        && writes.all().size() + locked.size() < snapshot().maxCommitWrites())) {
             return locked;
         }
         return Map.of(
