@@ -34,7 +34,8 @@ final class SqlOnEtcdTest {
             for (int rows : List.of(10, 63, 130, 400)) {
                 String table = "t" + rows;
                 run(session, "create table " + table + " (id int primary key, v int)");
-                try (CopyFromClient copy = session.prepare("copy " + table + " from stdin", List.of()).copyIn()) {
+                try (CopyFromClient copy = session.prepare("copy " + table + " from stdin", List.of())
+                        .copyIn()) {
                     for (int id = 0; id < rows; id++) {
                         copy.write(StandardCharsets.UTF_8.encode(id + "\t" + -id + "\n"));
                     }

@@ -66,7 +66,7 @@ final class ExpressionBinder {
             case SqlExpression.StringLiteral(String value, int position) ->
                 statement.untyped().literal(value, position);
             case SqlExpression.BitLiteral _ -> throw SqlException.unsupported("type bit");
-            case SqlExpression.BooleanLiteral literal -> literal.value() ? Expr.Constant.TRUE : Expr.FALSE;
+            case SqlExpression.BooleanLiteral literal -> literal.value() ? Expr.Constant.TRUE : Expr.Constant.FALSE;
             case SqlExpression.NullLiteral _ -> new Expr.Constant(Types.UNKNOWN, null);
             case SqlExpression.Parameter(int number, int position) ->
                 statement.untyped().parameter(number, position);

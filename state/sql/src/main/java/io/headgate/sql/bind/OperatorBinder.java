@@ -209,7 +209,7 @@ final class OperatorBinder {
     }
 
     private static Expr anyOf(List<Expr> tests) {
-        return tests.isEmpty() ? Expr.FALSE : tests.size() == 1 ? tests.getFirst() : new Expr.Or(tests);
+        return tests.isEmpty() ? Expr.Constant.FALSE : tests.size() == 1 ? tests.getFirst() : new Expr.Or(tests);
     }
 
     private static Expr allOf(List<Expr> tests) {

@@ -141,7 +141,7 @@ public final class QueryPrinter {
             exprs.each(cycle.columns(), column -> out.append(Identifiers.quote(column)));
             out.append(" SET ").append(Identifiers.quote(cycle.mark()));
             if (!Expr.Constant.TRUE.equals(notes.values.get(cycle.marked()))
-                    || !Expr.FALSE.equals(notes.values.get(cycle.unmarked()))) {
+                    || !Expr.Constant.FALSE.equals(notes.values.get(cycle.unmarked()))) {
                 out.append(" TO ");
                 exprs.noted(cycle.marked());
                 out.append(" DEFAULT ");

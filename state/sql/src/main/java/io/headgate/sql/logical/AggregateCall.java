@@ -8,7 +8,7 @@ import java.util.List;
  * @param call for an ordered-set aggregate, its arguments are the direct ones, which may use only grouping keys, and
  *     its types continue with those of {@code order}
  * @param order of {@code ORDER BY} among the arguments, or of {@code WITHIN GROUP}
- * @param filter {@link Expr#TRUE} if there is none
+ * @param filter {@link Expr.Constant#TRUE} if there is none
  */
 public record AggregateCall(
         PlanVariable result, Expr.Call call, boolean isDistinct, List<SortKey> order, Expr filter) {}

@@ -11,7 +11,6 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A typed scalar expression. Aggregates, window functions and set-returning calls belong to nodes of the plan. */
-@SuppressWarnings("ClassInitializationDeadlock")
 public sealed interface Expr
         permits PlanVariable,
                 Expr.Constant,
@@ -29,8 +28,6 @@ public sealed interface Expr
                 Expr.FieldOf,
                 Expr.Subscripted,
                 Expr.Subquery {
-    Constant TRUE = new Constant(Types.BOOL, true);
-    Constant FALSE = new Constant(Types.BOOL, false);
 
     DataType type();
 
@@ -40,6 +37,9 @@ public sealed interface Expr
 
     /** A literal, or the result of folding. */
     record Constant(DataType type, int modifier, @Nullable Object value) implements Expr {
+        public static final Constant TRUE = new Constant(Types.BOOL, true);
+        public static final Constant FALSE = new Constant(Types.BOOL, false);
+
         public Constant(DataType type, @Nullable Object value) {
             this(type, ValueCodec.NO_MODIFIER, value);
         }
@@ -185,7 +185,7 @@ public sealed interface Expr
      * A subquery.
      *
      * @param test for {@code ANY} and {@code ALL}, the comparison of outer values with the plan's outputs; otherwise
-     *     {@link #TRUE}
+     *     {@link Constant#TRUE}
      */
     record Subquery(Kind kind, LogicalPlan plan, Expr test, DataType type, int modifier) implements Expr {
         /** The uses of a subquery. {@code SCALAR} and {@code ARRAY} take the first output, which may be a row. */

@@ -67,7 +67,8 @@ record KeyCondition(Expr key, Test test, Expr value, Expr conjunct) {
             when !test.isNegated() && !test.testsFields() ->
                 List.of(new KeyCondition(withoutRelabel(test.operand()), Test.IS_NULL, Expr.Constant.TRUE, conjunct));
             case PlanVariable flag -> List.of(new KeyCondition(flag, Test.EQUAL, Expr.Constant.TRUE, conjunct));
-            case Expr.Not(PlanVariable flag) -> List.of(new KeyCondition(flag, Test.EQUAL, Expr.FALSE, conjunct));
+            case Expr.Not(PlanVariable flag) ->
+                List.of(new KeyCondition(flag, Test.EQUAL, Expr.Constant.FALSE, conjunct));
             default -> List.of();
         };
     }

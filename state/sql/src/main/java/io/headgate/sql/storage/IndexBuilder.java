@@ -61,7 +61,11 @@ public final class IndexBuilder {
     private static boolean hasManyRows(TransactionKeys keys, StorageId rows) {
         KeyScan scan = keys.scanUnchecked(rows);
         int few = keys.maxCommitWrites() / SMALL_INDEXES_PER_COMMIT;
- int count = 0; while (count <= few && scan.next()) { count++; } return count > few;
+        int count = 0;
+        while (count <= few && scan.next()) {
+            count++;
+        }
+        return count > few;
     }
 
     private static void write(

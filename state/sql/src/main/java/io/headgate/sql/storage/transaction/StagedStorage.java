@@ -6,8 +6,6 @@ import io.headgate.store.Bytes;
 import io.headgate.store.CommitOutcome;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Limits;
-import io.headgate.store.Refusal;
-import io.headgate.store.RefusedException;
 import io.headgate.store.Transaction;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The storage that one transaction writes in steps of its own. Confined to the session's thread. */
 public final class StagedStorage {
-    
 
     private static final int STEP_BYTES = Limits.MAX_REQUEST_BYTES / 2;
 
@@ -37,7 +34,7 @@ public final class StagedStorage {
 
     private final TreeMap<Bytes, @Nullable Bytes> unsent = new TreeMap<>();
     private long unsentBytes;
-    
+
     private long revision;
     private long advancedAtNanos;
 
@@ -95,7 +92,9 @@ public final class StagedStorage {
     public void flush() {
         while (!unsent.isEmpty()) {
             hooks.checkCancelled();
-            if (hooks.whileWaiting(() -> StoreErrors.translating(() -> send(unsent)))) { unsent.clear(); }
+            if (hooks.whileWaiting(() -> StoreErrors.translating(() -> send(unsent)))) {
+                unsent.clear();
+            }
         }
         unsentBytes = 0;
     }
@@ -112,7 +111,10 @@ public final class StagedStorage {
                 step.keySet().stream().map(StoreKeys::storageNumber).distinct().toList());
         StoreSnapshot.write(transaction, step);
         // Each step rewrites its claims, so an attempt with an unknown outcome cannot be applied after a later one.
- if (StoreErrors.commit(transaction) instanceof CommitOutcome.Committed(var committed)) { revision = committed; return true; }
+        if (StoreErrors.commit(transaction) instanceof CommitOutcome.Committed(var committed)) {
+            revision = committed;
+            return true;
+        }
         return false;
     }
 

@@ -34,8 +34,8 @@ final class StoreSnapshot {
 
     private long revision;
 
- /** 0 until it is needed. */
- private int maxCommitWrites;
+    /** 0 until it is needed. */
+    private int maxCommitWrites;
 
     /** The reads at the level {@code SNAPSHOT}, which a commit does not depend on. */
     private final ReadRanges uncheckedReads = new ReadRanges();

@@ -259,7 +259,9 @@ public final class TransactionKeys {
 
     /** Returns whether the buffered writes take more than half of a commit. */
     public boolean isHalfFull() {
-        return snapshot != null && (writes.all().size() > snapshot.maxCommitWrites() / 2 || writes.bytes() > Limits.MAX_REQUEST_BYTES / 2);
+        return snapshot != null
+                && (writes.all().size() > snapshot.maxCommitWrites() / 2
+                        || writes.bytes() > Limits.MAX_REQUEST_BYTES / 2);
     }
 
     /** Removes all keys of a storage that the catalog no longer names: at the commit if they are few, else by a job. */
