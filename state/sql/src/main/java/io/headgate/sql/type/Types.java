@@ -1,6 +1,5 @@
 package io.headgate.sql.type;
 
-import java.util.UUID;
 import io.headgate.sql.value.FactTable;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.UnsupportedCodec;

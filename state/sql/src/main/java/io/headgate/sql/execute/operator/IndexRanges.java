@@ -1,6 +1,5 @@
 package io.headgate.sql.execute.operator;
 
-import io.headgate.sql.spi.Bound;
 import io.headgate.sql.execute.runtime.Evaluator;
 import io.headgate.sql.execute.runtime.Execution;
 import io.headgate.sql.storage.IndexRange;

@@ -1,6 +1,5 @@
 package io.headgate.sql.storage.format;
 
-import java.util.UUID;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.LegacyJson;
 import io.headgate.sql.type.DataType;
