@@ -41,8 +41,10 @@ final class LogicScript {
     private static final Set<String> POSTGRES_MESSAGES =
             Set.of("operator does not exist: + text", "multiple assignments to same column \"x\"");
 
-    /** PostgreSQL divides these as numerics, where the scripts expect integer division. */
+    /** PostgreSQL can write to simple views, and does not divide an average as an integer. */
     private static final Set<String> ANSWERED_OTHERWISE = Set.of(
+            "DELETE FROM view1 WHERE x>0",
+            "UPDATE view1 SET x=2",
             "SELECT ALL ( NULLIF ( + 53, + + COUNT ( * ) * + AVG ( DISTINCT + + 80 ) ) ) / + - 71 * + NULLIF ( - 78, - 27 )");
 
     private final TestDatabase.Client client;
@@ -139,6 +141,8 @@ final class LogicScript {
             client.run(sql);
             if (isOk) {
                 passed++;
+            } else if (ANSWERED_OTHERWISE.contains(sql)) {
+                skip("PostgreSQL answers otherwise too");
             } else {
                 failures.add(line + ": should fail: " + sql);
             }

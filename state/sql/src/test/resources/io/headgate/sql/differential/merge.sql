@@ -68,6 +68,11 @@ merge into stock using lateral (select stock.item) s on true when matched then d
 with recursive r as (select 1) merge into stock using r on true when matched then delete;
 with m as (merge into stock using moves on true when matched then delete) select 1;
 copy (merge into stock using moves on true when matched then delete) to stdout;
+create view stocked as select item, amount from stock where amount > 5;
+merge into stocked using moves on true when matched then delete;
+merge into stocked using moves on false when not matched then insert values (50, 1);
+merge into moves using stocked s on moves.item = s.item when not matched then insert values (s.item, s.amount);
+select * from moves;
 begin read only;
 merge into stock using moves on true when matched then delete;
 rollback;
