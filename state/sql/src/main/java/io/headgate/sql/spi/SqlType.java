@@ -1,7 +1,5 @@
 package io.headgate.sql.spi;
 
-import java.util.UUID;
-
 /** The types of the columns of system tables, with the Java classes of their values. */
 public enum SqlType {
     BOOLEAN("boolean", 16, Boolean.class),
