@@ -109,7 +109,8 @@ public final class StatusText {
             line(
                     text,
                     "SQL on " + sql.text("bind") + ": " + sql.count("clients") + " clients, " + sql.count("statements")
-                            + " statements, " + sql.count("refused") + " rejected or failed");
+                            + " statements, " + sql.count("refused") + " rejected or failed"
+                            + (sql.has("running") ? ", " + sql.count("running") + " running" : ""));
         }
         RowCells before = status.part("predecessor");
         if (before != null) {

@@ -173,7 +173,7 @@ final class MetricsTest {
                                 List.of(new KubernetesRow.KindRow("Ingress", "watching", 1, null)),
                                 Map.of("rejected", 0L),
                                 List.of()));
-                status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3));
+                status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3, 1, 4));
             }
         });
         node.apply(TWO_POOLS.replace("hosts:\n", "hosts:\n" + MANAGED_HOST), RunningNode.ANY_PORT);

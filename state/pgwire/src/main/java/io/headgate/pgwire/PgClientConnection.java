@@ -2,6 +2,7 @@ package io.headgate.pgwire;
 
 import io.headgate.pgwire.PgClientMessage.StartUp;
 import io.headgate.pgwire.PgStartupHandshake.Step;
+import io.headgate.sql.activity.SessionActivity;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlNotice;
 import io.headgate.sql.error.SqlState;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.cert.X509Certificate;
@@ -61,7 +63,8 @@ final class PgClientConnection implements Runnable {
     /** Null until the client is authenticated. Written by the connection's thread, read by any. */
     private volatile @Nullable SqlSession session;
 
-    private volatile boolean isEnding;
+    /** The error that ends the connection; null while it may continue. Written by any thread. */
+    private volatile @Nullable SqlException ending;
 
     private record Deadline(long atNanos) {
         static Deadline in(Duration time) {
@@ -98,9 +101,9 @@ final class PgClientConnection implements Runnable {
         }
     }
 
-    /** Cancels the running statement, and ends the connection with a shutdown error. */
-    void end() {
-        isEnding = true;
+    /** Cancels the running statement, and ends the connection with an error. */
+    void end(SqlException error) {
+        ending = error;
         cancel();
         try {
             socket.shutdownInput();
@@ -270,17 +273,23 @@ final class PgClientConnection implements Runnable {
         deadline = null;
         reader.trust();
         out = new PgMessageWriter(new TimedOutput(out.stream()));
-        SqlSession opened = admit.sessions().open(new SessionClient(key.process(), this::notice));
+        SqlSession opened = admit.sessions()
+                .open(new SessionClient(
+                        key.process(),
+                        (InetSocketAddress) socket.getRemoteSocketAddress(),
+                        this::notice,
+                        () -> end(SessionActivity.terminationError())));
         session = opened;
         try (var protocol = new PgQueryProtocol(opened, out, server.counters())) {
             out.authenticated();
             protocol.begin(admit.startUp().settings(), key);
             PgClientMessage message = next(protocol.idleTimeoutMillis());
             while (message != null && protocol.handle(message)) {
-                message = isEnding ? null : next(protocol.idleTimeoutMillis());
+                message = ending != null ? null : next(protocol.idleTimeoutMillis());
             }
-            if (isEnding) {
-                sendFatal(new SqlException(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down"));
+            SqlException error = ending;
+            if (error != null) {
+                sendFatal(error);
             }
         } finally {
             session = null;

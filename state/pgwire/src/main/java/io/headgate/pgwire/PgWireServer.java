@@ -1,5 +1,7 @@
 package io.headgate.pgwire;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -17,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the PostgreSQL wire protocol on a socket, with one virtual thread per client. Thread-safe.
+ * Serves the PostgreSQL wire protocol on a socket, with one thread per client. Thread-safe.
  *
  * <p>A client has {@link PgClientConnection#LOGIN_TIMEOUT} to authenticate. Only the newest unauthenticated
  * connections are kept, so silent ones cannot lock other clients out.
@@ -136,7 +138,11 @@ public final class PgWireServer implements AutoCloseable {
             acceptedCount++;
             connection = new PgClientConnection(this, client, CancelKey.generate(node, acceptedCount, random));
         } while (connections.putIfAbsent(connection.key().process(), connection) != null);
-        Thread.ofVirtual().name("headgate-sql-" + connection.key().process()).start(connection);
+        // A blocking read takes one system call. A virtual thread needs several, and a hand-off from the poller.
+        Thread.ofPlatform()
+                .daemon()
+                .name("headgate-sql-" + connection.key().process())
+                .start(connection);
         if (connections.size() - admitted.size() > MAX_UNAUTHENTICATED) {
             connections.values().stream()
                     .filter(each -> !admitted.contains(each))
@@ -200,6 +206,7 @@ public final class PgWireServer implements AutoCloseable {
     @Override
     public void close() {
         stopAccepting();
-        connections.values().forEach(PgClientConnection::end);
+        var error = new SqlException(SqlState.CANNOT_CONNECT_NOW, "the node is shutting down");
+        connections.values().forEach(connection -> connection.end(error));
     }
 }

@@ -25,7 +25,7 @@
  *
  * <p>{@code PgMessageReader} decodes bytes into messages, {@code PgStartupHandshake} handles a connection until the
  * client is authenticated, and {@code PgQueryProtocol} then serves its queries. None of them uses a socket.
- * {@code PgClientConnection} drives them and performs the I/O, on one virtual thread per connection because the engine
+ * {@code PgClientConnection} drives them and performs the I/O, on one thread per connection because the engine
  * blocks.
  *
  * <h2>Design notes</h2>

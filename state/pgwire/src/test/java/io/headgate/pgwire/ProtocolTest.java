@@ -10,6 +10,8 @@ import io.headgate.pgwire.PgClientMessage.Query;
 import io.headgate.pgwire.PgClientMessage.Sync;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.session.SqlEngine;
+import io.headgate.sql.session.SqlResult;
+import io.headgate.sql.session.SqlSession;
 import io.headgate.sql.session.SqlUser;
 import io.headgate.sql.type.Types;
 import io.headgate.store.EphemeralMember;
@@ -232,6 +234,22 @@ final class ProtocolTest {
         query("begin; declare c cursor for select generate_series(1, 3)");
         assertThat(exchange(new Execute("c", 2), new Sync())).containsExactly("row 1", "row 2");
         assertThat(query("fetch c")).containsExactly("row 3", "FETCH 1");
+    }
+
+    @Test
+    void aTerminatedSessionIsDisconnectedAndLosesItsLocks() throws IOException {
+        connect();
+        query("select pg_advisory_lock(1)");
+        try (SqlSession admin = engine.open(new SqlUser("admin", /* mayWrite= */ true, /* mayReadAll= */ true))) {
+            String sql = "select pg_terminate_backend(pid, 60000) and pg_try_advisory_lock(1)"
+                    + " from pg_stat_activity where client_addr = '127.0.0.1'";
+            try (SqlResult result = admin.prepare(sql, List.of()).execute(List.of())) {
+                assertThat(result.next()).isTrue();
+                assertThat(result.value(0)).isEqualTo(true);
+            }
+        }
+        assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+                .contains("FATAL", "57P01");
     }
 
     @Test

@@ -14,6 +14,7 @@
  *   <li>{@code catalog}, {@code storage}: definitions of tables; their rows, indexes and transactions.
  *   <li>{@code logical}, {@code deparse}, {@code bind}: typed plans, their text, and the analysis that creates them.
  *   <li>{@code execute}, {@code plan}: the operators, and the choice among them.
+ *   <li>{@code activity}: the state of the node's sessions, for monitoring.
  *   <li>{@code ddl}, {@code pgcatalog}: schema changes; {@code pg_catalog} and {@code information_schema}.
  *   <li>{@code session}: statements, transaction blocks, settings and resource limits.
  * </ul>

@@ -58,6 +58,11 @@ public final class SqlListener implements NodeComponent {
     /** Null while it answers nowhere. Written by whoever configures, read by any thread. */
     private volatile @Nullable Served served;
 
+    /** Null until the engine is loaded. Written under this object's monitor, read by any thread. */
+    private volatile @Nullable Observed observed;
+
+    private record Observed(SqlEngine engine, Thread progressLog) {}
+
     private record Served(SqlConfig config, InetSocketAddress address, PgWireServer server) {}
 
     /**
@@ -71,7 +76,17 @@ public final class SqlListener implements NodeComponent {
         this.node = CancelKey.node(node);
         this.elsewhere = elsewhere;
         this.events = events;
-        gate = new SqlAuthenticator(engine, events);
+        gate = new SqlAuthenticator(() -> observe(engine.get()), events);
+    }
+
+    /** Starts to report on the engine when its first client connects. */
+    private synchronized SqlEngine observe(SqlEngine engine) {
+        if (observed == null) {
+            var log = new SqlProgressLog(engine.sessions(), line -> events.publish(NodeEvent.Kind.SQL, line));
+            observed = new Observed(
+                    engine, Thread.ofVirtual().name("headgate-sql-progress").start(log));
+        }
+        return engine;
     }
 
     @Override
@@ -91,13 +106,16 @@ public final class SqlListener implements NodeComponent {
             return null;
         }
         Stats figures = now.server.stats();
+        Observed loaded = observed;
         return new SqlRow(
                 BoundAddresses.shown(now.address),
                 now.config.certificate() != null,
                 figures.clients(),
                 figures.statements(),
                 figures.refused(),
-                figures.rows());
+                figures.rows(),
+                loaded == null ? 0 : loaded.engine.sessions().runningStatements(),
+                loaded == null ? 0 : loaded.engine.reservedBytes());
     }
 
     /** Binds the configured address without answering there. The previous address stays open until the commit. */
@@ -222,6 +240,10 @@ public final class SqlListener implements NodeComponent {
     /** Ends what runs. */
     @Override
     public void close() {
+        Observed loaded = observed;
+        if (loaded != null) {
+            loaded.progressLog.interrupt();
+        }
         Served now = served;
         served = null;
         if (now != null) {

@@ -9,7 +9,15 @@ import static io.headgate.telemetry.StatusColumn.text;
 import io.headgate.telemetry.Relation;
 
 /** The status row of a node's SQL listener: its address and counters. */
-public record SqlRow(String bind, boolean isTls, long clients, long statements, long refused, long rows) {
+public record SqlRow(
+        String bind,
+        boolean isTls,
+        long clients,
+        long statements,
+        long refused,
+        long rows,
+        long running,
+        long memoryBytes) {
     public static final Relation<SqlRow> RELATION = Relation.<SqlRow>of("sql")
             .with(
                     text("bind", "Address that PostgreSQL clients connect to.", SqlRow::bind),
@@ -25,9 +33,15 @@ public record SqlRow(String bind, boolean isTls, long clients, long statements, 
                             "SQL statements that were rejected or failed.",
                             SqlRow::refused,
                             counter("headgate_sql_refused_total")),
+                    count("rows", "Rows sent to PostgreSQL clients.", SqlRow::rows, counter("headgate_sql_rows_total")),
                     count(
-                            "rows",
-                            "Rows sent to PostgreSQL clients.",
-                            SqlRow::rows,
-                            counter("headgate_sql_rows_total")));
+                            "running",
+                            "SQL statements that are running.",
+                            SqlRow::running,
+                            gauge("headgate_sql_running_statements")),
+                    count(
+                            "memoryBytes",
+                            "Heap reserved by SQL statements and cursors.",
+                            SqlRow::memoryBytes,
+                            gauge("headgate_sql_memory_bytes")));
 }

@@ -65,6 +65,9 @@ final class CatalogRow {
                             .map(element -> convert(element, type.element()))
                             .toArray());
         }
+        if (type == Types.TIMESTAMPTZ) {
+            return value;
+        }
         if (type == Types.BOOL) {
             return value.equals(true) || value.equals("t");
         }

@@ -1,5 +1,6 @@
 package io.headgate.sql.pgcatalog;
 
+import io.headgate.sql.activity.ActivityContext;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnBounds;
 import io.headgate.sql.catalog.SchemaCatalog;
@@ -23,6 +24,10 @@ final class CatalogScan {
 
     CatalogSnapshot snapshot() {
         return CatalogSnapshot.of(context);
+    }
+
+    ActivityContext activity() {
+        return (ActivityContext) context;
     }
 
     SchemaCatalog catalog() {

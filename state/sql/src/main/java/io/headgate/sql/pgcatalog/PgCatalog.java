@@ -45,6 +45,8 @@ public final class PgCatalog {
             entry("pg_roles", DatabaseRows::roles),
             entry("pg_user", DatabaseRows::users),
             entry("pg_shadow", DatabaseRows::users),
+            entry("pg_stat_activity", ActivityRows::sessions),
+            entry("pg_stat_progress_copy", ActivityRows::copies),
             entry("pg_type", TypeRows::types),
             entry("pg_enum", TypeRows::labels),
             entry("pg_proc", TypeRows::functions),

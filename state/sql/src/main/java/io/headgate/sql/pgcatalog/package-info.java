@@ -8,7 +8,7 @@
  *
  * <p>{@code relations.tsv} lists all relations of PostgreSQL 15 with their columns, so every query on them binds. One
  * that describes a missing feature, such as {@code pg_trigger}, is empty. One whose rows cannot be computed, such as
- * {@code pg_stat_activity}, fails with {@code 0A000}. A resource named after a relation holds its constant rows.
+ * {@code pg_stat_database}, fails with {@code 0A000}. A resource named after a relation holds its constant rows.
  *
  * <p>There are no roles: the session's user appears as the owner of everything.
  */

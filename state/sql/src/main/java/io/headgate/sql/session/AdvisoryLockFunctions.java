@@ -69,7 +69,12 @@ final class AdvisoryLockFunctions {
 
     private static String lock(SessionContext session, LockRequest request, boolean isForTransaction) {
         if (!tryLock(session, request, isForTransaction)) {
-            session.locks().await(request, isForTransaction, session.setting(SettingTable.LOCK_TIMEOUT));
+            session.activity().setWaitingForLock(true);
+            try {
+                session.locks().await(request, isForTransaction, session.setting(SettingTable.LOCK_TIMEOUT));
+            } finally {
+                session.activity().setWaitingForLock(false);
+            }
             session.transactions().recordLockAcquired(/* hasWaited= */ true);
         }
         return "";

@@ -27,6 +27,7 @@ public final class BuiltInFunctions {
         CatalogFunctions.register(table);
         SessionFunctions.register(table);
         SettingFunctions.register(table);
+        BackendFunctions.register(table);
         AdvisoryLockFunctions.register(table);
         return table.build();
     }

@@ -24,15 +24,15 @@ final class ClientSession implements SqlSession {
     private final TransactionControl transactions;
     private final StatementRunner runner;
     private final CommandFactory commands;
-    private final Runnable onClose;
+
     private boolean isClosed;
 
-    ClientSession(NodeResources node, SqlUser user, SessionClient client, Runnable onClose) {
-        this.onClose = onClose;
+    ClientSession(NodeResources node, SqlUser user, SessionClient client) {
         context = new SessionContext(node, user, client);
         transactions = context.transactions();
         runner = new StatementRunner(context);
         commands = new CommandFactory(runner);
+        node.sessions().add(context.activity());
     }
 
     @Override
@@ -124,6 +124,7 @@ final class ClientSession implements SqlSession {
         new SettingChanges(context).set(name, value, /* isLocal= */ false);
         context.settings().commit();
         context.settings().keepAsStartupValues();
+        context.publishIdle();
     }
 
     @Override
@@ -160,6 +161,7 @@ final class ClientSession implements SqlSession {
     public void fail() {
         context.guard().stop();
         transactions.fail();
+        context.publishIdle();
     }
 
     @Override
@@ -181,7 +183,7 @@ final class ClientSession implements SqlSession {
             context.preparedStatements().clear();
             transactions.storage().close();
         } finally {
-            onClose.run();
+            context.sessions().remove(context.activity());
         }
     }
 }

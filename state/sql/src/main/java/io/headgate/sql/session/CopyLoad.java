@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.activity.LongOperation;
 import io.headgate.sql.bind.BindContext;
 import io.headgate.sql.bind.Binder;
 import io.headgate.sql.bind.TableExpressionKind;
@@ -41,12 +42,13 @@ final class CopyLoad implements CopyFromClient {
 
     private final @Nullable RowExpression filter;
     private final TableWriter writer;
-    private long rowCount;
+    private final LongOperation progress;
     private boolean isEnded;
 
     static CopyLoad start(StatementRunner runner, SessionStatement.CopyFrom statement, String text) {
         runner.startClock(/* isUnlimited= */ true);
         StatementScope scope = runner.begin(text);
+        runner.context().activity().begin(text, runner.context().transactions().startMicros(), scope.startMicros);
         return runner.compute(scope, () -> new CopyLoad(runner, scope, statement));
     }
 
@@ -73,6 +75,7 @@ final class CopyLoad implements CopyFromClient {
                 .toList();
         decoder = CopyDecoder.of(options, fields, context, this::insert);
         context.transactions().recordQuery();
+        progress = context.activity().track(new LongOperation(LongOperation.COPY_FROM, table.name(), table.oid()));
         writer = TableWriter.openForBulkLoad(context, table);
     }
 
@@ -108,7 +111,9 @@ final class CopyLoad implements CopyFromClient {
         }
         if (filter == null || Boolean.TRUE.equals(filter.evaluate(row, context))) {
             writer.insert(row);
-            rowCount++;
+            progress.addRow();
+        } else {
+            progress.addExcludedRow();
         }
     }
 
@@ -124,6 +129,7 @@ final class CopyLoad implements CopyFromClient {
 
     @Override
     public void write(ByteBuffer data) {
+        progress.addBytes(data.remaining());
         step(() -> decode(() -> decoder.feed(data)));
     }
 
@@ -136,7 +142,7 @@ final class CopyLoad implements CopyFromClient {
         });
         isEnded = true;
         scope.close();
-        return "COPY " + rowCount;
+        return "COPY " + progress.rows();
     }
 
     private void decode(Runnable decoding) {

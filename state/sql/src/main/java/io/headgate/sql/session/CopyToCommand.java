@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.activity.LongOperation;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.VirtualTable;
@@ -29,6 +30,9 @@ final class CopyToCommand implements ExecutableCommand {
     /** Of the last start, because the options name columns. */
     private @Nullable CopyOptions options;
 
+    /** Of the last start. */
+    private @Nullable LongOperation progress;
+
     CopyToCommand(SessionContext context, SessionStatement.CopyTo statement) {
         this.context = context;
         this.statement = statement;
@@ -40,7 +44,7 @@ final class CopyToCommand implements ExecutableCommand {
     }
 
     @Override
-    public boolean isBulkTransfer() {
+    public boolean isUnlimited() {
         return statement.table() != null;
     }
 
@@ -61,6 +65,11 @@ final class CopyToCommand implements ExecutableCommand {
                 /* isInput= */ false,
                 columns,
                 table == null ? columns : RelationNames.names(table.columns()));
+        progress = context.activity()
+                .track(
+                        table == null
+                                ? new LongOperation(LongOperation.COPY_TO, /* table= */ null, /* tableOid= */ 0)
+                                : new LongOperation(LongOperation.COPY_TO, table.name(), table.oid()));
         return query.start(parameters);
     }
 
@@ -77,7 +86,7 @@ final class CopyToCommand implements ExecutableCommand {
 
     /** Encodes the result of this command. */
     CopyToClient encode(SqlResult rows) {
-        return new Output(rows, Objects.requireNonNull(options), context);
+        return new Output(rows, Objects.requireNonNull(options), Objects.requireNonNull(progress), context);
     }
 
     private static final class Output implements CopyToClient {
@@ -85,10 +94,11 @@ final class CopyToCommand implements ExecutableCommand {
         private final CopyOptions options;
         private final CopyEncoder encoder;
         private byte @Nullable [] header;
-        private long rowCount;
+        private final LongOperation progress;
         private boolean isEnded;
 
-        Output(SqlResult rows, CopyOptions options, ValueContext values) {
+        Output(SqlResult rows, CopyOptions options, LongOperation progress, ValueContext values) {
+            this.progress = progress;
             this.rows = rows;
             this.options = options;
             encoder = new CopyEncoder(options, rows.columns(), values);
@@ -128,13 +138,15 @@ final class CopyToCommand implements ExecutableCommand {
             if (isEnded) {
                 return encoder.trailer();
             }
-            rowCount++;
-            return encoder.row(rows::value);
+            byte[] row = encoder.row(rows::value);
+            progress.addRow();
+            progress.addBytes(row.length);
+            return row;
         }
 
         @Override
         public long rowCount() {
-            return rowCount;
+            return progress.rows();
         }
 
         @Override

@@ -27,7 +27,7 @@ interface ExecutableCommand {
     }
 
     /** Returns whether the statement may take longer than {@link SqlLimits#MAX_STATEMENT_MILLIS}. */
-    default boolean isBulkTransfer() {
+    default boolean isUnlimited() {
         return false;
     }
 

@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.activity.SessionRegistry;
 import io.headgate.sql.session.locks.LockDirectory;
 import io.headgate.sql.session.resources.CpuScheduler;
 import io.headgate.sql.session.resources.QueryMemoryPool;
@@ -18,6 +19,7 @@ record NodeResources(
         @Nullable Store store,
         SqlStorage storage,
         VirtualTables virtualTables,
+        SessionRegistry sessions,
         Supplier<LockDirectory> lockDirectories,
         CpuScheduler scheduler,
         QueryMemoryPool memory,

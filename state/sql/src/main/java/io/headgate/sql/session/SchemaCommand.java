@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.activity.LongOperation;
 import io.headgate.sql.bind.Binder;
 import io.headgate.sql.ddl.DdlExecutor;
 import io.headgate.sql.syntax.tree.SchemaStatement;
@@ -13,6 +14,7 @@ final class SchemaCommand implements ExecutableCommand {
     private final SchemaStatement statement;
 
     private final @Nullable List<@Nullable DataType> declaredTypes;
+    private final LongOperation operation;
     private List<DataType> parameters = List.of();
 
     SchemaCommand(SessionContext context, SchemaStatement statement, @Nullable List<@Nullable DataType> declaredTypes) {
@@ -21,6 +23,7 @@ final class SchemaCommand implements ExecutableCommand {
         this.statement = statement;
 
         this.declaredTypes = declaredTypes;
+        operation = new LongOperation(DdlExecutor.tag(statement), table(statement), /* tableOid= */ 0);
     }
 
     @Override
@@ -37,6 +40,20 @@ final class SchemaCommand implements ExecutableCommand {
     }
 
     @Override
+    public boolean isUnlimited() {
+        return true;
+    }
+
+    private static @Nullable String table(SchemaStatement statement) {
+        return switch (statement) {
+            case SchemaStatement.AlterTable alter -> alter.name().toString();
+            case SchemaStatement.CreateIndex index -> index.table().toString();
+            case SchemaStatement.CreateTableAs create -> create.table().name().toString();
+            default -> null;
+        };
+    }
+
+    @Override
     public CommandOutput start(@Nullable Object[] values) {
         if (!(statement instanceof SchemaStatement.Analyze || statement instanceof SchemaStatement.Reindex)) {
             context.checkMayWrite();
@@ -46,6 +63,7 @@ final class SchemaCommand implements ExecutableCommand {
         transactions.recordQuery();
 
         context.scope().isSchemaChange = true;
+        context.activity().track(operation);
         context.transaction().setInBlock(transactions.isInBlock());
         String tag = DdlExecutor.execute(statement, context, BuiltInFunctions.TABLE, parameters, values);
         if (statement instanceof SchemaStatement.CreateSchema schema) {

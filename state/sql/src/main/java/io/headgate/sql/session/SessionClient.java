@@ -1,12 +1,17 @@
 package io.headgate.sql.session;
 
 import io.headgate.sql.error.SqlNotice;
+import java.net.InetSocketAddress;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection that a session serves.
  *
  * @param processId the result of {@code pg_backend_pid()}
+ * @param address null if the client is in this process
  * @param notices called on the session's thread
+ * @param disconnect ends the connection for {@code pg_terminate_backend}; called on any thread
  */
-public record SessionClient(int processId, Consumer<SqlNotice> notices) {}
+public record SessionClient(
+        int processId, @Nullable InetSocketAddress address, Consumer<SqlNotice> notices, Runnable disconnect) {}

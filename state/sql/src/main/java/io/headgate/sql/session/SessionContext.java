@@ -1,5 +1,8 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.activity.ActivityContext;
+import io.headgate.sql.activity.SessionActivity;
+import io.headgate.sql.activity.SessionRegistry;
 import io.headgate.sql.bind.BindContext;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.error.SqlException;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Cached plans refer to this object, so it lives as long as the session. The state of the statement or cursor that
  * is computing is in a {@link StatementScope}.
  */
-final class SessionContext implements QueryContext, SessionHooks {
+final class SessionContext implements QueryContext, ActivityContext, SessionHooks {
     private static final long EPOCH_MICROS = JavaTime.EPOCH_SECOND * Micros.SECOND;
 
     private final NodeResources node;
@@ -41,6 +44,7 @@ final class SessionContext implements QueryContext, SessionHooks {
     private final SessionSettings settings = new SessionSettings();
     private final StatementGuard guard;
     private final AdvisoryLocks locks;
+    private final SessionActivity activity;
     private final TransactionControl transactions;
     private final SessionCatalogs catalogs;
     private final Cursors cursors = new Cursors();
@@ -55,6 +59,11 @@ final class SessionContext implements QueryContext, SessionHooks {
         random = new SessionRandom(node.environment()::random, node.environment()::secureRandom);
         this.client = client;
         guard = new StatementGuard(node.scheduler(), node.environment());
+        activity = new SessionActivity(
+                new SessionActivity.Identity(
+                        client.processId(), user.name(), user.mayReadAll(), client.address(), clockMicros()),
+                guard::cancel,
+                client.disconnect());
         locks = new AdvisoryLocks(node.lockDirectories().get(), guard, node.environment(), client.processId());
         transactions = new TransactionControl(node.storage().newSession(this), settings, guard, locks, cursors);
         catalogs = new SessionCatalogs(this, node);
@@ -105,6 +114,26 @@ final class SessionContext implements QueryContext, SessionHooks {
 
     PreparedStatements preparedStatements() {
         return preparedStatements;
+    }
+
+    @Override
+    public SessionRegistry sessions() {
+        return node.sessions();
+    }
+
+    @Override
+    public SessionActivity activity() {
+        return activity;
+    }
+
+    /** Shows other sessions that no statement is running. */
+    void publishIdle() {
+        SessionActivity.State state = switch (transactions.block()) {
+            case NONE -> SessionActivity.State.IDLE;
+            case IMPLICIT, EXPLICIT -> SessionActivity.State.IDLE_IN_TRANSACTION;
+            case FAILED -> SessionActivity.State.ABORTED;
+        };
+        activity.end(state, setting(SettingTable.APPLICATION_NAME), transactions.startMicros(), clockMicros());
     }
 
     StatementScope newScope(String text) {

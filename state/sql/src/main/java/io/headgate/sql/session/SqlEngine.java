@@ -1,8 +1,6 @@
 package io.headgate.sql.session;
 
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlLimits;
-import io.headgate.sql.error.SqlState;
+import io.headgate.sql.activity.SessionRegistry;
 import io.headgate.sql.session.locks.LockDirectory;
 import io.headgate.sql.session.resources.CpuScheduler;
 import io.headgate.sql.session.resources.QueryMemoryPool;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The SQL engine of one node. Thread-safe. */
 public final class SqlEngine implements AutoCloseable {
     private final NodeResources resources;
-    private final AtomicInteger sessionCount = new AtomicInteger();
+
     private final AtomicInteger lastProcessId = new AtomicInteger();
 
     /** Creates an engine in the real environment, for a fleet without older nodes. */
@@ -45,6 +43,7 @@ public final class SqlEngine implements AutoCloseable {
                 store,
                 new SqlStorage(store, environment, isFleetUpgraded),
                 new VirtualTables(tables),
+                new SessionRegistry(),
                 LockDirectory.factory(store),
                 new CpuScheduler(environment, Runtime.getRuntime().availableProcessors()),
                 new QueryMemoryPool(environment.heapBytes()),
@@ -54,19 +53,22 @@ public final class SqlEngine implements AutoCloseable {
 
     /** Opens a session that discards notices. The caller must close it. */
     public SqlSession open(SqlUser user) {
-        return open(user, new SessionClient(lastProcessId.incrementAndGet(), _ -> {}));
+        return open(user, new SessionClient(lastProcessId.incrementAndGet(), /* address= */ null, _ -> {}, () -> {}));
     }
 
     /** Opens a session, which the caller must close. */
     public SqlSession open(SqlUser user, SessionClient client) {
         resources.storage().startJobs();
-        var session = new ClientSession(resources, user, client, sessionCount::decrementAndGet);
-        if (sessionCount.incrementAndGet() > SqlLimits.MAX_SESSIONS) {
-            session.close();
-            throw new SqlException(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already")
-                    .withHint("The limit is " + SqlLimits.MAX_SESSIONS + " sessions.");
-        }
-        return session;
+        return new ClientSession(resources, user, client);
+    }
+
+    public SessionRegistry sessions() {
+        return resources.sessions();
+    }
+
+    /** Returns the heap that statements, cursors and prepared statements have reserved. */
+    public long reservedBytes() {
+        return resources.memory().usedBytes();
     }
 
     /** Stops the background jobs. Another node, or the next start, continues them. */

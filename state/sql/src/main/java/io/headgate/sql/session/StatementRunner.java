@@ -1,5 +1,6 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.activity.SessionActivity;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
@@ -41,11 +42,16 @@ final class StatementRunner {
 
     /** Runs a statement up to its first rows. Outside a block it is retried, as the client has seen nothing of it. */
     SqlResult execute(ExecutableCommand command, String text, @Nullable Object[] parameters) {
-        startClock(command.isBulkTransfer());
+        startClock(command.isUnlimited());
         boolean isAlone = !transactions.isInBlock();
         long lockChanges = context.locks().sessionLockChanges();
+        long firstMicros = 0;
         for (int attempt = 1; ; attempt++) {
             StatementScope scope = begin(text);
+            if (attempt == 1) {
+                firstMicros = scope.startMicros;
+            }
+            context.activity().begin(text, transactions.startMicros(), firstMicros);
             var result = new StreamedResult(this, scope);
             try {
                 enter(scope);
@@ -126,17 +132,18 @@ final class StatementRunner {
     void finish() {
         transactions.endCommand(context);
         if (!transactions.isInBlock() && transactions.isActive()) {
-            if (context.scope().isSchemaChange) {
-                // The commit builds large indexes.
-                startClock(/* isUnlimited= */ true);
-            }
+
             transactions.commit(context);
         }
         guard.stop();
+        context.publishIdle();
     }
 
     private void enter(StatementScope scope) {
         context.setScope(scope);
+        if (context.activity().isTerminated()) {
+            throw SessionActivity.terminationError();
+        }
         context.locks().checkIntact();
         guard.takeTurn();
         guard.check();
@@ -153,12 +160,16 @@ final class StatementRunner {
         context.setScope(null);
         scope.close();
         transactions.fail();
+        context.publishIdle();
     }
 
     /** Fails a statement, and returns the exception for the caller. */
     private RuntimeException fail(StatementScope scope, Throwable thrown) {
         abandon(scope);
         return switch (thrown) {
+            case SqlException error
+            when error.state() == SqlState.QUERY_CANCELED && context.activity().isTerminated() ->
+                SessionActivity.terminationError();
             case StackOverflowError _ -> new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded");
             case Unavailable unavailable -> StoreErrors.of(unavailable);
             case RefusedException refused -> StoreErrors.of(refused);

@@ -172,6 +172,7 @@ final class StreamedResult implements SqlResult, Cursors.Unfinished {
             if (!transactions.isInBlock()) {
                 transactions.rollback();
             }
+            runner.context().publishIdle();
         }
     }
 }

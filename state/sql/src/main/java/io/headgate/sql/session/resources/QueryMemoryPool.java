@@ -21,6 +21,10 @@ public final class QueryMemoryPool {
         statementLimitBytes = (long) (heapBytes * STATEMENT_SHARE);
     }
 
+    public long usedBytes() {
+        return usedBytes.get();
+    }
+
     long statementLimitBytes() {
         return statementLimitBytes;
     }

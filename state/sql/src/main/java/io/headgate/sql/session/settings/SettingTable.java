@@ -64,6 +64,7 @@ public final class SettingTable {
     public static final SessionSetting<String> SESSION_AUTHORIZATION =
             define(PlainSettings.text("session_authorization", ""), "string");
 
+    public static final SessionSetting<String> APPLICATION_NAME = listed("application_name");
     public static final SessionSetting<String> CLIENT_MIN_MESSAGES = listed("client_min_messages");
     public static final SessionSetting<Long> STATEMENT_TIMEOUT = listed("statement_timeout");
     public static final SessionSetting<Long> LOCK_TIMEOUT = listed("lock_timeout");
