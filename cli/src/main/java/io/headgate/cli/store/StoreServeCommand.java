@@ -8,6 +8,7 @@ import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.etcd.EtcdLogin;
 import io.headgate.handover.HandoverClient;
 import io.headgate.handover.SystemdNotifier;
+import io.headgate.member.MemberBindException;
 import io.headgate.member.MemberSettings;
 import io.headgate.member.MemberValues;
 import io.headgate.member.StandaloneMember;
@@ -218,14 +219,18 @@ final class StoreServeCommand {
                 limits.settings(),
                 limits.progressInterval(),
                 limits.requestLimits());
-        return start.start(folder.path(), fatal -> {
-            try {
-                failed(err, fatal);
-            } finally {
-                // Also when there is no memory for words.
-                Runtime.getRuntime().halt(CommandLine.ExitCode.SOFTWARE);
-            }
-        });
+        try {
+            return start.start(folder.path(), fatal -> {
+                try {
+                    failed(err, fatal);
+                } finally {
+                    // Also when there is no memory for words.
+                    Runtime.getRuntime().halt(CommandLine.ExitCode.SOFTWARE);
+                }
+            });
+        } catch (MemberBindException e) {
+            throw e.naming("--listen-client", "--listen-peer");
+        }
     }
 
     private static int failed(PrintWriter err, Exception failure) {

@@ -21,6 +21,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ public final class StoreMember implements AutoCloseable {
      * Starts a member.
      *
      * @param fatal told when it cannot go on: the process must end
-     * @throws IOException if an address cannot be had
+     * @throws MemberBindException if it cannot listen on an address
      */
     public static StoreMember start(Settings settings, RunningMember.FatalHandler fatal) throws IOException {
         NettyTransport sockets = NettyTransport.best();
@@ -137,6 +138,9 @@ public final class StoreMember implements AutoCloseable {
             return started;
         } catch (CompletionException e) {
             end(group, loop, disk, peerTls);
+            if (e.getCause() instanceof BindException failure) {
+                throw new MemberBindException(/* isPeer= */ true, address(settings.peer()), failure);
+            }
             throw new IOException(
                     e.getCause() == null ? e.getMessage() : e.getCause().getMessage(), e);
         } catch (IOException | RuntimeException e) {
@@ -145,6 +149,9 @@ public final class StoreMember implements AutoCloseable {
                 member.close();
             }
             end(group, loop, disk, peerTls);
+            if (e instanceof BindException failure) {
+                throw new MemberBindException(/* isPeer= */ false, address(settings.client()), failure);
+            }
             throw e;
         }
     }

@@ -19,7 +19,10 @@ import io.headgate.replica.HistoryRetention;
 import io.headgate.replica.MemberIdentity;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
+import io.headgate.testkit.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +41,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class StoreUsageTest {
     @TempDir
     private Path folder = Path.of("");
+
+    @ParameterizedTest
+    @CsvSource({"--listen-client, --listen-peer", "--listen-peer, --listen-client"})
+    void takenPortIsReportedWithItsFlag(String flag, String otherFlag) throws IOException {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+
+            Run run = RunningStore.headgate(
+                    "store",
+                    "serve",
+                    "--data",
+                    folder.resolve("data").toString(),
+                    flag,
+                    "http://" + address,
+                    otherFlag,
+                    "http://127.0.0.1:" + FreePorts.next());
+
+            assertThat(run.exitCode()).isEqualTo(1);
+            assertThat(run.err()).contains(flag + ": " + address + ": ", "Address already in use");
+        }
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """

@@ -20,8 +20,10 @@ import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -179,13 +181,25 @@ public final class EtcdServer implements AutoCloseable {
                     .bossEventLoopGroup(loops.group())
                     .workerEventLoopGroup(loops.group())
                     .directExecutor()
-                    .build()
-                    .start();
+                    .build();
+            listen(server);
             parts.health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, ServingStatus.SERVING);
             return new EtcdServer(server, parts, member, settings);
         } catch (IOException | RuntimeException failed) {
             parts.close();
             throw failed;
+        }
+    }
+
+    private static void listen(Server server) throws BindException {
+        try {
+            server.start();
+        } catch (IOException e) {
+            // gRPC wraps the operating system's reason.
+            var failure = new BindException(
+                    Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            failure.initCause(e);
+            throw failure;
         }
     }
 

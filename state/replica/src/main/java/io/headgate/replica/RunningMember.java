@@ -24,6 +24,7 @@ import io.headgate.store.Reply;
 import io.headgate.store.Unavailable;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.ArrayList;
@@ -120,7 +121,9 @@ public final class RunningMember implements Member, AutoCloseable {
                             started.complete(member);
                         } else {
                             member.stop();
-                            started.completeExceptionally(done.cause());
+                            // The native transport has an exception of its own.
+                            started.completeExceptionally(
+                                    new BindException(done.cause().getMessage()).initCause(done.cause()));
                         }
                     });
                 });

@@ -2,6 +2,7 @@ package io.headgate.node.config;
 
 import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdRequestLimits;
+import io.headgate.member.MemberBindException;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.MemberSettings;
 import io.headgate.member.MemberValues;
@@ -86,7 +87,11 @@ public record MemberConfig(
                 MemberValues.replica(quotaBytes, retention, cacheBytes),
                 progressInterval,
                 limits);
-        return start.start(folder(data), fatal);
+        try {
+            return start.start(folder(data), fatal);
+        } catch (MemberBindException e) {
+            throw e.naming("member.client", "member.peer");
+        }
     }
 
     /**
