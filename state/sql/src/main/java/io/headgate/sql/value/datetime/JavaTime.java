@@ -66,8 +66,4 @@ public final class JavaTime {
     public static long toEpochSecond(long timestamp) {
         return Math.floorDiv(timestamp, Micros.SECOND) + EPOCH_SECOND;
     }
-
-    public static long toEpochMillis(long timestamp) {
-        return Math.floorDiv(timestamp, Micros.MILLISECOND) + EPOCH_SECOND * 1_000;
-    }
 }
