@@ -110,7 +110,10 @@ public final class NodeTables implements NodeComponent {
         if (made == null) {
 
             made = new SqlEngine(
-                    store, this::all, SqlEnvironment.real(new EventLoopLoad()), this::mayWriteNewestSqlFormat);
+                    store,
+                    this::all,
+                    SqlEnvironment.real(new EventLoopLoad(), event -> events.publish(NodeEvent.Kind.SQL, event)),
+                    this::mayWriteNewestSqlFormat);
             engine = made;
         }
         return made;

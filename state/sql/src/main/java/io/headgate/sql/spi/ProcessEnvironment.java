@@ -4,10 +4,11 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** The real clocks and threads of the process. */
-record ProcessEnvironment(PriorityWork priorityWork) implements SqlEnvironment {
+record ProcessEnvironment(PriorityWork priorityWork, Consumer<String> log) implements SqlEnvironment {
     private static final SecureRandom SECURE = new SecureRandom();
 
     @Override
@@ -39,6 +40,11 @@ record ProcessEnvironment(PriorityWork priorityWork) implements SqlEnvironment {
     @Override
     public void pause(long nanos) {
         LockSupport.parkNanos(nanos);
+    }
+
+    @Override
+    public void report(String event) {
+        log.accept(event);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.headgate.sql.spi;
 
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -8,11 +9,11 @@ import java.util.random.RandomGenerator;
  */
 public interface SqlEnvironment {
     /** The environment of a process that has no other work. */
-    SqlEnvironment REAL = real(PriorityWork.NONE);
+    SqlEnvironment REAL = real(PriorityWork.NONE, _ -> {});
 
-    /** Returns the environment of a process with work that has priority over statements. */
-    static SqlEnvironment real(PriorityWork priorityWork) {
-        return new ProcessEnvironment(priorityWork);
+    /** Returns the environment of a process with work that has priority over statements, and with a log. */
+    static SqlEnvironment real(PriorityWork priorityWork, Consumer<String> log) {
+        return new ProcessEnvironment(priorityWork, log);
     }
 
     /** Returns the time of a monotonic clock. */
@@ -45,6 +46,9 @@ public interface SqlEnvironment {
     default PriorityWork priorityWork() {
         return PriorityWork.NONE;
     }
+
+    /** Tells the operator about background work, which has no client to tell. */
+    default void report(String event) {}
 
     /** Returns an unstarted thread for background work. */
     Thread background(String name, Runnable task);

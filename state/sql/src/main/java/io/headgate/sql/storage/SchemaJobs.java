@@ -199,9 +199,11 @@ final class SchemaJobs {
                 .orElse(null);
     }
 
-    boolean needsSession(Bytes job) {
+    /** Returns the index that a job builds, or null if it has been dropped or is ready. */
+    @Nullable
+    IndexDefinition unfinishedIndex(Bytes job) {
         Target target = target(store.begin(IsolationLevel.STRICT), job);
-        return target != null && IndexEntries.hasExpressions(target.index());
+        return target == null ? null : target.index();
     }
 
     /** Drops an index instead of building it. Returns false if it is not being built. */

@@ -1,10 +1,12 @@
 package io.headgate.sql.storage;
 
+import io.headgate.sql.catalog.IndexDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.spi.SqlEnvironment;
 import io.headgate.sql.storage.format.SchemaJob;
 import io.headgate.sql.storage.transaction.StorageClaims;
 import io.headgate.store.AbortedException;
+import io.headgate.store.Bytes;
 import io.headgate.store.KeyValue;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
@@ -36,7 +38,7 @@ final class StorageMaintenance {
     StorageMaintenance(Store store, SchemaJobs jobs, SqlEnvironment environment) {
         this.jobs = jobs;
         this.environment = environment;
-        claims = new StorageClaims(store, environment::nanoTime, this::wake);
+        claims = new StorageClaims(store, environment::nanoTime, this::wake, environment::report);
     }
 
     StorageClaims claims() {
@@ -92,17 +94,40 @@ final class StorageMaintenance {
 
     private boolean tryToFinish(KeyValue job, int stalled) {
         try {
-            if (stalled == 0 && SchemaJob.decode(job.value()) instanceof SchemaJob.Build) {
-                return false;
-            }
-            if (stalled >= PAUSES_BEFORE_ABANDONING && jobs.needsSession(job.key())) {
-                jobs.abandon(job.key());
+            if (SchemaJob.decode(job.value()) instanceof SchemaJob.Build) {
+                if (stalled == 0) {
+                    return false;
+                }
+                IndexDefinition index = jobs.unfinishedIndex(job.key());
+                if (index != null) {
+                    return takeOver(job.key(), index, stalled);
+                }
             }
             return jobs.finish(job.key(), null, new ClaimRenewal());
         } catch (RefusedException | SqlException _) {
             // A later release will know the job, or there will be space. The other jobs need not wait for that.
             return false;
         }
+    }
+
+    /** Completes or drops an index whose build has stalled, and returns whether the job is done. */
+    private boolean takeOver(Bytes job, IndexDefinition index, int stalled) {
+        String build = "the interrupted build of index " + index.qualifiedName();
+        if (IndexEntries.hasExpressions(index)) {
+            if (stalled >= PAUSES_BEFORE_ABANDONING && jobs.abandon(job)) {
+                environment.report("gave up " + build + ", which is partial or on an expression; create it again");
+            }
+            return false;
+        }
+        if (stalled == 1) {
+            environment.report("resuming " + build);
+        }
+        boolean isDone = jobs.finish(job, null, new ClaimRenewal());
+        environment.report(
+                jobs.isReady(index)
+                        ? "completed " + build
+                        : "gave up " + build + ": its keys are not unique, or it was dropped");
+        return isDone;
     }
 
     /** Keeps this node's claims alive between the steps of a long job. */

@@ -161,6 +161,7 @@ class BulkLoadTest {
         second.maintain(LONG);
 
         assertThat(TestNode.storageKeys(database.store())).isZero();
+        assertThat(second.events()).contains("removing the rows of an abandoned bulk load or schema change");
         assertThat(client.failure("commit")).isEqualTo(SqlState.SERIALIZATION_FAILURE);
     }
 

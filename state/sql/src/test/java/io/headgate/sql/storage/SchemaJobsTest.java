@@ -80,6 +80,10 @@ class SchemaJobsTest {
         assertThat(client.run("select indisvalid from pg_index where indexrelid = 'i'::regclass"))
                 .containsExactly("t");
         assertThat(client.failure("insert into t values (3, 5)")).isEqualTo(SqlState.UNIQUE_VIOLATION);
+        assertThat(node.events())
+                .containsExactly(
+                        "resuming the interrupted build of index public.i",
+                        "completed the interrupted build of index public.i");
     }
 
     @ParameterizedTest
@@ -92,6 +96,7 @@ class SchemaJobsTest {
 
         assertThat(client.run("select to_regclass('i')")).containsExactly("null");
         assertThat(TestNode.storageKeys(store)).isEqualTo(2);
+        assertThat(node.events().getLast()).startsWith("gave up the interrupted build of index public.i");
     }
 
     @ParameterizedTest

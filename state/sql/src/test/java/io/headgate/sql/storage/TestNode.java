@@ -8,6 +8,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Store;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -19,6 +20,7 @@ final class TestNode implements SqlEnvironment {
     private final TestDatabase database;
     private final SqlEngine engine;
     private final Random random = new Random(1);
+    private final List<String> events = new ArrayList<>();
     private long nanos;
     private long stopAtNanos = Long.MAX_VALUE;
     private Runnable backgroundTask = () -> {};
@@ -73,6 +75,15 @@ final class TestNode implements SqlEnvironment {
         if (nanos >= stopAtNanos) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    List<String> events() {
+        return events;
+    }
+
+    @Override
+    public void report(String event) {
+        events.add(event);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Takes, renews and settles the claims on staged storage, as the package's manual describes. Thread-safe. */
@@ -30,6 +31,7 @@ public final class StorageClaims {
     private final Store store;
     private final LongSupplier nanoTime;
     private final Runnable wakeMaintenance;
+    private final Consumer<String> log;
 
     /** The storage ids of this node's open transactions. */
     private final Set<Integer> held = ConcurrentHashMap.newKeySet();
@@ -43,10 +45,11 @@ public final class StorageClaims {
     /** The time at which a version of a claim was first seen. */
     private record Sighting(long modRevision, long nanos) {}
 
-    public StorageClaims(Store store, LongSupplier nanoTime, Runnable wakeMaintenance) {
+    public StorageClaims(Store store, LongSupplier nanoTime, Runnable wakeMaintenance, Consumer<String> log) {
         this.store = store;
         this.nanoTime = nanoTime;
         this.wakeMaintenance = wakeMaintenance;
+        this.log = log;
     }
 
     long nanoTime() {
@@ -98,7 +101,10 @@ public final class StorageClaims {
             }
             long age = nanoTime.getAsLong() - sighting.nanos();
             if (ended.contains(number) || (age >= EXPIRY_NANOS && !held.contains(number))) {
-                settle(claim.key());
+                if (settle(claim.key()) && !ended.contains(number)) {
+                    log.accept("removing the " + (isIndex(claim) ? "index entries" : "rows")
+                            + " of an abandoned bulk load or schema change");
+                }
                 continue;
             }
             if (age >= RENEWAL_NANOS && held.contains(number)) {
@@ -118,19 +124,26 @@ public final class StorageClaims {
         });
     }
 
-    private void settle(Bytes key) {
-        store.run(IsolationLevel.STRICT, transaction -> {
-            transaction.get(key).ifPresent(claim -> {
-                var storage = new StorageId(claim.value().text().equals("i"), StoreKeys.storageNumber(key));
-                boolean isInUse = transaction.get(StoreKeys.CATALOG).stream()
-                        .flatMap(catalog -> CatalogCodec.decode(catalog.value()).all(TableDefinition.class).stream())
-                        .anyMatch(table -> StorageId.allOf(table).contains(storage));
-                if (!isInUse) {
-                    transaction.put(StoreKeys.job(storage.number()), new SchemaJob.Clear(storage.isIndex()).encode());
-                }
-                transaction.delete(key);
-            });
-            return true;
+    /** Deletes a claim, and returns whether that left its storage to be cleared. */
+    private boolean settle(Bytes key) {
+        return store.run(IsolationLevel.STRICT, transaction -> {
+            KeyValue claim = transaction.get(key).orElse(null);
+            if (claim == null) {
+                return false;
+            }
+            var storage = new StorageId(isIndex(claim), StoreKeys.storageNumber(key));
+            boolean isInUse = transaction.get(StoreKeys.CATALOG).stream()
+                    .flatMap(catalog -> CatalogCodec.decode(catalog.value()).all(TableDefinition.class).stream())
+                    .anyMatch(table -> StorageId.allOf(table).contains(storage));
+            if (!isInUse) {
+                transaction.put(StoreKeys.job(storage.number()), new SchemaJob.Clear(storage.isIndex()).encode());
+            }
+            transaction.delete(key);
+            return !isInUse;
         });
+    }
+
+    private static boolean isIndex(KeyValue claim) {
+        return claim.value().text().equals("i");
     }
 }
