@@ -239,10 +239,8 @@ public final class StoredSql {
     /** Returns the text for an enum type in which one label has changed. */
     public String withLabelRenamed(int typeOid, String label, String renamed) {
         var edits = new TextEdits(text);
-        Function<Object, @Nullable Object> rename =
-                value -> value instanceof EnumValue(int id, String old, float order) && old.equals(label)
-                        ? new EnumValue(id, renamed, order)
-                        : value;
+        Function<Object, @Nullable Object> rename = value ->
+                value instanceof EnumValue old && old.label().equals(label) ? old.with(renamed, old.order()) : value;
         all(TextReference.Literal.class)
                 .filter(each -> element(each.value().type()).oid() == typeOid)
                 .forEach(each -> {
@@ -298,6 +296,10 @@ public final class StoredSql {
 
     /** A natural join would change its meaning if both sides got a column of one name. */
     private static void fixColumns(TextReference.NaturalJoin join, TextEdits edits) {
+        if (join.columns().isEmpty() && edits.precedes(join.position(), "join")) {
+            edits.replace(join.position(), "CROSS");
+            return;
+        }
         edits.replace(join.position(), "");
         edits.insert(
                 join.end(),

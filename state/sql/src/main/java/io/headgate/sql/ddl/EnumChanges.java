@@ -57,11 +57,11 @@ final class EnumChanges {
         if (labels.stream().map(EnumValue::order).toList().contains(order)) {
             // No float is left between the neighbours.
             for (int i = 0; i < labels.size(); i++) {
-                labels.set(i, new EnumValue(labels.get(i).id(), labels.get(i).label(), i + 1f));
+                labels.set(i, labels.get(i).with(labels.get(i).label(), i + 1f));
             }
             order = orderAt(labels, place);
         }
-        labels.add(place, new EnumValue(labels.size(), add.label(), order));
+        labels.add(place, new EnumValue(labels.size(), add.label(), order, /* isCommitted= */ false));
         replace(edit.catalog(), EnumTypes.of(type.oid(), type.definition().schema(), type.name(), labels));
     }
 
@@ -80,10 +80,7 @@ final class EnumChanges {
         int place = placeOf(type, rename.from());
         isFree(type, rename.to(), false);
         var labels = new ArrayList<>(type.labels());
-        labels.set(
-                place,
-                new EnumValue(
-                        labels.get(place).id(), rename.to(), labels.get(place).order()));
+        labels.set(place, labels.get(place).with(rename.to(), labels.get(place).order()));
         SchemaCatalog rewritten = new StoredTexts(edit.binding())
                 .rewriteAll(sql -> sql.withLabelRenamed(type.oid(), rename.from(), rename.to()));
         replace(rewritten, EnumTypes.of(type.oid(), type.definition().schema(), type.name(), labels));

@@ -62,14 +62,17 @@ final class ViewCreation {
     /** Returns the columns of a view, of which the first have the given names. */
     static List<ColumnDefinition> columns(StoredSql query, List<String> names) {
         var columns = new ArrayList<ColumnDefinition>();
-        for (DataType.Field field : renamed(query.columns(), names)) {
+        List<DataType.Field> fields = renamed(query.columns(), names);
+        for (DataType.Field field : fields) {
+            columns.add(ColumnDefinition.of(columns.size() + 1, field.name(), field.type(), field.modifier()));
+        }
+        ColumnCreation.requireDistinctNames(columns);
+        for (DataType.Field field : fields) {
             ColumnCreation.requireNoPseudoType(field);
             if ((field.type().isArray() ? field.type().element() : field.type()).isRow()) {
                 throw SqlException.unsupported("a column of type " + field.type());
             }
-            columns.add(ColumnDefinition.of(columns.size() + 1, field.name(), field.type(), field.modifier()));
         }
-        ColumnCreation.requireDistinctNames(columns);
         return columns;
     }
 

@@ -29,7 +29,7 @@ final class EnumCodec implements ValueCodec<EnumValue> {
                     SqlState.INVALID_TEXT_REPRESENTATION,
                     "invalid input value for enum " + typeName + ": \"" + text + "\"");
         }
-        return value;
+        return value.requireCommitted();
     }
 
     @Override

@@ -295,3 +295,23 @@ CREATE TABLE shop.sold AS EXECUTE dearer;
 TABLE shop.margins UNION ALL TABLE shop.no_margins;
 DROP SCHEMA shop CASCADE;
 SELECT int4out(1); -- unsupported
+
+create type grade as enum ('pass');
+create table graded (g grade);
+begin;
+alter type grade add value 'merit';
+alter type grade rename value 'merit' to 'honours';
+select 'pass'::grade, enum_first(null::grade), enum_range(null, 'pass'::grade);
+savepoint added;
+insert into graded values ('honours');
+rollback to added;
+select '{honours}'::grade[];
+rollback to added;
+select enum_last(null::grade);
+rollback to added;
+select enum_range(null::grade);
+rollback to added;
+commit;
+insert into graded values ('honours') returning g, enum_range(g);
+
+create view twice_and_record as select row(1, 2) as a, 1 as a;

@@ -57,6 +57,12 @@ public final class TextEdits {
         return index > 0 && tokens.get(index - 1).is(keyword);
     }
 
+    /** Returns whether a keyword follows the token at a position. */
+    public boolean precedes(int position, String keyword) {
+        int index = Objects.requireNonNull(tokenByPosition.get(position));
+        return index + 1 < tokens.size() && tokens.get(index + 1).is(keyword);
+    }
+
     /** Returns the last part of the name that starts at a position. */
     public String lastPart(int position) {
         return lastToken(position).text();

@@ -43,11 +43,13 @@ public final class ArrayFunctions {
         table.function("enum_cmp", ANYENUM, ANYENUM).general(ArrayFunctions::compare);
         table.function("array_send", ANYARRAY).general(ArrayFunctions::send);
         table.function("record_send", RECORD).general(ArrayFunctions::send);
-        table.function("enum_first", ANYENUM).general(call -> labels(call).getFirst());
-        table.function("enum_last", ANYENUM).general(call -> labels(call).getLast());
-        table.function("enum_range", ANYENUM)
-                .general(call -> ArrayValue.of(call.type(0).labels()));
-        table.function("enum_range", ANYENUM, ANYENUM).general(ArrayFunctions::enumRange);
+        table.function("enum_first", ANYENUM)
+                .general(call -> labels(call).getFirst().requireCommitted());
+        table.function("enum_last", ANYENUM)
+                .general(call -> labels(call).getLast().requireCommitted());
+        table.function("enum_range", ANYENUM).general(call -> enumRange(call.type(0), null, null));
+        table.function("enum_range", ANYENUM, ANYENUM)
+                .general(call -> enumRange(call.type(0), call.value(0), call.value(1)));
         ArrayConstruction.register(table);
         ArraySearch.register(table);
         ArrayAggregates.register(table);
@@ -125,11 +127,12 @@ public final class ArrayFunctions {
         return type.labels();
     }
 
-    private static ArrayValue enumRange(FunctionArguments call) {
-        float from = call.value(0) instanceof EnumValue first ? first.order() : Float.NEGATIVE_INFINITY;
-        float to = call.value(1) instanceof EnumValue last ? last.order() : Float.POSITIVE_INFINITY;
-        return ArrayValue.of(call.type(0).labels().stream()
+    private static ArrayValue enumRange(DataType type, @Nullable Object lower, @Nullable Object upper) {
+        float from = lower instanceof EnumValue first ? first.order() : Float.NEGATIVE_INFINITY;
+        float to = upper instanceof EnumValue last ? last.order() : Float.POSITIVE_INFINITY;
+        return ArrayValue.of(type.labels().stream()
                 .filter(label -> label.order() >= from && label.order() <= to)
+                .map(EnumValue::requireCommitted)
                 .toList());
     }
 }
