@@ -57,7 +57,7 @@ final class CallBinder {
                 && names.isEmpty()
                 && call.name().schema() == null
                 && clauseOf(call) == null) {
-            bound = IndirectionBinder.field(arguments.getFirst(), call.name().name());
+            bound = IndirectionBinder.field(arguments.getFirst(), call.name().name(), level.statement());
         }
         if (bound == null && SupportFunctions.NAMES.containsValue(call.name().name())) {
             throw SqlException.unsupported("function " + call.name());
@@ -72,7 +72,7 @@ final class CallBinder {
 
     /** Binds {@code (value).name}, which is a field, or else the call {@code name(value)}. */
     Optional<Expr> attribute(Expr value, String name, int position) {
-        Expr field = IndirectionBinder.field(value, name);
+        Expr field = IndirectionBinder.field(value, name, level.statement());
         if (field != null) {
             return Optional.of(field);
         }

@@ -181,9 +181,9 @@ final class FromEntry {
         return PlanSteps.extend(plan, derived);
     }
 
-    /** Notes the entry and its columns for a printer. A join adds only the columns that it computes. */
+    /** Notes the entry and its columns for a printer. An unnamed join adds only the columns that it computes. */
     void describe(@Nullable FromItem item, QueryNotes notes) {
-        if (name != null && !(item instanceof FromItem.Join)) {
+        if (name != null) {
             described = new QueryNotes.Source(
                     name, columns.stream().map(Column::name).toList(), relation);
             notes.sources.put(item, described);

@@ -49,15 +49,24 @@ final class IndirectionBinder {
         var outputs = new ArrayList<BoundQuery.Output>();
         for (int i = 0; i < fields.size(); i++) {
             Expr copy = i == 0 || row instanceof Expr.RowOf ? row : bind(indirection, steps);
-            outputs.add(new BoundQuery.Output(fields.get(i).name(), fieldOf(copy, i)));
+            outputs.add(new BoundQuery.Output(fields.get(i).name(), selected(copy, i, level.statement())));
         }
         return outputs;
     }
 
     /** Returns a row's field, or null if the value has none of that name. */
-    static @Nullable Expr field(Expr row, String name) {
+    static @Nullable Expr field(Expr row, String name, StatementState statement) {
         int index = hidesFields(row) ? -1 : fieldIndex(row.type(), name);
-        return index < 0 ? null : fieldOf(row, index);
+        return index < 0 ? null : selected(row, index, statement);
+    }
+
+    /** Returns a field that the statement selects. For printing, a {@code ROW} constructor stays around it. */
+    private static Expr selected(Expr row, int index, StatementState statement) {
+        if (statement.isForPrinting() && !statement.origins().containsKey(row)) {
+            DataType.Field field = row.type().fields().get(index);
+            return new Expr.FieldOf(row, index, field.type(), field.modifier());
+        }
+        return fieldOf(row, index);
     }
 
     /** PostgreSQL knows the fields of an anonymous row only if it can trace them to a constructor or function. */

@@ -1,9 +1,11 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.PlanSteps;
 import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.logical.Assignment;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
@@ -70,6 +72,15 @@ final class JoinBinder {
                 .filter(column -> !mergedNames.contains(column.name()))
                 .forEach(columns::add);
         FromItem.Alias alias = join.alias();
+        var renamed = new ArrayList<Assignment>();
+        if (alias != null && statement.isForPrinting()) {
+            // A column is printed by its variable, and has another name outside the join than in its condition.
+            columns.replaceAll(column -> {
+                renamed.add(new Assignment(PlanVariable.of(column.name(), column.value()), column.value()));
+                return new FromEntry.Column(
+                        column.name(), renamed.getLast().variable(), column.qualifier(), column.stored());
+            });
+        }
         var entry = new FromEntry(level, alias == null ? null : alias.name(), FromEntry.aliased(columns, alias), null);
         var items = new ArrayList<FromScope.Item>();
 
@@ -90,7 +101,7 @@ final class JoinBinder {
         }
         items.add(FromScope.Item.of(entry));
         return new FromSource(
-                () -> plan(left.plan().get(), right.plan().get(), condition),
+                () -> PlanSteps.extend(plan(left.plan().get(), right.plan().get(), condition), renamed),
                 items,
                 concat(left.members(), right.members()));
     }

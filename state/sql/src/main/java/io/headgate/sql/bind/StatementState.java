@@ -230,6 +230,11 @@ final class StatementState {
         return notes != null;
     }
 
+    /** Returns whether the statement is bound to be printed, and will not run. */
+    boolean isForPrinting() {
+        return notes != null;
+    }
+
     void note(Consumer<QueryNotes> note) {
         if (notes != null) {
             note.accept(notes);

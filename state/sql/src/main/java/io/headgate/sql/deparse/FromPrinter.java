@@ -13,6 +13,7 @@ import io.headgate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Prints a {@code FROM} clause. */
 final class FromPrinter {
@@ -46,7 +47,7 @@ final class FromPrinter {
     /** Chooses the names of the items, and returns them. They stay reserved until they are released. */
     List<String> declare(List<FromItem> items) {
         var declared = new ArrayList<String>();
-        leaves(items).forEach(item -> declared.add(names.declare(source(item))));
+        named(items).forEach(item -> declared.add(names.declare(source(item))));
         return declared;
     }
 
@@ -62,13 +63,17 @@ final class FromPrinter {
                 out.append(", ");
                 text.wrap();
             }
-            item(items.get(i));
+            item(items.get(i), /* isHidden= */ false);
         }
     }
 
     /** Prints a locking clause once for each item that it applies to. */
     void locking(SqlQuery.Locking locking, List<FromItem> items) {
-        for (FromItem item : leaves(items)) {
+        for (FromItem item : named(items)) {
+            if (item instanceof FromItem.Join) {
+                // Its alias hides the names that the clause would list.
+                throw new QueryPrinter.Unprintable();
+            }
             QueryNotes.Source source = source(item);
             boolean isLocked = locking.tables().isEmpty()
                     ? source.relation() != null || item instanceof FromItem.Subquery
@@ -88,22 +93,61 @@ final class FromPrinter {
         return list.isEmpty() ? "" : list.stream().map(Identifiers::quote).collect(Collectors.joining(", ", "(", ")"));
     }
 
-    private void item(FromItem item) {
+    /** Prints an item. It is hidden if it is part of a join with an alias. */
+    private void item(FromItem item, boolean isHidden) {
         switch (item) {
-            case FromItem.Table table -> table(table, source(table));
+            case FromItem.Table table -> table(table, source(table), source(table));
             case FromItem.Subquery subquery -> {
+                FromItem.Table table = isHidden ? wrappedTable(subquery) : null;
+                if (table != null) {
+                    table(table, source(table), source(subquery));
+                    return;
+                }
                 out.append(subquery.lateral() ? "LATERAL (" : "(");
                 queries.query(subquery.query(), QueryPrinter.ResultNames.OWN);
                 out.append(')');
                 alias(source(item), !subquery.alias().columns().isEmpty());
             }
             case FromItem.Functions functions -> functions(functions, QueryPrinter.required(notes.functions.get(item)));
-            case FromItem.Join join -> join(join);
+            case FromItem.Join join -> join(join, isHidden || join.alias() != null);
         }
     }
 
-    private void table(FromItem.Table table, QueryNotes.Source source) {
-        CatalogRelation relation = source.relation();
+    /**
+     * Returns the table of a subquery that only lists all of its columns, or null. The stored text of a view has such a
+     * subquery for each table that a join's alias hides.
+     */
+    private FromItem.@Nullable Table wrappedTable(FromItem.Subquery subquery) {
+        if (!(subquery.query() instanceof SqlQuery.Select select
+                && !subquery.lateral()
+                && isProjection(select)
+                && select.from().getFirst() instanceof FromItem.Table table
+                && table.alias() == null)) {
+            return null;
+        }
+        QueryNotes.Source source = source(table);
+        List<QueryNotes.Column> all = source.columns().stream()
+                .map(name -> new QueryNotes.Column(source, name, /* isWholeRow= */ false))
+                .toList();
+        var listed = new ArrayList<QueryNotes.@Nullable Origin>();
+        QueryPrinter.required(notes.selectLists.get(select)).forEach(output -> listed.add(notes.origins.get(output.value())));
+        return source.relation() != null && listed.equals(all) ? table : null;
+    }
+
+    private static boolean isProjection(SqlQuery.Select select) {
+        return select.from().size() == 1
+                && select.with() == null
+                && !select.distinct()
+                && select.distinctOn().isEmpty()
+                && select.where() == null
+                && select.groupBy().isEmpty()
+                && select.having() == null
+                && select.tail().equals(SqlQuery.Tail.NONE);
+    }
+
+    /** Prints a table under the name and with the column names of {@code source}. */
+    private void table(FromItem.Table table, QueryNotes.Source own, QueryNotes.Source source) {
+        CatalogRelation relation = own.relation();
         boolean hasColumnAliases =
                 table.alias() != null && !table.alias().columns().isEmpty();
         if (relation == null) {
@@ -117,7 +161,10 @@ final class FromPrinter {
                             .map(ColumnDefinition::name)
                             .toList());
         }
-        if (table.alias() != null || source.hasDuplicates() || !names.of(source).equals(source.name())) {
+        if (table.alias() != null
+                || hasColumnAliases
+                || source.hasDuplicates()
+                || !names.of(source).equals(own.name())) {
             alias(source, hasColumnAliases);
         }
     }
@@ -168,27 +215,28 @@ final class FromPrinter {
     }
 
     private void alias(QueryNotes.Source source, boolean listsColumns) {
-
         out.append(' ')
                 .append(Identifiers.quote(names.of(source)))
                 .append(listsColumns || source.hasDuplicates() ? nameList(source.columns()) : "");
     }
 
-    private void join(FromItem.Join join) {
-        if (join.alias() != null || join.natural()) {
+    private void join(FromItem.Join join, boolean hidesSides) {
+        if (join.natural()) {
             throw new QueryPrinter.Unprintable();
         }
-        out.append(isPretty ? "" : "(");
-        item(join.left());
+        FromItem.Alias alias = join.alias();
+        boolean isEnclosed = !isPretty || alias != null;
+        out.append(isEnclosed ? "(" : "");
+        item(join.left(), hidesSides);
         boolean isCross = join.on() == null && join.using().isEmpty();
         text.clause(
                 4,
                 isCross
                         ? " CROSS JOIN "
                         : join.kind() == FromItem.JoinKind.INNER ? " JOIN " : " " + join.kind() + " JOIN ");
-        boolean enclosesRight = isPretty && join.right() instanceof FromItem.Join;
+        boolean enclosesRight = isPretty && join.right() instanceof FromItem.Join right && right.alias() == null;
         out.append(enclosesRight ? "(" : "");
-        item(join.right());
+        item(join.right(), hidesSides);
         out.append(enclosesRight ? ")" : "");
         if (join.on() != null) {
             out.append(isPretty ? " ON " : " ON (");
@@ -198,19 +246,27 @@ final class FromPrinter {
             out.append(" USING ").append(nameList(join.using()));
             out.append(join.usingAlias() == null ? "" : " AS " + Identifiers.quote(join.usingAlias()));
         }
-        out.append(isPretty ? "" : ")");
+        out.append(isEnclosed ? ")" : "");
+        if (alias != null) {
+            alias(source(join), !alias.columns().isEmpty());
+        }
     }
 
     private QueryNotes.Source source(FromItem item) {
         return QueryPrinter.required(notes.sources.get(item));
     }
 
-    private static List<FromItem> leaves(List<FromItem> items) {
-        var leaves = new ArrayList<FromItem>();
+    /** Returns the items that have a name, each join after its sides. */
+    private static List<FromItem> named(List<FromItem> items) {
+        var named = new ArrayList<FromItem>();
         for (FromItem item : items) {
-            leaves.addAll(
-                    item instanceof FromItem.Join join ? leaves(List.of(join.left(), join.right())) : List.of(item));
+            if (item instanceof FromItem.Join join) {
+                named.addAll(named(List.of(join.left(), join.right())));
+            }
+            if (!(item instanceof FromItem.Join join) || join.alias() != null) {
+                named.add(item);
+            }
         }
-        return leaves;
+        return named;
     }
 }

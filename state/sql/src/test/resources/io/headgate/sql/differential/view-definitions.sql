@@ -92,3 +92,16 @@ select pg_get_expr(adbin, adrelid) from pg_attrdef where adrelid = 'spelled'::re
 create view repeated as with recursive b as (table a), a (x) as (values (1), (2.5))
     select distinct on (x + 1, x) null is null as n, rank() over (partition by x, x) from b group by x, x order by x, x;
 select pg_get_viewdef('repeated');
+
+create table port (id int, code smallint);
+create table ship (id int, tons int);
+create table crew (hands int);
+create view aliased_using as select * from (port join ship using (id)) j where j.tons > 1;
+create view aliased_on as select j.c, count(*) from (port p left join ship on p.id = ship.id) j (a, b, c) group by j.c;
+create view aliased_nested as select k.hands, (select max(tons) from ship where id = k.id)
+    from crew c join ((port full join ship using (id)) j cross join crew) k on c.hands = k.code;
+create view aliased_filter as select * from ((select id, code from port where id > 1) p natural join ship) j;
+create view nothing_common as select * from port natural join crew;
+create view row_field as select (row(id, code)).f2, (port).id, code::oid as o, code::int::oid as p from port;
+select relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) from pg_class
+    where relname ~ '^(aliased_|nothing_common|row_field)' order by 1;

@@ -34,7 +34,7 @@ public final class QueryNotes {
         return unique;
     }
 
-    /** An item of {@code FROM} other than a join. {@code relation} is null unless it is a table or view. */
+    /** An item of {@code FROM} that has a name. {@code relation} is null unless it is a table or view. */
     public static final class Source {
         private final String name;
         private final List<String> columns;

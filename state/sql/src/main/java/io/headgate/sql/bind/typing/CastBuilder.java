@@ -182,11 +182,8 @@ public final class CastBuilder {
         // The cast from smallint to an object identifier type is the function to integer.
         DataType result = function.result() == Types.INT4 ? Types.INT4 : type;
         var types = new CallTypes(List.of(value.type()), result, /* isVariadicArray= */ false);
-        return convert(
-                new Expr.Call(function, body, List.of(value), types, notation(context), ""),
-                type,
-                NO_MODIFIER,
-                context);
+        Expr.Notation notation = result.isSame(type) ? notation(context) : Expr.Notation.IMPLICIT_CAST;
+        return convert(new Expr.Call(function, body, List.of(value), types, notation, ""), type, NO_MODIFIER, context);
     }
 
     private Expr eachElement(Expr array, DataType type, int modifier, CastSignature.Context context) {
