@@ -130,7 +130,8 @@ final class FromPrinter {
                 .map(name -> new QueryNotes.Column(source, name, /* isWholeRow= */ false))
                 .toList();
         var listed = new ArrayList<QueryNotes.@Nullable Origin>();
-        QueryPrinter.required(notes.selectLists.get(select)).forEach(output -> listed.add(notes.origins.get(output.value())));
+        QueryPrinter.required(notes.selectLists.get(select))
+                .forEach(output -> listed.add(notes.origins.get(output.value())));
         return source.relation() != null && listed.equals(all) ? table : null;
     }
 

@@ -13,8 +13,7 @@ import io.headgate.property.TestCase;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.value.ObjectNames;
-import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.TestValueContext;
 import io.headgate.sql.value.ValueCodec;
 import io.headgate.sql.value.ValueContext;
 import java.nio.ByteBuffer;
@@ -24,28 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The properties of the date and time codecs. The differential scripts compare their answers with PostgreSQL's. */
 final class DateTimeCodecsTest {
-    private static final ValueContext DEFAULTS = new Context(Map.of());
-
-    private record Context(Map<SessionSetting<?>, String> settings) implements ValueContext {
-        @Override
-        public <T> T setting(SessionSetting<T> setting) {
-            String text = settings.get(setting);
-            return text == null ? setting.initial() : setting.parser().apply(text, setting.initial());
-        }
-
-        @Override
-        public long transactionMicros() {
-            return 0;
-        }
-
-        @Override
-        public void checkCancelled() {}
-
-        @Override
-        public ObjectNames objectNames() {
-            throw new UnsupportedOperationException();
-        }
-    }
+    private static final ValueContext DEFAULTS = new TestValueContext(Map.of());
 
     private static <T> void assertRoundTrip(ValueCodec<T> codec, T value, ValueContext context) {
         assertThat(codec.parse(codec.format(value, context), context)).isEqualTo(value);
@@ -56,7 +34,7 @@ final class DateTimeCodecsTest {
     @HegelTest
     void datesAndTimesSurviveEveryDateStyle(TestCase tc) {
         String style = tc.draw(sampledFrom("ISO", "SQL, MDY", "SQL, DMY", "Postgres, MDY", "Postgres, DMY", "German"));
-        var context = new Context(Map.of(DateTimeSettings.DATE_STYLE, style));
+        var context = new TestValueContext(Map.of(DateTimeSettings.DATE_STYLE, style));
         int date = tc.draw(integers(Dates.MIN, Timestamps.END_DATE - 1));
         long time = tc.draw(longs(0, Micros.DAY - 1));
 
@@ -72,12 +50,13 @@ final class DateTimeCodecsTest {
                 tc.draw(sampledFrom(TimeZones.regions().map(SqlTimeZone::name).toList()));
         long instant = tc.draw(longs(-60_000 * Micros.DAY, 20_000 * Micros.DAY));
 
-        assertRoundTrip(DateTimeCodecs.TIMESTAMPTZ, instant, new Context(Map.of(DateTimeSettings.TIME_ZONE, zone)));
+        assertRoundTrip(
+                DateTimeCodecs.TIMESTAMPTZ, instant, new TestValueContext(Map.of(DateTimeSettings.TIME_ZONE, zone)));
     }
 
     @HegelTest
     void intervalsSurviveEveryIntervalStyle(TestCase tc) {
-        var context = new Context(Map.of(
+        var context = new TestValueContext(Map.of(
                 DateTimeSettings.INTERVAL_STYLE,
                 tc.draw(enums(IntervalStyle.class)).name()));
         // PostgreSQL cannot read back the most negative values either.

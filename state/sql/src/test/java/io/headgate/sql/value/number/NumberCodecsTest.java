@@ -9,8 +9,7 @@ import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.value.ObjectNames;
-import io.headgate.sql.value.SessionSetting;
+import io.headgate.sql.value.TestValueContext;
 import io.headgate.sql.value.ValueCodec;
 import io.headgate.sql.value.ValueContext;
 import java.math.BigDecimal;
@@ -20,25 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The properties of numbers that no SQL statement shows. The differential tests cover the others. */
 class NumberCodecsTest {
-    private static final ValueContext CONTEXT = new ValueContext() {
-        @Override
-        public <T> T setting(SessionSetting<T> setting) {
-            return setting.initial();
-        }
-
-        @Override
-        public long transactionMicros() {
-            return 0;
-        }
-
-        @Override
-        public void checkCancelled() {}
-
-        @Override
-        public ObjectNames objectNames() {
-            throw new UnsupportedOperationException();
-        }
-    };
+    private static final ValueContext CONTEXT = new TestValueContext();
 
     private static BigDecimal decimal(TestCase tc) {
         return BigDecimal.valueOf(tc.draw(longs()))

@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.value.ObjectNames;
-import io.headgate.sql.value.SessionSetting;
-import io.headgate.sql.value.ValueContext;
+import io.headgate.sql.value.TestValueContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +16,7 @@ class SqlRegexTest {
     private static final int LENGTH = 5_000;
 
     /** Cancels after a number of checks. The matcher checks at least once for each character that it reads. */
-    private static final class Budget implements ValueContext {
+    private static final class Budget extends TestValueContext {
         private int checks;
 
         Budget(int checks) {
@@ -30,21 +28,6 @@ class SqlRegexTest {
             if (--checks < 0) {
                 throw new SqlException(SqlState.QUERY_CANCELED, "cancelled");
             }
-        }
-
-        @Override
-        public <T> T setting(SessionSetting<T> setting) {
-            return setting.initial();
-        }
-
-        @Override
-        public long transactionMicros() {
-            return 0;
-        }
-
-        @Override
-        public ObjectNames objectNames() {
-            throw new UnsupportedOperationException();
         }
     }
 
