@@ -12,9 +12,9 @@ import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.TableStatistics;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.catalog.VirtualTable;
+import io.headgate.sql.storage.SequenceTable;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.type.DataType;
-import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -320,14 +320,7 @@ final class RelationRows {
     private static List<ColumnDefinition> columns(CatalogRelation relation, SchemaCatalog catalog) {
         return switch (relation) {
             case IndexDefinition index -> indexColumns(index, catalog.table(index.table()));
-            case SequenceDefinition _ ->
-                List.of(
-                        ColumnDefinition.of(1, "last_value", Types.INT8, ValueCodec.NO_MODIFIER)
-                                .withNotNull(true),
-                        ColumnDefinition.of(2, "log_cnt", Types.INT8, ValueCodec.NO_MODIFIER)
-                                .withNotNull(true),
-                        ColumnDefinition.of(3, "is_called", Types.BOOL, ValueCodec.NO_MODIFIER)
-                                .withNotNull(true));
+            case SequenceDefinition sequence -> new SequenceTable(sequence).columns();
             case TableDefinition _, ViewDefinition _, VirtualTable _ -> relation.columns();
         };
     }
