@@ -40,4 +40,25 @@ public final class EntryCursor {
             }
         }
     }
+
+    /** Points a view to the next entry, or returns false at the end. */
+    public boolean next(EntryView view) {
+        buffered = buffered != null ? buffered : buffer.next();
+        if (stored == null && pages.next(view)) {
+            if (buffered == null || isBefore(view, buffered.key())) {
+                return true;
+            }
+            stored = view.toEntry();
+        }
+        TreeEntry entry = next();
+        if (entry != null) {
+            view.set(entry);
+        }
+        return entry != null;
+    }
+
+    private boolean isBefore(EntryView view, byte[] key) {
+        return direction * Integer.signum(Arrays.compareUnsigned(view.key(), 0, view.keyLength(), key, 0, key.length))
+                < 0;
+    }
 }

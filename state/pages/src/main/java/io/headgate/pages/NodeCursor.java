@@ -23,6 +23,9 @@ final class NodeCursor {
     private final TreeNode.Loader loader;
     private @Nullable Frame top;
 
+    /** The index of the last entry in its leaf. */
+    private int current;
+
     NodeCursor(@Nullable TreeNode root, TreeScan scan, TreeNode.Loader loader) {
         this.scan = scan;
         this.loader = loader;
@@ -32,6 +35,21 @@ final class NodeCursor {
     /** Returns the next entry, or null at the end. */
     @Nullable
     TreeEntry next() {
+        TreeNode leaf = advance();
+        return leaf == null ? null : leaf.entry(current);
+    }
+
+    /** Points a view to the next entry, or returns false at the end. */
+    boolean next(EntryView view) {
+        TreeNode leaf = advance();
+        if (leaf != null) {
+            leaf.read(current, view);
+        }
+        return leaf != null;
+    }
+
+    /** Moves to the next entry, and returns its leaf. */
+    private @Nullable TreeNode advance() {
         for (Frame frame = top; frame != null; frame = top) {
             if (frame.start >= frame.end) {
                 top = frame.parent;
@@ -42,7 +60,8 @@ final class NodeCursor {
                 continue;
             }
             if (frame.node.isLeaf()) {
-                return frame.node.entry(index);
+                current = index;
+                return frame.node;
             }
             top = new Frame(frame.node.child(index, loader), frame, scan);
         }

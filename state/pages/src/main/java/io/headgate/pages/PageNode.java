@@ -158,7 +158,7 @@ final class PageNode implements TreeNode {
             int middle = (low + high) >>> 1;
             int cell = offset(middle);
             int rest = (int) Varints.at(bytes, cell);
-            int from = cell + Varints.size(rest);
+            int from = Varints.end(bytes, cell);
             int order = Arrays.compareUnsigned(bytes, from, from + rest, key, prefixLength, key.length);
             if (order == 0) {
                 return middle;
@@ -181,6 +181,17 @@ final class PageNode implements TreeNode {
         System.arraycopy(bytes, from, key, prefixLength, rest);
         long tag = Varints.at(bytes, from + rest);
         return new TreeEntry(key, bytes, from + rest + Varints.size(tag), end(index), tag >>> 1, (tag & 1) != 0, 0);
+    }
+
+    @Override
+    public void read(int index, EntryView view) {
+        int cell = offset(index);
+        int rest = (int) Varints.at(bytes, cell);
+        int from = Varints.end(bytes, cell);
+        byte[] key = view.resizeKey(prefixLength + rest);
+        System.arraycopy(bytes, prefixFrom, key, 0, prefixLength);
+        System.arraycopy(bytes, from, key, prefixLength, rest);
+        view.setValue(bytes, Varints.end(bytes, from + rest), end(index), Varints.at(bytes, from + rest));
     }
 
     ChildPointer pointer(int index) {

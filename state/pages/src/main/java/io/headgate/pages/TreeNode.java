@@ -24,6 +24,11 @@ sealed interface TreeNode permits PageNode, BufferNode {
 
     TreeEntry entry(int index);
 
+    /** Points a view to an entry of a leaf. */
+    default void read(int index, EntryView view) {
+        view.set(entry(index));
+    }
+
     TreeNode child(int index, Loader loader);
 
     /** Returns the highest stamp in a cell. */

@@ -38,4 +38,13 @@ final class Varints {
         from.position(from.position() + size(value));
         return value;
     }
+
+    /** Returns the offset after the number that starts at an offset. */
+    static int end(byte[] bytes, int offset) {
+        int at = offset;
+        while (bytes[at] < 0) {
+            at++;
+        }
+        return at + 1;
+    }
 }

@@ -3,6 +3,7 @@ package io.headgate.store;
 import io.headgate.pages.PageAccess;
 import io.headgate.pages.PageSnapshot;
 import io.headgate.pages.TreeEntry;
+import io.headgate.pages.TreeScan;
 import io.headgate.store.auth.AuthState;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,12 @@ public final class KeyspaceView implements AutoCloseable {
         List<KeyValue> found = new ArrayList<>();
         versions.visitDescending(range, readable(at), collector(found, limit));
         return found;
+    }
+
+    /** Implements {@link Store#readAt}. */
+    void read(KeyRange range, long at, int limit, boolean isDescending, KeyValueBatch batch) {
+        TreeScan scan = StoreTrees.scanOf(range);
+        versions.read(isDescending ? scan.descending() : scan, readable(at), limit, batch);
     }
 
     private VersionReader.Visitor collector(List<KeyValue> found, long limit) {

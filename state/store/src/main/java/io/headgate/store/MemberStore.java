@@ -1,5 +1,6 @@
 package io.headgate.store;
 
+import io.headgate.pages.PageAccess;
 import io.headgate.store.auth.AuthPrincipal;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,19 @@ public final class MemberStore implements Store {
     public List<KeyValue> lastAt(long revision, KeyRange range, int limit) {
         requirePast(revision);
         return backend.readLast(range, revision, limit);
+    }
+
+    @Override
+    public void readAt(long revision, KeyRange range, int limit, boolean isDescending, KeyValueBatch batch) {
+        if (limit < 1 || range.isPoint()) {
+            Store.super.readAt(revision, range, limit, isDescending, batch);
+            return;
+        }
+        requirePast(revision);
+        member.keyspace().run(PageAccess.BLOCKING, view -> {
+            view.read(range, revision, limit, isDescending, batch);
+            return batch;
+        });
     }
 
     /** Waits for a revision that this member may not have yet, though others do. */

@@ -57,6 +57,19 @@ public interface Store extends AutoCloseable {
         return TransactionBackend.last(rangeAt(revision, range, 0), limit);
     }
 
+    /**
+     * Like {@link #rangeAt} or {@link #lastAt}, but replaces the contents of a batch with the keys and values. It may
+     * stop before the limit if they are large; {@link KeyValueBatch#isComplete} tells whether to continue.
+     *
+     * @param limit the most keys to read, 1 or more
+     */
+    default void readAt(long revision, KeyRange range, int limit, boolean isDescending, KeyValueBatch batch) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("limit: " + limit + " (expected: 1 or more)");
+        }
+        batch.set(isDescending ? lastAt(revision, range, limit) : rangeAt(revision, range, limit), limit);
+    }
+
     /** Writes a key, once. Returns the revision. */
     default long put(Bytes key, Bytes value) {
         return put(key, value, 0);

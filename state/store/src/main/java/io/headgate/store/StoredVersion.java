@@ -1,5 +1,6 @@
 package io.headgate.store;
 
+import io.headgate.pages.EntryView;
 import io.headgate.pages.TreeEntry;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +23,8 @@ import java.util.List;
 final class StoredVersion {
     /** A larger value goes to {@link StoreTrees#VALUES}, which keeps the tree of keys dense and updates cheap. */
     static final int MAX_INLINE_BYTES = 512;
+
+    private static final int FIELDS_BEFORE_SIZE = 5;
 
     final long revision;
     final int index;
@@ -85,6 +88,27 @@ final class StoredVersion {
                 sink.unsigned(ancestor.index());
             }
         });
+    }
+
+    /**
+     * Adds the key and value of a live entry of {@link StoreTrees#KEYS} to a batch, without decoding its other
+     * fields. Returns false if the value is not inline.
+     */
+    static boolean copyInline(EntryView entry, KeyValueBatch batch) {
+        byte[] data = entry.data();
+        int at = entry.from();
+        for (int skipped = 0; skipped < FIELDS_BEFORE_SIZE; at++) {
+            skipped += data[at] >= 0 ? 1 : 0;
+        }
+        // An inline value's size has one or two bytes.
+        int size = data[at] & 0x7f;
+        if (data[at++] < 0) {
+            size |= (data[at++] & 0xff) << 7;
+        }
+        if (size <= MAX_INLINE_BYTES) {
+            batch.add(entry.key(), entry.keyLength(), data, at, size);
+        }
+        return size <= MAX_INLINE_BYTES;
     }
 
     static KeyValue tombstone(Bytes key, long revision) {

@@ -1,6 +1,7 @@
 package io.headgate.store;
 
 import io.headgate.pages.EntryCursor;
+import io.headgate.pages.EntryView;
 import io.headgate.pages.PageReader;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
@@ -131,6 +132,26 @@ final class VersionReader {
             }
         }
         return true;
+    }
+
+    /** Replaces the contents of a batch with the first keys that a scan had at a revision. */
+    void read(TreeScan scan, long revision, int limit, KeyValueBatch batch) {
+        batch.clear();
+        EntryCursor cursor = pages.scan(StoreTrees.KEYS, scan);
+        var entry = new EntryView();
+        while (!batch.isFull(limit)) {
+            if (!cursor.next(entry)) {
+                batch.markComplete();
+                return;
+            }
+            if (entry.stamp() > revision || (entry.isCounted() && !StoredVersion.copyInline(entry, batch))) {
+                StoredVersion version = liveAt(entry.toEntry(), revision);
+                if (version != null) {
+                    Bytes value = value(version);
+                    batch.add(entry.key(), entry.keyLength(), value.array(), 0, value.size());
+                }
+            }
+        }
     }
 
     /** Counts the keys that a range had at a revision. Reads only the keys that have changed since. */

@@ -11,6 +11,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
+import io.headgate.store.KeyValueBatch;
 import io.headgate.store.LeaseHold;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
@@ -154,6 +155,11 @@ final class LazyStore implements Store {
     @Override
     public List<KeyValue> lastAt(long revision, KeyRange range, int limit) {
         return store(range).lastAt(revision, range, limit);
+    }
+
+    @Override
+    public void readAt(long revision, KeyRange range, int limit, boolean isDescending, KeyValueBatch batch) {
+        store(range).readAt(revision, range, limit, isDescending, batch);
     }
 
     @Override

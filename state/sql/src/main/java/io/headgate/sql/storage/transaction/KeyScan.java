@@ -4,9 +4,8 @@ import io.headgate.sql.storage.format.EncodedRow;
 import io.headgate.sql.storage.format.StoreKeys;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
-import io.headgate.store.KeyValue;
+import io.headgate.store.KeyValueBatch;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ public final class KeyScan {
     private final boolean isBackward;
     private final NavigableMap<Bytes, PendingWrites.Version> writes;
 
-    private List<KeyValue> batch = List.of();
+    private final KeyValueBatch batch = new KeyValueBatch();
     private int position;
     private int batchSize = FIRST_BATCH;
     private boolean isLastBatch;
@@ -38,8 +37,11 @@ public final class KeyScan {
 
     private @Nullable Bytes writtenValue;
 
-    private Bytes key = Bytes.EMPTY;
-    private Bytes value = Bytes.EMPTY;
+    /** The current key; null for one of the batch that has not been asked for. */
+    private @Nullable Bytes key;
+
+    /** The current value if it is a buffered write; null if it is in the batch, before {@link #position}. */
+    private @Nullable Bytes value;
 
     /** The direction of a scan. An unchecked one goes forward, and the commit does not depend on it. */
     enum Mode {
@@ -69,18 +71,16 @@ public final class KeyScan {
             if (position == batch.size() && !isLastBatch) {
                 readBatch();
             }
-            KeyValue stored = position < batch.size() ? batch.get(position) : null;
+            boolean hasStored = position < batch.size();
             Bytes written = writtenKey;
-            if (written == null || (stored != null && isBefore(stored.key(), written))) {
-                if (stored == null) {
-                    return false;
-                }
-                position++;
-                key = stored.key();
-                value = stored.value();
-                return true;
+            Bytes stored = hasStored && written != null ? batch.key(position) : null;
+            if (written == null || (stored != null && isBefore(stored, written))) {
+                position += hasStored ? 1 : 0;
+                key = stored;
+                value = null;
+                return hasStored;
             }
-            if (stored != null && stored.key().equals(written)) {
+            if (stored != null && stored.equals(written)) {
                 position++;
             }
             Bytes put = writtenValue;
@@ -113,26 +113,36 @@ public final class KeyScan {
     private void readBatch() {
         keys.checkCancelled();
         KeyRange rest = range;
-        if (!batch.isEmpty()) {
-            Bytes last = batch.getLast().key();
+        if (batch.size() > 0) {
+            Bytes last = batch.key(batch.size() - 1);
             rest = isBackward ? new KeyRange(range.from(), last) : new KeyRange(StoreKeys.after(last), range.to());
         }
-        batch = rest.isEmpty() ? List.of() : keys.readStored(rest, batchSize, mode);
-        isLastBatch = batch.size() < batchSize;
+        if (rest.isEmpty()) {
+            isLastBatch = true;
+            return;
+        }
+        isLastBatch = !keys.readStored(rest, batchSize, mode, batch);
         batchSize = Math.min(batchSize * 4, LARGEST_BATCH);
         position = 0;
     }
 
     public Bytes key() {
+        if (key == null) {
+            key = batch.key(position - 1);
+        }
         return key;
     }
 
     public Bytes value() {
-        return value;
+        return value == null ? batch.value(position - 1) : value;
     }
 
     /** Points a source to the current row. */
     public void readValue(EncodedRow row) {
-        row.reset(value);
+        if (value == null) {
+            row.reset(batch.array(), batch.valueOffset(position - 1), batch.valueLength(position - 1));
+        } else {
+            row.reset(value);
+        }
     }
 }

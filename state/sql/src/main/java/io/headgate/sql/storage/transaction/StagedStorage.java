@@ -75,7 +75,7 @@ public final class StagedStorage {
         }
         return unsent.containsKey(key)
                 ? unsent.get(key) != null
-                : !snapshot.read(revision, KeyRange.of(key), 0, false).isEmpty();
+                : !snapshot.read(revision, KeyRange.of(key), 0).isEmpty();
     }
 
     /** Writes a key, or deletes it if the value is null. Scans see that after {@link #flush}. */

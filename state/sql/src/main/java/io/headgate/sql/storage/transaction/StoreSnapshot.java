@@ -7,6 +7,7 @@ import io.headgate.store.CommitOutcome;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
+import io.headgate.store.KeyValueBatch;
 import io.headgate.store.Limits;
 import io.headgate.store.Refusal;
 import io.headgate.store.RefusedException;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +77,21 @@ final class StoreSnapshot {
     }
 
     /** Reads keys at this or a later revision, without depending on them. */
-    List<KeyValue> read(long at, KeyRange range, int limit, boolean isBackward) {
+    List<KeyValue> read(long at, KeyRange range, int limit) {
+        return translating(() -> store.rangeAt(at, range, limit));
+    }
+
+    /** Like {@link #read}, into a batch. */
+    KeyValueBatch readBatch(long at, KeyRange range, int limit, boolean isBackward, KeyValueBatch batch) {
+        return translating(() -> {
+            store.readAt(at, range, limit, isBackward, batch);
+            return batch;
+        });
+    }
+
+    private <T> T translating(Supplier<T> read) {
         try {
-            return isBackward ? store.lastAt(at, range, limit) : store.rangeAt(at, range, limit);
+            return read.get();
         } catch (RefusedException refused) {
             // A new transaction would not need what has been compacted.
             throw refused.refusal() instanceof Refusal.Compacted && !isPast()

@@ -10,6 +10,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
+import io.headgate.store.KeyValueBatch;
 import io.headgate.store.Limits;
 import io.headgate.store.Store;
 import io.headgate.store.Transaction;
@@ -109,35 +110,50 @@ public final class TransactionKeys {
         return number >= 0 && (staged == null || !staged.contains(number));
     }
 
-    /** Reads keys without the buffered writes, up to a limit unless it is 0. */
-    List<KeyValue> readStored(KeyRange range, int limit, KeyScan.Mode mode) {
-        boolean isBackward = mode == KeyScan.Mode.BACKWARD;
-        int number = StoreKeys.storageNumber(range.from());
-        if (number < 0) {
+    /** Reads all keys of a short range, without the buffered writes. */
+    private List<KeyValue> readStored(KeyRange range) {
+        if (StoreKeys.storageNumber(range.from()) < 0) {
             return List.of();
         }
-        StoreSnapshot from = snapshot();
-        if (staged != null && staged.contains(number)) {
-            return from.read(staged.revision(), range, limit, isBackward);
-        }
-        hasRead = true;
-        List<KeyValue> found = from.read(from.revision(), range, limit, isBackward);
-        if (mode == KeyScan.Mode.UNCHECKED) {
-            return found;
-        }
-        if (limit == 0 || found.size() < limit) {
-            from.recordRead(range);
-        } else {
-            Bytes last = found.getLast().key();
-            from.recordRead(
-                    isBackward ? new KeyRange(last, range.to()) : new KeyRange(range.from(), StoreKeys.after(last)));
-        }
+        List<KeyValue> found = snapshot().read(revisionOf(range), range, 0);
+        recordRead(range);
         return found;
+    }
+
+    /** Reads the first keys of a range without the buffered writes. Returns false if the range has no others. */
+    boolean readStored(KeyRange range, int limit, KeyScan.Mode mode, KeyValueBatch batch) {
+        if (StoreKeys.storageNumber(range.from()) < 0) {
+            return false;
+        }
+        boolean isBackward = mode == KeyScan.Mode.BACKWARD;
+        snapshot().readBatch(revisionOf(range), range, limit, isBackward, batch);
+        if (mode == KeyScan.Mode.UNCHECKED) {
+            hasRead |= isShared(range.from());
+        } else if (batch.isComplete()) {
+            recordRead(range);
+        } else {
+            Bytes last = batch.key(batch.size() - 1);
+            recordRead(isBackward ? new KeyRange(last, range.to()) : new KeyRange(range.from(), StoreKeys.after(last)));
+        }
+        return !batch.isComplete();
+    }
+
+    private long revisionOf(KeyRange range) {
+        return isShared(range.from())
+                ? snapshot().revision()
+                : Objects.requireNonNull(staged).revision();
+    }
+
+    private void recordRead(KeyRange range) {
+        if (isShared(range.from())) {
+            hasRead = true;
+            snapshot().recordRead(range);
+        }
     }
 
     /** Reads a key at the transaction's revision, without depending on it. */
     public @Nullable KeyValue peek(Bytes key) {
-        List<KeyValue> found = snapshot().read(revision(), KeyRange.of(key), 0, false);
+        List<KeyValue> found = snapshot().read(revision(), KeyRange.of(key), 0);
         return found.isEmpty() ? null : found.getFirst();
     }
 
@@ -147,7 +163,7 @@ public final class TransactionKeys {
         if (visible != null) {
             return visible.value();
         }
-        List<KeyValue> found = readStored(KeyRange.of(key), 0, KeyScan.Mode.FORWARD);
+        List<KeyValue> found = readStored(KeyRange.of(key));
         return found.isEmpty() ? null : found.getFirst().value();
     }
 
@@ -183,7 +199,7 @@ public final class TransactionKeys {
      */
     public boolean reserve(KeyRange range) {
         return !pending(range.from()).all().containsKey(range.from())
-                && readStored(range, 0, KeyScan.Mode.FORWARD).isEmpty();
+                && readStored(range).isEmpty();
     }
 
     public boolean isWrittenByThisCommand(Bytes key) {
@@ -271,7 +287,8 @@ public final class TransactionKeys {
         if (!isShared(range.from())) {
             return;
         }
-        List<KeyValue> stored = readStored(range, SqlLimits.MAX_KEYS_DROPPED_AT_ONCE, KeyScan.Mode.UNCHECKED);
+        List<KeyValue> stored = snapshot().read(revision(), range, SqlLimits.MAX_KEYS_DROPPED_AT_ONCE);
+        hasRead = true;
         if (stored.size() == SqlLimits.MAX_KEYS_DROPPED_AT_ONCE || (isHalfFull() && !stored.isEmpty())) {
             put(StoreKeys.job(storage.number()), new SchemaJob.Clear(storage.isIndex()).encode());
         } else {
