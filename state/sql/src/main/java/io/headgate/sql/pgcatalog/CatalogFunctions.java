@@ -179,12 +179,18 @@ public final class CatalogFunctions {
         for (String name : List.of(
                 "pg_table_size",
                 "pg_indexes_size",
-                "pg_relation_size",
                 "pg_total_relation_size",
                 "pg_database_size",
                 "pg_tablespace_size")) {
             define(table, name, _ -> 0L);
         }
+        define(table, "pg_relation_size", arguments -> {
+            // Every reltoastrelid is 0, so a statement that passes one asks about a TOAST table.
+            if (arguments.int8(0) == 0) {
+                throw SqlException.unsupported("the size of a TOAST table");
+            }
+            return 0L;
+        });
         define(table, "pg_tablespace_location", _ -> "");
         byOid(
                 table,
