@@ -26,6 +26,7 @@ class SecurityPageTest {
                     "Every change",
                     "AdminServerTest everyChangeIsInTheLogWithTheAddressItCameFromAlsoOneThatFailedInside"),
             entry("Repeated denied", "AdminServerTest whoIsRefusedAgainAndAgainIsCountedAndHidesNobodyElse"),
+            entry("Only the same user", "SessionActivityTest onlyTheSameUserAndAdminsReadOrEndAStatement"),
             entry("A store with", "TlsTest aClientWithoutCertificateIsRefusedWhereOneIsAskedFor"),
             entry("A store that other", "OpenStoreTest itGoesOnAndSaysWhatThatMeansAtTheStart"),
             entry("Store authentication", "StoreAuthTest everyMethodHasARuleAndRejectsAnonymousClients"),

@@ -2,6 +2,8 @@ package io.headgate.pgwire;
 
 import io.headgate.pgwire.PgClientMessage.StartUp;
 import io.headgate.pgwire.PgStartupHandshake.Step;
+import io.headgate.pki.AddressText;
+import io.headgate.sql.activity.PeerAddress;
 import io.headgate.sql.activity.SessionActivity;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlNotice;
@@ -13,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.cert.X509Certificate;
@@ -276,7 +277,7 @@ final class PgClientConnection implements Runnable {
         SqlSession opened = admit.sessions()
                 .open(new SessionClient(
                         key.process(),
-                        (InetSocketAddress) socket.getRemoteSocketAddress(),
+                        new PeerAddress(AddressText.of(socket.getInetAddress()), socket.getPort()),
                         this::notice,
                         () -> end(SessionActivity.terminationError())));
         session = opened;

@@ -2,7 +2,6 @@ package io.headgate.sql.activity;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
-import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The published state of one session. Written by the session's thread, and read by any. */
@@ -38,7 +37,7 @@ public final class SessionActivity {
             int processId,
             String user,
             boolean isAdmin,
-            @Nullable InetSocketAddress address,
+            @Nullable PeerAddress address,
             long startMicros) {}
 
     /**

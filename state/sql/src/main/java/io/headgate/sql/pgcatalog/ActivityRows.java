@@ -1,8 +1,8 @@
 package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.activity.LongOperation;
+import io.headgate.sql.activity.PeerAddress;
 import io.headgate.sql.activity.SessionActivity;
-import java.net.InetSocketAddress;
 
 /** The rows of the views on this node's sessions. */
 final class ActivityRows {
@@ -13,7 +13,7 @@ final class ActivityRows {
         for (SessionActivity session : scan.activity().sessions().all()) {
             SessionActivity.Identity identity = session.identity();
             SessionActivity.Snapshot now = session.snapshot();
-            InetSocketAddress address = identity.address();
+            PeerAddress address = identity.address();
             boolean isActive = now.state() == SessionActivity.State.ACTIVE;
             CatalogRow row = add(scan, session)
                     .set("usename", identity.user())
@@ -27,7 +27,7 @@ final class ActivityRows {
                 row.set("usesysid", CatalogOids.OWNER);
             }
             if (address != null) {
-                row.set("client_addr", address.getAddress().getHostAddress()).set("client_port", address.getPort());
+                row.set("client_addr", address.host()).set("client_port", address.port());
             }
             if (now.state() != SessionActivity.State.IDLE) {
                 row.set("xact_start", now.transactionMicros());

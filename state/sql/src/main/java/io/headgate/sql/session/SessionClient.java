@@ -1,7 +1,7 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.activity.PeerAddress;
 import io.headgate.sql.error.SqlNotice;
-import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,4 +14,4 @@ import org.jspecify.annotations.Nullable;
  * @param disconnect ends the connection for {@code pg_terminate_backend}; called on any thread
  */
 public record SessionClient(
-        int processId, @Nullable InetSocketAddress address, Consumer<SqlNotice> notices, Runnable disconnect) {}
+        int processId, @Nullable PeerAddress address, Consumer<SqlNotice> notices, Runnable disconnect) {}
