@@ -13,7 +13,7 @@ public final class FunctionTableBuilder {
     private final PostgresSignatures signatures = new PostgresSignatures();
     private final Map<Integer, FunctionBody> bodies = new HashMap<>();
 
-    /** Starts with the window functions, and the comparisons within each supported type. */
+    /** Starts with the window functions, and the comparisons and {@code send} function of each supported type. */
     public FunctionTableBuilder() {
         for (FunctionBody.Window window : FunctionBody.Window.values()) {
             overloads(window.name().toLowerCase(Locale.ROOT)).stream()
@@ -23,12 +23,22 @@ public final class FunctionTableBuilder {
         for (ComparisonOperator operator : ComparisonOperator.values()) {
             for (OperatorSignature each : signatures.operators.getOrDefault(operator.symbol(), List.of())) {
                 DataType type = each.operands().getFirst();
-                boolean hasValues = type.isSupported() || type == Types.ANYARRAY || type == Types.ANYENUM;
-                if (hasValues && type == each.operands().getLast()) {
+                if (hasValues(type) && type == each.operands().getLast()) {
                     bodies.put(each.function().oid(), new FunctionBody.Comparison(operator, null));
                 }
             }
         }
+        FunctionBody.General send = call -> call.type(0).codec().send(call.get(0, Object.class), call.context());
+        signatures.functions.values().stream()
+                .flatMap(List::stream)
+                .filter(function -> function.name().endsWith("send")
+                        && hasValues(function.parameters().getFirst()))
+                .forEach(function -> new Slot(function).general(send));
+    }
+
+    /** Returns whether a parameter of a type can get a value: the type is supported, or is any array or enum. */
+    public static boolean hasValues(DataType type) {
+        return type.isSupported() || type == Types.ANYARRAY || type == Types.ANYENUM;
     }
 
     /** Selects a function by its declared parameters. A variadic one is its array type, or {@code ANY}. */

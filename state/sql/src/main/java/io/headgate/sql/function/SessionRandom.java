@@ -7,8 +7,7 @@ import java.util.random.RandomGenerator;
 /**
  * The random numbers of one session. After {@code setseed}, {@link #nextDouble} repeats PostgreSQL's sequence for that
  * seed, which comes from xoroshiro128** (Blackman and Vigna, 2018). Other methods, and so UUIDs, are never affected
- * and cannot be predicted.
- * Confined to the session's thread.
+ * and cannot be predicted. Confined to the session's thread.
  */
 public final class SessionRandom implements RandomGenerator {
     private static final int FRACTION_BITS = 52;

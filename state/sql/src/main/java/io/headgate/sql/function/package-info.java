@@ -20,8 +20,8 @@
  * <p>The result type, volatility, strictness, defaults and output columns come from the signature. An operator or cast
  * shares its body with the function behind it, such as {@code int4pl}.
  *
- * <p>Some operations have no body, because the type's codec does the work: comparisons within one type, casts through
- * the text format, and casts to a modifier.
+ * <p>Some operations have no body, because the type's codec does the work: casts through the text format, and
+ * casts to a modifier. It also serves the comparisons within one type, and the {@code send} functions.
  */
 @NullMarked
 package io.headgate.sql.function;

@@ -23,6 +23,11 @@ record ArrayCodec(DataType element, Notation notation) implements ValueCodec<Arr
         VECTOR
     }
 
+    /** Returns the codec of {@code int2vector} or {@code oidvector}: arrays from subscript 0, separated by spaces. */
+    static ArrayCodec vector(DataType element) {
+        return new ArrayCodec(element, Notation.VECTOR);
+    }
+
     @Override
     public ArrayValue parse(String text, ValueContext context) {
         return parse(text, NO_MODIFIER, context);
@@ -31,7 +36,7 @@ record ArrayCodec(DataType element, Notation notation) implements ValueCodec<Arr
     @Override
     public ArrayValue parse(String text, int modifier, ValueContext context) {
         ArrayValue items = notation == Notation.BRACES ? new ArrayLiteralParser(text).parse() : splitVector(text);
-        return items.map(item -> {
+        return items.convert(element, item -> {
             context.checkCancelled();
             return element.codec().parse((String) item, modifier, context);
         });
@@ -100,8 +105,11 @@ record ArrayCodec(DataType element, Notation notation) implements ValueCodec<Arr
             shape.add(new Dimension(ContainerCodecs.readInt(in), length));
         }
         @Nullable Object[] items = new Object[ArrayValue.checkedSize(shape)];
+        long bytes = 0;
         for (int i = 0; i < items.length; i++) {
+            context.checkCancelled();
             items[i] = ContainerCodecs.readItem(element, in, context);
+            bytes = ArrayValue.addHeap(bytes, element, items[i]);
         }
         if (in.hasRemaining()) {
             throw ContainerCodecs.invalidBinary("incorrect binary data format");
@@ -195,6 +203,6 @@ record ArrayCodec(DataType element, Notation notation) implements ValueCodec<Arr
 
     @Override
     public ArrayValue applyModifier(ArrayValue value, int modifier, boolean isExplicit) {
-        return value.map(item -> element.codec().applyModifier(item, modifier, isExplicit));
+        return value.convert(element, item -> element.codec().applyModifier(item, modifier, isExplicit));
     }
 }

@@ -84,7 +84,10 @@ final class ArrayLiteralParser {
         try {
             return Integer.parseInt(text, start, position, 10);
         } catch (NumberFormatException e) {
-            throw malformed("Expected a bound.");
+            // PostgreSQL 15 ignores what follows a misplaced sign, and lets the number overflow.
+            throw start == position
+                    ? malformed("Expected a bound.")
+                    : SqlException.unsupported("an array bound that is not a valid integer");
         }
     }
 

@@ -75,6 +75,21 @@ public final class ArrayValue {
         }
     }
 
+    /** Adds the heap of an element to that of the elements before it, or throws if the sum exceeds the limit. */
+    public static long addHeap(long bytes, DataType type, @Nullable Object element) {
+        return checkHeap(bytes + (element == null ? 0 : type.codec().heapBytes(element)));
+    }
+
+    /** Throws unless the elements of an array can take this much heap. */
+    public static long checkHeap(long bytes) {
+        if (bytes > SqlLimits.MAX_CONTAINER_BYTES) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "array needs more than " + SqlLimits.MAX_CONTAINER_BYTES + " bytes of memory");
+        }
+        return bytes;
+    }
+
     /** Returns dimensions as text, such as {@code [1:2][0:3]}. */
     public static String bounds(List<Dimension> dimensions) {
         return dimensions.stream()
@@ -108,5 +123,15 @@ public final class ArrayValue {
             mapped[i] = element == null ? null : function.apply(element);
         }
         return of(dimensions, mapped);
+    }
+
+    /** Like {@link #map}, for a function whose results may be much larger than its arguments. */
+    public ArrayValue convert(DataType resultType, Function<Object, @Nullable Object> function) {
+        var bytes = new long[1];
+        return map(element -> {
+            Object result = function.apply(element);
+            bytes[0] = addHeap(bytes[0], resultType, result);
+            return result;
+        });
     }
 }

@@ -3,33 +3,14 @@ package io.headgate.sql.type;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.value.ValueCodec;
 import io.headgate.sql.value.ValueContext;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the codecs of types that are made of other types or of labels, and has what their formats share. */
+/** The parts of the text format, binary format and order that arrays and rows share. */
 final class ContainerCodecs {
     private ContainerCodecs() {}
-
-    static ValueCodec<?> array(DataType element) {
-        return new ArrayCodec(element, ArrayCodec.Notation.BRACES);
-    }
-
-    /** Returns the codec of {@code int2vector} or {@code oidvector}: arrays from subscript 0, separated by spaces. */
-    static ValueCodec<?> vector(DataType element) {
-        return new ArrayCodec(element, ArrayCodec.Notation.VECTOR);
-    }
-
-    static ValueCodec<?> row(List<DataType.Field> fields) {
-        return new RowValueCodec(fields);
-    }
-
-    static ValueCodec<?> enumeration(String typeName, List<EnumValue> labels) {
-        return new EnumCodec(typeName, labels);
-    }
 
     static boolean isSpace(char c) {
         return c == ' ' || (c >= '\t' && c <= '\r');
@@ -85,7 +66,11 @@ final class ContainerCodecs {
         }
         ByteBuffer item = in.slice(in.position(), length);
         in.position(in.position() + length);
-        return type.codec().receive(item, context);
+        Object value = type.codec().receive(item, context);
+        if (item.hasRemaining()) {
+            throw invalidBinary("incorrect binary data format");
+        }
+        return value;
     }
 
     static void writeInt(int value, ByteArrayOutputStream out) {

@@ -76,7 +76,8 @@ public final class DataType {
                 /* isPreferred= */ false,
                 /* length= */ -1,
                 /* arrayOid= */ 0);
-        ValueCodec<?> codec = element.isSupported() ? ContainerCodecs.array(element) : element.codec;
+        ValueCodec<?> codec =
+                element.isSupported() ? new ArrayCodec(element, ArrayCodec.Notation.BRACES) : element.codec;
         return new DataType(definition, codec, element, List.of(), List.of());
     }
 
@@ -84,19 +85,19 @@ public final class DataType {
     public static DataType enumType(
             int oid, int arrayOid, String schema, String name, String sqlName, List<EnumValue> labels) {
         var definition = new Definition(oid, schema, name, sqlName, 'e', 'E', /* isPreferred= */ false, 4, arrayOid);
-        return new DataType(definition, ContainerCodecs.enumeration(sqlName, labels), null, List.of(), labels);
+        return new DataType(definition, new EnumCodec(sqlName, labels), null, List.of(), labels);
     }
 
     /** Returns the row type of a table or view, whose values are {@link RowValue}s. */
     public static DataType composite(
             int oid, int arrayOid, String schema, String name, String sqlName, List<Field> fields) {
         var definition = new Definition(oid, schema, name, sqlName, 'c', 'C', /* isPreferred= */ false, -1, arrayOid);
-        return new DataType(definition, ContainerCodecs.row(fields), null, fields, List.of());
+        return new DataType(definition, new RowValueCodec(fields), null, fields, List.of());
     }
 
     /** Returns {@code record} with known fields. It {@link #isSame is the same type} as {@link Types#RECORD}. */
     public static DataType record(List<Field> fields) {
-        return new DataType(Types.RECORD.definition, ContainerCodecs.row(fields), null, fields, List.of());
+        return new DataType(Types.RECORD.definition, new RowValueCodec(fields), null, fields, List.of());
     }
 
     /** Returns a type that {@link #isSame is the same} as this one, but has another codec. */

@@ -40,7 +40,7 @@ public final class Types {
 
     // Long, from 0 to 2^32 - 1.
     public static final DataType OID = define("oid", NumberCodecs.OID);
-    public static final DataType XID = define("xid", NumberCodecs.OID);
+    public static final DataType XID = define("xid", NumberCodecs.XID);
     public static final DataType REGCLASS = objectId("regclass", ObjectNames.Kind.RELATION);
     public static final DataType REGTYPE = objectId("regtype", ObjectNames.Kind.TYPE);
     public static final DataType REGNAMESPACE = objectId("regnamespace", ObjectNames.Kind.SCHEMA);
@@ -55,9 +55,13 @@ public final class Types {
     public static final DataType NAME = define("name", TextCodecs.NAME);
     public static final DataType CHAR = define("char", TextCodecs.CHAR);
     public static final DataType UNKNOWN = define("unknown", TextCodecs.TEXT);
-    public static final DataType VOID = define("void", TextCodecs.TEXT);
-    public static final DataType PG_NODE_TREE = define("pg_node_tree", TextCodecs.TEXT);
-    public static final DataType ACLITEM = define("aclitem", TextCodecs.TEXT);
+    public static final DataType VOID = define("void", TextCodecs.VOID);
+    public static final DataType PG_NODE_TREE = define("pg_node_tree", TextCodecs.OUTPUT_ONLY);
+    public static final DataType ACLITEM = define("aclitem", TextCodecs.OUTPUT_ONLY);
+
+    // String, of zeros and ones.
+    public static final DataType BIT = define("bit", TextCodecs.BIT);
+    public static final DataType VARBIT = define("varbit", TextCodecs.VARBIT);
 
     // byte[] and UUID.
     public static final DataType BYTEA = define("bytea", TextCodecs.BYTEA);
@@ -80,9 +84,9 @@ public final class Types {
     public static final DataType JSONPATH = define("jsonpath", JsonCodecs.JSONPATH);
 
     // ArrayValue and RowValue.
-    public static final DataType INT2VECTOR = define("int2vector", ContainerCodecs.vector(INT2), INT2);
-    public static final DataType OIDVECTOR = define("oidvector", ContainerCodecs.vector(OID), OID);
-    public static final DataType RECORD = define("record", ContainerCodecs.row(List.of()));
+    public static final DataType INT2VECTOR = define("int2vector", ArrayCodec.vector(INT2), INT2);
+    public static final DataType OIDVECTOR = define("oidvector", ArrayCodec.vector(OID), OID);
+    public static final DataType RECORD = define("record", new RowValueCodec(List.of()));
 
     // Pseudo-types of parameters, which have no values.
     public static final DataType ANY = unsupported("any");

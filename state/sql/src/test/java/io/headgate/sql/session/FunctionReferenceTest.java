@@ -37,12 +37,12 @@ final class FunctionReferenceTest {
             # SQL functions, operators and casts
 
             This page is generated from the function table of the [SQL engine](sql.md), whose page lists the
-            restrictions. [PostgreSQL 15's manual](https://www.postgresql.org/docs/15/functions.html) describes what each
-            function does. A function from that manual that is missing here fails with `0A000`.
+            restrictions. [PostgreSQL 15's manual](https://www.postgresql.org/docs/15/functions.html) describes what
+            each function does. A function from that manual that is missing here fails with `0A000`.
 
-            Types have their short names, such as `int4` for `integer`. Brackets enclose parameters that have defaults, and
-            `...` marks a variadic one. `T` stands for each of the types that follow. Constructs that are syntax, such as
-            `COALESCE`, `NULLIF`, `GREATEST` and `CURRENT_DATE`, are not listed.
+            Types have their short names, such as `int4` for `integer`. Brackets enclose parameters that have defaults,
+            and `...` marks a variadic one. `T` stands for each of the types that follow. Constructs that are syntax,
+            such as `COALESCE`, `NULLIF`, `GREATEST` and `CURRENT_DATE`, are not listed.
             """;
 
     /** Types that exist only as the result of a function or as a placeholder in a signature. */
@@ -162,12 +162,12 @@ final class FunctionReferenceTest {
                     }
                 });
         var out = new StringBuilder("\n## Operators\n\n");
-        out.append(
-                item(
-                        "`=`, `<>`, `<`, `<=`, `>`, `>=`",
-                        List.of(
-                                "within each of " + names(comparable.stream()),
-                                "also among the integer types, among the floating-point types, between name and text, and among date, timestamp and timestamptz")));
+        out.append(item(
+                "`=`, `<>`, `<`, `<=`, `>`, `>=`",
+                List.of(
+                        "within each of " + names(comparable.stream()),
+                        "also among the integer types, among the floating-point types, between name and text,"
+                                + " and among date, timestamp and timestamptz")));
         bySymbol.forEach((symbol, operators) -> {
             List<String> texts = overloads(
                     operators.stream().map(OperatorSignature::function).toList());
@@ -188,8 +188,9 @@ final class FunctionReferenceTest {
 
                 ## Casts
 
-                An implicit cast also applies in an assignment, and every cast can be written explicitly. In addition, any type
-                can be assigned to a string type and cast explicitly from one, and an array is cast element by element.
+                An implicit cast also applies in an assignment, and every cast can be written explicitly. In addition,
+                any type can be assigned to a string type and cast explicitly from one, and an array is cast element by
+                element.
 
                 """);
         bySource.forEach((source, casts) -> {

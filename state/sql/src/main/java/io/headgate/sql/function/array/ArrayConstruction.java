@@ -13,6 +13,7 @@ import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.ArrayValue.Dimension;
+import io.headgate.sql.type.DataType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -34,10 +35,21 @@ final class ArrayConstruction {
             return extend(array, List.of(single(call.value(0)), array));
         });
         table.function("array_cat", ANYCOMPATIBLEARRAY, ANYCOMPATIBLEARRAY)
-                .general(call -> concatenate((ArrayValue) call.value(0), (ArrayValue) call.value(1)));
+                .general(call ->
+                        withinHeapLimit(concatenate((ArrayValue) call.value(0), (ArrayValue) call.value(1)), call));
         table.function("array_fill", ANYELEMENT, INT4.array()).general(ArrayConstruction::fill);
         table.function("array_fill", ANYELEMENT, INT4.array(), INT4.array()).general(ArrayConstruction::fill);
         table.function("trim_array", ANYARRAY, INT4).binary(ArrayConstruction::trim);
+    }
+
+    /** Checks a result that may repeat an element, which costs little heap but multiplies the work of each use. */
+    static @Nullable ArrayValue withinHeapLimit(@Nullable ArrayValue array, FunctionArguments call) {
+        DataType type = call.types().result().element();
+        long bytes = 0;
+        for (int i = 0; array != null && i < array.size(); i++) {
+            bytes = ArrayValue.addHeap(bytes, type, array.get(i));
+        }
+        return array;
     }
 
     private static ArrayValue single(@Nullable Object element) {
@@ -89,6 +101,7 @@ final class ArrayConstruction {
                 .mapToObj(i -> new Dimension(lowerBounds.get(i), lengths.get(i)))
                 .toList();
         @Nullable Object[] elements = new Object[ArrayValue.checkedSize(shape)];
+        ArrayValue.checkHeap(elements.length * ArrayValue.addHeap(0, call.type(0), call.value(0)));
         Arrays.fill(elements, call.value(0));
         return ArrayValue.of(shape, elements);
     }

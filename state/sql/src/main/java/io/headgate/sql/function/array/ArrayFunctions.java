@@ -41,8 +41,6 @@ public final class ArrayFunctions {
         table.function("btarraycmp", ANYARRAY, ANYARRAY).general(ArrayFunctions::compare);
         table.function("btrecordcmp", RECORD, RECORD).general(ArrayFunctions::compare);
         table.function("enum_cmp", ANYENUM, ANYENUM).general(ArrayFunctions::compare);
-        table.function("array_send", ANYARRAY).general(ArrayFunctions::send);
-        table.function("record_send", RECORD).general(ArrayFunctions::send);
         table.function("enum_first", ANYENUM)
                 .general(call -> labels(call).getFirst().requireCommitted());
         table.function("enum_last", ANYENUM)
@@ -109,10 +107,6 @@ public final class ArrayFunctions {
             }
         }
         return out.toString();
-    }
-
-    private static byte[] send(FunctionArguments call) {
-        return call.type(0).codec().send(call.get(0, Object.class), call.context());
     }
 
     private static int compare(FunctionArguments call) {

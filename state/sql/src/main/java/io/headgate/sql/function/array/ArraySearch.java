@@ -13,7 +13,6 @@ import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.ArrayValue.Dimension;
 import io.headgate.sql.type.DataType;
-import io.headgate.sql.value.ValueCodec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -28,12 +27,16 @@ final class ArraySearch {
     private static final int MAX_SCANS = 16;
 
     private final FunctionArguments call;
-    private final ValueCodec<Object> codec;
+    private final DataType elementType;
 
     private ArraySearch(FunctionArguments call, DataType elementType) {
         this.call = call;
-        codec = elementType.codec();
-        if (!codec.isOrdered()) {
+        this.elementType = elementType;
+    }
+
+    /** Each function calls this where PostgreSQL looks the operator up, which may follow its trivial cases. */
+    private void requireEquality() {
+        if (!elementType.codec().isOrdered()) {
             throw new SqlException(
                     SqlState.UNDEFINED_FUNCTION, "could not identify an equality operator for type " + elementType);
         }
@@ -63,6 +66,7 @@ final class ArraySearch {
 
     /** Returns whether one array has an element that is, or is not, found in another. Null is never found. */
     private boolean hasElement(int needlesIndex, int haystackIndex, boolean isFound) {
+        requireEquality();
         ArrayValue needles = array(needlesIndex);
         Predicate<Object> lookup = lookup(array(haystackIndex), needles.size());
         for (Object needle : needles.elements()) {
@@ -85,7 +89,7 @@ final class ArraySearch {
     private @Nullable Integer position() {
         IntStream positions = positions();
         if (call.size() > 2 && call.isNull(2)) {
-            if (array(0).size() == 0 || (call.isNull(1) && !array(0).elements().contains(null))) {
+            if (cannotMatch()) {
                 return null;
             }
             throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "initial position must not be null");
@@ -98,9 +102,16 @@ final class ArraySearch {
                 .orElse(null);
     }
 
+    private boolean cannotMatch() {
+        return array(0).size() == 0 || (call.isNull(1) && !array(0).elements().contains(null));
+    }
+
     private IntStream positions() {
         ArrayValue array = array(0);
         int lowerBound = lowerBound(array, "searching for elements in a multidimensional array");
+        if (!cannotMatch()) {
+            requireEquality();
+        }
         return IntStream.range(0, array.size())
                 .filter(offset -> isSame(array.get(offset), call.value(1)))
                 .map(offset -> lowerBound + offset);
@@ -108,6 +119,9 @@ final class ArraySearch {
 
     private ArrayValue remove() {
         int lowerBound = lowerBound(array(0), "removing elements from a multidimensional array");
+        if (array(0).size() > 0) {
+            requireEquality();
+        }
         @Nullable
         Object[] kept = array(0).elements().stream()
                 .filter(each -> !isSame(each, call.value(1)))
@@ -115,13 +129,16 @@ final class ArraySearch {
         return ArrayValue.of(List.of(new Dimension(lowerBound, kept.length)), kept);
     }
 
-    private ArrayValue replace() {
+    private @Nullable ArrayValue replace() {
         ArrayValue array = array(0);
+        if (array.size() > 0) {
+            requireEquality();
+        }
         @Nullable Object[] elements = new Object[array.size()];
         for (int i = 0; i < elements.length; i++) {
             elements[i] = isSame(array.get(i), call.value(1)) ? call.value(2) : array.get(i);
         }
-        return ArrayValue.of(array.dimensions(), elements);
+        return ArrayConstruction.withinHeapLimit(ArrayValue.of(array.dimensions(), elements), call);
     }
 
     /** Returns how many of the ascending thresholds are at most the operand. */
@@ -133,6 +150,7 @@ final class ArraySearch {
         if (thresholds.elements().contains(null)) {
             throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "thresholds array must not contain NULLs");
         }
+        requireEquality();
         int low = 0;
         int high = thresholds.size();
         while (low < high) {
@@ -163,6 +181,6 @@ final class ArraySearch {
 
     private int compare(Object left, Object right) {
         call.context().checkCancelled();
-        return codec.compare(left, right);
+        return elementType.codec().compare(left, right);
     }
 }

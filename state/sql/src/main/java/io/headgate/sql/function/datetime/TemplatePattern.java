@@ -48,7 +48,7 @@ enum TemplatePattern {
         WORD
     }
 
-    /** What a pattern says about a moment. */
+    /** The component of a timestamp that a pattern belongs to. */
     enum Part {
         DATE,
         TIME,

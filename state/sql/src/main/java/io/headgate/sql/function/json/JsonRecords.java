@@ -19,6 +19,7 @@ import io.headgate.sql.type.RowValue;
 import io.headgate.sql.value.ValueContext;
 import io.headgate.sql.value.json.JsonItem;
 import io.headgate.sql.value.json.JsonItem.Kind;
+import io.headgate.sql.value.json.JsonLimits;
 import io.headgate.sql.value.json.JsonbValue.JsonbString;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +38,9 @@ final class JsonRecords {
     private final @Nullable RowValue base;
 
     private final @Nullable Object json;
+
+    /** The heap of the values so far, which padding or an exponent can make far larger than their JSON text. */
+    private long heapBytes;
 
     private JsonRecords(FunctionArguments call) {
         boolean hasBase = call.size() > 1;
@@ -128,7 +132,9 @@ final class JsonRecords {
         if (kind == Kind.STRING && (type.isSame(JSON) || type == JSONB)) {
             text = new JsonbString(text).text();
         }
-        return type.codec().parse(text, modifier, context);
+        Object value = type.codec().parse(text, modifier, context);
+        heapBytes = JsonLimits.checkHeap(heapBytes + type.codec().heapBytes(value));
+        return value;
     }
 
     /** The first element that is not an array decides how many dimensions there are. */

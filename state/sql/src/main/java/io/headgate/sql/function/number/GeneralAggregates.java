@@ -1,8 +1,6 @@
 package io.headgate.sql.function.number;
 
 import static io.headgate.sql.type.Types.ANY;
-import static io.headgate.sql.type.Types.ANYARRAY;
-import static io.headgate.sql.type.Types.ANYENUM;
 import static io.headgate.sql.type.Types.BOOL;
 import static io.headgate.sql.type.Types.BPCHAR;
 import static io.headgate.sql.type.Types.FLOAT8;
@@ -36,7 +34,7 @@ final class GeneralAggregates {
         }
         for (FunctionSignature function : table.overloads("max")) {
             DataType type = function.parameters().getFirst();
-            if (type.isSupported() || type == ANYARRAY || type == ANYENUM) {
+            if (FunctionTableBuilder.hasValues(type)) {
                 table.function("max", type).aggregate(call -> new Extreme(call.type(0), 1));
                 table.function("min", type).aggregate(call -> new Extreme(call.type(0), -1));
             }

@@ -2,19 +2,10 @@ package io.headgate.sql.function.number;
 
 import static io.headgate.sql.type.Types.ANY;
 import static io.headgate.sql.type.Types.BOOL;
-import static io.headgate.sql.type.Types.FLOAT4;
-import static io.headgate.sql.type.Types.FLOAT8;
-import static io.headgate.sql.type.Types.INT2;
-import static io.headgate.sql.type.Types.INT4;
-import static io.headgate.sql.type.Types.INT8;
-import static io.headgate.sql.type.Types.NUMERIC;
-import static io.headgate.sql.type.Types.OID;
 
 import io.headgate.sql.function.FunctionArguments;
 import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.ArrayValue;
-import io.headgate.sql.type.DataType;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -37,10 +28,6 @@ public final class NumberFunctions {
         ExactAggregates.register(table);
         FloatAggregates.register(table);
         OrderedSetAggregates.register(table);
-        for (DataType type : List.of(BOOL, INT2, INT4, INT8, FLOAT4, FLOAT8, NUMERIC, OID)) {
-            table.function(type.name() + (type == NUMERIC ? "_send" : "send"), type)
-                    .general(call -> type.codec().send(call.get(0, Object.class), call.context()));
-        }
         table.function("booland_statefunc", BOOL, BOOL).binary((Boolean a, Boolean b) -> a && b);
         table.function("boolor_statefunc", BOOL, BOOL).binary((Boolean a, Boolean b) -> a || b);
         table.function("num_nulls", ANY).general(call -> countArguments(call, Objects::isNull));

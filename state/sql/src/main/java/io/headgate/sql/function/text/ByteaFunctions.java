@@ -55,12 +55,7 @@ final class ByteaFunctions {
         byte[] bytes = call.get(0, byte[].class).clone();
         int index = byteOfBit(call.int8(1), bytes);
         int mask = 1 << (call.int8(1) & 7);
-        bytes[index] = (byte)
-                switch (call.int4(2)) {
-                    case 0 -> bytes[index] & ~mask;
-                    case 1 -> bytes[index] | mask;
-                    default -> throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "new bit must be 0 or 1");
-                };
+        bytes[index] = (byte) (checkedBit(call.int4(2)) == 0 ? bytes[index] & ~mask : bytes[index] | mask);
         return bytes;
     }
 
@@ -68,7 +63,14 @@ final class ByteaFunctions {
         return checked(bit, (long) bytes.length * Byte.SIZE) / Byte.SIZE;
     }
 
-    private static int checked(long index, long count) {
+    static int checkedBit(int bit) {
+        if (bit != 0 && bit != 1) {
+            throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "new bit must be 0 or 1");
+        }
+        return bit;
+    }
+
+    static int checked(long index, long count) {
         if (index < 0 || index >= count) {
             throw new SqlException(
                     SqlState.ARRAY_SUBSCRIPT_ERROR, "index " + index + " out of valid range, 0.." + (count - 1));

@@ -10,7 +10,6 @@ import io.headgate.sql.function.FunctionTableBuilder;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.text.CodePoints;
 import java.util.BitSet;
-import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 
@@ -21,12 +20,9 @@ final class SubstringFunctions {
     static void register(FunctionTableBuilder table) {
         for (StringKind kind : StringKind.values()) {
             DataType type = kind.type();
-            for (String name : List.of("substring", "substr")) {
-                table.function(name, type, INT4).general(call -> substring(call, kind));
-                table.function(name, type, INT4, INT4).general(call -> substring(call, kind));
-            }
-            table.function("overlay", type, type, INT4).general(call -> overlay(call, kind));
-            table.function("overlay", type, type, INT4, INT4).general(call -> overlay(call, kind));
+            registerPositional(table, type, kind);
+            table.function("substr", type, INT4).general(call -> substring(call, kind));
+            table.function("substr", type, INT4, INT4).general(call -> substring(call, kind));
             table.function("position", type, type).general(call -> position(kind.read(call, 0), kind.read(call, 1)));
         }
         table.function("strpos", TEXT, TEXT).binary(SubstringFunctions::position);
@@ -36,6 +32,13 @@ final class SubstringFunctions {
         registerTrim(table, "ltrim", SubstringFunctions::trimStart);
         registerTrim(table, "rtrim", SubstringFunctions::trimEnd);
         registerTrim(table, "btrim", (text, isTrimmed) -> trimEnd(trimStart(text, isTrimmed), isTrimmed));
+    }
+
+    static void registerPositional(FunctionTableBuilder table, DataType type, StringKind kind) {
+        table.function("substring", type, INT4).general(call -> substring(call, kind));
+        table.function("substring", type, INT4, INT4).general(call -> substring(call, kind));
+        table.function("overlay", type, type, INT4).general(call -> overlay(call, kind));
+        table.function("overlay", type, type, INT4, INT4).general(call -> overlay(call, kind));
     }
 
     private static void registerTrim(
@@ -79,7 +82,7 @@ final class SubstringFunctions {
         return kind.value(TextLimit.concat(slice(text, 1, first) + inserted, slice(text, end, Integer.MAX_VALUE)));
     }
 
-    private static int position(String text, String part) {
+    static int position(String text, String part) {
         int index = new TextSearch(part).indexIn(text, 0);
         return index < 0 ? 0 : text.codePointCount(0, index) + 1;
     }

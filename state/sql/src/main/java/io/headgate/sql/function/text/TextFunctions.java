@@ -2,7 +2,7 @@ package io.headgate.sql.function.text;
 
 import io.headgate.sql.function.FunctionTableBuilder;
 
-/** Registers the functions, operators and casts on text, bytea and uuid. */
+/** Registers the functions, operators and casts on text, bytea, bit strings and uuid. */
 public final class TextFunctions {
     private TextFunctions() {}
 
@@ -18,7 +18,9 @@ public final class TextFunctions {
         RegexFunctions.register(table);
         ByteaFunctions.register(table);
         EncodingFunctions.register(table);
-        TextHashFunctions.register(table);
+        DigestFunctions.register(table);
+        TypeHashFunctions.register(table);
+        BitStringFunctions.register(table);
         ByteSizeFunctions.register(table);
     }
 }

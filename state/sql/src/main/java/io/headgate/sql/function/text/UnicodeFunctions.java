@@ -22,8 +22,9 @@ final class UnicodeFunctions {
      * the tables of Unicode 14, so it leaves them alone and moves nothing across them.
      */
     private static final Pattern KNOWN_RUN = Pattern.compile("[^\\x{897}\\x{105C0}-\\x{105FF}\\x{10D40}-\\x{10D8F}"
-            + "\\x{10EFC}-\\x{10EFF}\\x{11380}-\\x{113FF}\\x{11F00}-\\x{11F5F}\\x{16100}-\\x{1613F}\\x{16D40}-\\x{16D7F}"
-            + "\\x{1CC00}-\\x{1CEBF}\\x{1E030}-\\x{1E08F}\\x{1E4D0}-\\x{1E4FF}\\x{1E5D0}-\\x{1E5FF}]++");
+            + "\\x{10EFC}-\\x{10EFF}\\x{11380}-\\x{113FF}\\x{11F00}-\\x{11F5F}\\x{16100}-\\x{1613F}"
+            + "\\x{16D40}-\\x{16D7F}\\x{1CC00}-\\x{1CEBF}\\x{1E030}-\\x{1E08F}\\x{1E4D0}-\\x{1E4FF}"
+            + "\\x{1E5D0}-\\x{1E5FF}]++");
 
     private UnicodeFunctions() {}
 

@@ -1,4 +1,4 @@
-/** Functions, operators and casts on text, bytea and uuid. */
+/** Functions, operators and casts on text, bytea, bit strings and uuid. */
 @NullMarked
 package io.headgate.sql.function.text;
 

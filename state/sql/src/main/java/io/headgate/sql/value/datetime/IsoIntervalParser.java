@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 final class IsoIntervalParser {
     private static final Pattern NUMBER = Pattern.compile("-?(\\d++\\.?\\d*+|\\.\\d++)([eE][-+]?\\d++)?");
 
+    /** The other forms that C's {@code strtod}, and so PostgreSQL, reads as a number. */
+    private static final Pattern NOT_DECIMAL = Pattern.compile("(?i)-?0x\\.?\\p{XDigit}|-inf|-nan");
+
     /** Larger numbers have no exact integer part as a double. */
     private static final double MAX_QUANTITY = 1e15;
 
@@ -90,6 +93,9 @@ final class IsoIntervalParser {
     }
 
     private double number() {
+        if (NOT_DECIMAL.matcher(text).region(position, text.length()).lookingAt()) {
+            throw SqlException.unsupported("a number that is not decimal in an ISO 8601 duration");
+        }
         if (!number.region(position, text.length()).lookingAt()) {
             throw input.malformed();
         }

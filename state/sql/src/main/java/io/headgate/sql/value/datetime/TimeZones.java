@@ -54,7 +54,21 @@ public final class TimeZones {
         }
         String key = upperCase(name);
         Listing listing = REGIONS.get(key);
-        return listing != null ? Optional.of(listing.load()) : PosixZone.parse(key);
+        if (listing != null) {
+            return Optional.of(listing.load());
+        }
+        if (isInstallationFile(key)) {
+            throw SqlException.unsupported("time zone \"" + name + "\"");
+        }
+        return PosixZone.parse(key);
+    }
+
+    /** Returns whether PostgreSQL knows a name if the operating system's zone directory has a file for it. */
+    private static boolean isInstallationFile(String key) {
+        boolean isVariant = key.startsWith("POSIX/") || key.startsWith("RIGHT/");
+        return isVariant
+                ? REGIONS.containsKey(key.substring(key.indexOf('/') + 1))
+                : key.equals("LOCALTIME") || key.equals("POSIXRULES");
     }
 
     static Optional<SqlTimeZone> byAbbreviation(String abbreviation) {

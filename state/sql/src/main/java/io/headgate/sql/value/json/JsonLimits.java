@@ -21,7 +21,7 @@ public final class JsonLimits {
         if (bytes > SqlLimits.MAX_CONTAINER_BYTES) {
             throw new SqlException(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
-                    "jsonb value needs more than " + SqlLimits.MAX_CONTAINER_BYTES + " bytes of memory");
+                    "JSON value needs more than " + SqlLimits.MAX_CONTAINER_BYTES + " bytes of memory");
         }
         return (int) bytes;
     }

@@ -101,7 +101,7 @@ public sealed interface JsonbValue extends JsonItem {
         }
     }
 
-    /** A number in the range of {@code numeric}.  */
+    /** A number in the range of {@code numeric}. */
     record JsonbNumber(BigDecimal value) implements JsonbValue {
         @Override
         public Kind kind() {

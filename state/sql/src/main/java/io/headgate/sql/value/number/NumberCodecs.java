@@ -1,5 +1,6 @@
 package io.headgate.sql.value.number;
 
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.value.ObjectNames;
 import io.headgate.sql.value.SessionSetting;
 import io.headgate.sql.value.ValueCodec;
@@ -20,6 +21,7 @@ public final class NumberCodecs {
     public static final ValueCodec<Double> FLOAT8 = new Float8Codec();
     public static final ValueCodec<NumericValue> NUMERIC = new NumericCodec();
     public static final ValueCodec<Long> OID = new OidCodec(null);
+    public static final ValueCodec<Long> XID = new XidCodec();
 
     private NumberCodecs() {}
 
@@ -188,7 +190,7 @@ public final class NumberCodecs {
     }
 
     /** With a kind, the text format is the object's name, or {@code -} for the id 0. */
-    private static final class OidCodec extends FixedWidthCodec<Long> {
+    private static class OidCodec extends FixedWidthCodec<Long> {
         private final ObjectNames.@Nullable Kind kind;
 
         OidCodec(ObjectNames.@Nullable Kind kind) {
@@ -225,6 +227,21 @@ public final class NumberCodecs {
         @Override
         long toBits(Long value) {
             return value;
+        }
+    }
+
+    /** PostgreSQL 15 does not validate a transaction id, and reads one that starts with 0 as octal or hexadecimal. */
+    private static final class XidCodec extends OidCodec {
+        XidCodec() {
+            super(null);
+        }
+
+        @Override
+        public Long parse(String text, ValueContext context) {
+            if (!text.matches("0|[1-9]\\d{0,17}")) {
+                throw SqlException.unsupported("a transaction id that is not a decimal number");
+            }
+            return Integer.toUnsignedLong((int) Long.parseLong(text));
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deterministic automaton that tells whether a text has a match, with one array access per character. It serves the
+ * A deterministic automaton that tests a text for a match, with one array access per character. It serves the
  * common filter: a small pattern with no constraints but {@code ^} and {@code $}, on ASCII text.
  *
  * <p>States are built by subset construction when a text first needs them. Thread-safe: threads that race for a

@@ -2,6 +2,7 @@ package io.headgate.sql.value.regex;
 
 import static io.headgate.sql.value.regex.AutomatonRun.NONE;
 
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.value.ValueContext;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ public final class SqlRegexMatcher {
             }
             end = submatches.verifiedEnd(start);
             if (end != NONE) {
+                if (start == text.length() && first != from) {
+                    // After a candidate has failed, PostgreSQL 15 misses such a match for some patterns.
+                    throw SqlException.unsupported(
+                            "an empty match at the end of the text after a failed back reference");
+                }
                 return true;
             }
         }

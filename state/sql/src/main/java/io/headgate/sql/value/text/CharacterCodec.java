@@ -60,6 +60,24 @@ enum CharacterCodec implements ValueCodec<String> {
             }
             return Utf8Text.decode(in);
         }
+    },
+    VOID {
+        @Override
+        public String parse(String text, ValueContext context) {
+            return "";
+        }
+    },
+    /** The types of the system catalogs whose text Headgate shows but cannot validate. */
+    OUTPUT_ONLY {
+        @Override
+        public String parse(String text, ValueContext context) {
+            throw SqlException.unsupported("input of type aclitem or pg_node_tree");
+        }
+
+        @Override
+        public String receive(ByteBuffer in, ValueContext context) {
+            return parse(Utf8Text.decode(in), context);
+        }
     };
 
     /** The difference between a modifier and the declared length. */
@@ -112,15 +130,19 @@ enum CharacterCodec implements ValueCodec<String> {
     }
 
     private static OptionalInt lengthModifier(String type, List<Integer> numbers) {
+        return OptionalInt.of(declaredLength(type, numbers, MAX_DECLARED_LENGTH) + MODIFIER_OFFSET);
+    }
+
+    static int declaredLength(String type, List<Integer> numbers, int max) {
         if (numbers.size() != 1) {
             throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "invalid type modifier");
         }
         int length = numbers.getFirst();
-        if (length < 1 || length > MAX_DECLARED_LENGTH) {
-            String rule = length < 1 ? "must be at least 1" : "cannot exceed " + MAX_DECLARED_LENGTH;
+        if (length < 1 || length > max) {
+            String rule = length < 1 ? "must be at least 1" : "cannot exceed " + max;
             throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "length for type " + type + " " + rule);
         }
-        return OptionalInt.of(length + MODIFIER_OFFSET);
+        return length;
     }
 
     /** Truncates to the declared length. An assignment may cut off only spaces. */

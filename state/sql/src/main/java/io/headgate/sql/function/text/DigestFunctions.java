@@ -1,7 +1,6 @@
 package io.headgate.sql.function.text;
 
 import static io.headgate.sql.type.Types.BYTEA;
-import static io.headgate.sql.type.Types.INT8;
 import static io.headgate.sql.type.Types.TEXT;
 
 import io.headgate.sql.function.FunctionTableBuilder;
@@ -13,9 +12,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** Message digests, the hash of a text that applications use as the key of an advisory lock, and random UUIDs. */
-final class TextHashFunctions {
-    private TextHashFunctions() {}
+/** Message digests and random UUIDs. */
+final class DigestFunctions {
+    private DigestFunctions() {}
 
     static void register(FunctionTableBuilder table) {
         table.function("md5", TEXT).unary((String text) -> HexFormat.of().formatHex(digest("MD5", utf8(text))));
@@ -23,9 +22,6 @@ final class TextHashFunctions {
         for (String bits : List.of("224", "256", "384", "512")) {
             table.function("sha" + bits, BYTEA).unary((byte[] bytes) -> digest("SHA-" + bits, bytes));
         }
-        table.function("hashtext", TEXT).unary((String text) -> (int) Lookup3Hash.of(utf8(text), 0));
-        table.function("hashtextextended", TEXT, INT8)
-                .binary((String text, Long seed) -> Lookup3Hash.of(utf8(text), seed));
         table.function("gen_random_uuid")
                 .general(call -> randomUuid(call.context().random()));
     }
