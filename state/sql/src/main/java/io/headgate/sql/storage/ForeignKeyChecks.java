@@ -5,7 +5,10 @@ import io.headgate.sql.catalog.ForeignKeyConstraint;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.storage.transaction.TransactionKeys;
 import io.headgate.sql.syntax.tree.TableElement;
+import io.headgate.sql.type.DataType;
 import io.headgate.store.Bytes;
+import io.headgate.store.Limits;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +27,12 @@ public final class ForeignKeyChecks {
     private final TableDefinition child;
     private final TableDefinition parent;
     private final ForeignKeyConstraint key;
+    private final List<DataType> childTypes;
+    private final List<DataType> parentTypes;
+
+    /** The types in which referencing rows are searched: their own, unless they are compared after a cast. */
+    private final List<DataType> searchedTypes = new ArrayList<>();
+
     private final RowFinder children;
     private final RowFinder parents;
     private @Nullable TableWriter writer;
@@ -34,8 +43,14 @@ public final class ForeignKeyChecks {
         this.key = key;
         keys = context.transaction().keys();
         parent = context.catalog().table(key.parent());
-        children = new RowFinder(context, child, key.columns());
-        parents = new RowFinder(context, parent, key.parentColumns());
+        childTypes = ReferenceValues.types(child, key.columns());
+        parentTypes = ReferenceValues.types(parent, key.parentColumns());
+        for (int i = 0; i < childTypes.size(); i++) {
+            boolean isCast = ReferenceValues.isComparedAfterCast(childTypes.get(i), parentTypes.get(i));
+            searchedTypes.add((isCast ? parentTypes : childTypes).get(i));
+        }
+        children = new RowFinder(context, child, key.columns(), searchedTypes);
+        parents = new RowFinder(context, parent, key.parentColumns(), parentTypes);
     }
 
     /** Returns whether a row with these referencing values violates the key unless it has a parent. */
@@ -57,22 +72,29 @@ public final class ForeignKeyChecks {
 
     void checkReferencing(List<@Nullable Object> values) {
         // The row may have been changed or deleted since it got these values.
-        if (!hasParent(values) && children.exists(values)) {
+        if (!hasParent(values) && children.exists(searched(values))) {
             throw ConstraintErrors.noParent(context, child, key, parent, values);
         }
+    }
+
+    private List<@Nullable Object> searched(List<@Nullable Object> values) {
+        var cast = new ArrayList<@Nullable Object>(values.size());
+        for (int i = 0; i < values.size(); i++) {
+            cast.add(ReferenceValues.cast(values.get(i), childTypes.get(i), searchedTypes.get(i), context));
+        }
+        return cast;
     }
 
     private boolean hasParent(List<@Nullable Object> values) {
         List<@Nullable Object> wanted = values.contains(null)
                 ? null
-                : ReferenceValues.equalValues(values, child, key.columns(), parent, key.parentColumns(), context);
+                : ReferenceValues.equalValues(searched(values), searchedTypes, parentTypes, context);
         return wanted != null && parents.exists(wanted);
     }
 
     /** Applies the key's action to the rows that referenced {@code before}. */
     void followReferenced(List<@Nullable Object> before, @Nullable List<@Nullable Object> after) {
-        List<@Nullable Object> wanted =
-                ReferenceValues.equalValues(before, parent, key.parentColumns(), child, key.columns(), context);
+        List<@Nullable Object> wanted = ReferenceValues.equalValues(before, parentTypes, searchedTypes, context);
         if (wanted == null) {
             return;
         }
@@ -81,7 +103,9 @@ public final class ForeignKeyChecks {
             case RESTRICT -> children.exists(wanted);
             case NO_ACTION -> isOrphaned(before, wanted);
             case CASCADE, SET_NULL, SET_DEFAULT -> {
-                change(children.ids(wanted, Integer.MAX_VALUE), action, after);
+                // Changing one row more than a commit holds fails, so the keys of any others need not be in the heap.
+                int most = child.isTemporary() ? Integer.MAX_VALUE : Limits.MAX_COMMIT_WRITES + 1;
+                change(children.ids(wanted, most), action, after);
                 // A default that equals the old value changes no row, and so queues no check.
                 yield action == TableElement.Action.SET_DEFAULT && isOrphaned(before, wanted);
             }

@@ -13,7 +13,7 @@ import io.headgate.sql.value.text.CodePoints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the values of a foreign key between the types of its referencing and its referenced columns. */
@@ -39,24 +39,37 @@ final class ReferenceValues {
         return values;
     }
 
-    /** Returns the equal values of other columns' types, or null if there are none. */
+    static List<DataType> types(TableDefinition table, List<Integer> columns) {
+        return columns.stream().map(number -> table.column(number).type()).toList();
+    }
+
+    /**
+     * Returns whether values are compared after a cast that maps several of them to one, as that of {@code bigint} to
+     * {@code real} does, or that of {@code text} to {@code character}, which ignores trailing spaces.
+     */
+    static boolean isComparedAfterCast(DataType referencing, DataType referenced) {
+        return referenced.isSame(Types.BPCHAR)
+                ? !referencing.isSame(Types.BPCHAR)
+                : isFloat(referenced) && !isFloat(referencing);
+    }
+
+    private static boolean isFloat(DataType type) {
+        return type.isSame(Types.FLOAT4) || type.isSame(Types.FLOAT8);
+    }
+
+    /** Returns the equal values of other types, or null if there are none. A null stays null. */
     static @Nullable List<@Nullable Object> equalValues(
-            List<@Nullable Object> values,
-            TableDefinition from,
-            List<Integer> fromColumns,
-            TableDefinition to,
-            List<Integer> toColumns,
-            ValueContext context) {
-        var converted = new ArrayList<@Nullable Object>(values.size());
+            List<@Nullable Object> values, List<DataType> from, List<DataType> to, ValueContext context) {
+        var converted = new ArrayList<@Nullable Object>(values);
         for (int i = 0; i < values.size(); i++) {
-            DataType source = from.column(fromColumns.get(i)).type();
-            DataType target = to.column(toColumns.get(i)).type();
-            Object value = Objects.requireNonNull(values.get(i));
-            Object equal = source.isSame(target) ? value : equalValue(value, source, target, context);
-            if (equal == null) {
-                return null;
+            Object value = values.get(i);
+            if (value != null && !from.get(i).isSame(to.get(i))) {
+                Object equal = equalValue(value, from.get(i), to.get(i), context);
+                if (equal == null) {
+                    return null;
+                }
+                converted.set(i, equal);
             }
-            converted.add(equal);
         }
         return converted;
     }
@@ -74,13 +87,14 @@ final class ReferenceValues {
     /** Converts a value as an assignment to a column does. */
     static @Nullable Object assign(
             @Nullable Object value, DataType source, ColumnDefinition target, ValueContext context) {
-        if (value == null) {
-            return null;
-        }
-        Object converted = source.isSame(target.type()) ? value : convert(value, source, target.type(), context);
-        return target.modifier() == ValueCodec.NO_MODIFIER
+        Object converted = cast(value, source, target.type(), context);
+        return converted == null || target.modifier() == ValueCodec.NO_MODIFIER
                 ? converted
                 : target.type().codec().applyModifier(converted, target.modifier(), false);
+    }
+
+    static @Nullable Object cast(@Nullable Object value, DataType source, DataType target, ValueContext context) {
+        return value == null || source.isSame(target) ? value : convert(value, source, target, context);
     }
 
     private static Object convert(Object value, DataType source, DataType target, ValueContext context) {
@@ -90,6 +104,10 @@ final class ReferenceValues {
         if (source.category() == 'N' && target.category() == 'N') {
             if (value instanceof Float number && target.isSame(Types.FLOAT8)) {
                 return number.doubleValue();
+            }
+            if (isFloat(source) && StoredKind.of(target).isInteger()) {
+                double number = Math.rint(((Number) value).doubleValue());
+                return target.codec().parse(String.format(Locale.ROOT, "%.0f", number), context);
             }
             if (value instanceof NumericValue number && StoredKind.of(target).isInteger()) {
                 return target.codec().parse(Long.toString(number.toInt8()), context);

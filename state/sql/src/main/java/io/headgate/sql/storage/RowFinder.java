@@ -3,6 +3,7 @@ package io.headgate.sql.storage;
 import io.headgate.sql.catalog.IndexDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.storage.transaction.TransactionKeys;
+import io.headgate.sql.type.DataType;
 import io.headgate.store.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,48 +18,57 @@ import org.jspecify.annotations.Nullable;
  */
 final class RowFinder {
     private final QueryContext context;
-    private final TableDefinition table;
-    private final int[] positions;
+    private final List<DataType> columnTypes;
+    private final List<DataType> types;
     private final TableReader reader;
 
     /** For each leading key of the index, its place among the columns. */
     private final List<Integer> keyPlaces;
 
-    RowFinder(QueryContext context, TableDefinition table, List<Integer> columns) {
+    /** Finds rows by values of some types. A column of another type is cast to it, and no index serves that column. */
+    RowFinder(QueryContext context, TableDefinition table, List<Integer> columns, List<DataType> types) {
         this(
                 context,
                 table,
                 columns,
+                types,
                 table.indexes().stream()
                         .filter(index -> index.isReadable()
                                 && index.predicateSql() == null
-                                && !leadingKeys(index, columns).isEmpty())
-                        .max(Comparator.comparingInt((IndexDefinition index) ->
-                                        leadingKeys(index, columns).size())
+                                && !leadingKeys(table, index, columns, types).isEmpty())
+                        .max(Comparator.comparingInt(
+                                        (IndexDefinition index) -> leadingKeys(table, index, columns, types)
+                                                .size())
                                 .thenComparing(IndexDefinition::isUnique))
                         .orElse(null));
     }
 
     /** Finds rows by the columns of an index. */
     RowFinder(QueryContext context, TableDefinition table, IndexDefinition index) {
-        this(context, table, index.columnNumbers(), index);
+        this(context, table, index.columnNumbers(), ReferenceValues.types(table, index.columnNumbers()), index);
     }
 
     private RowFinder(
-            QueryContext context, TableDefinition table, List<Integer> columns, @Nullable IndexDefinition index) {
+            QueryContext context,
+            TableDefinition table,
+            List<Integer> columns,
+            List<DataType> types,
+            @Nullable IndexDefinition index) {
         this.context = context;
-        this.table = table;
-        positions = columns.stream().mapToInt(table::position).toArray();
-        keyPlaces = index == null ? List.of() : leadingKeys(index, columns);
+        this.types = types;
+        columnTypes = ReferenceValues.types(table, columns);
+        keyPlaces = index == null ? List.of() : leadingKeys(table, index, columns, types);
         int[] read = IntStream.concat(columns.stream().mapToInt(Integer::intValue), IntStream.of(TableReader.ROW_ID))
                 .toArray();
         reader = new TableReader(table, index, read, columns.size());
     }
 
-    private static List<Integer> leadingKeys(IndexDefinition index, List<Integer> columns) {
+    private static List<Integer> leadingKeys(
+            TableDefinition table, IndexDefinition index, List<Integer> columns, List<DataType> types) {
         return index.columnNumbers().stream()
                 .map(columns::indexOf)
-                .takeWhile(place -> place >= 0)
+                .takeWhile(place ->
+                        place >= 0 && table.column(columns.get(place)).type().isSame(types.get(place)))
                 .toList();
     }
 
@@ -76,14 +86,15 @@ final class RowFinder {
         var ids = new ArrayList<Bytes>();
         @Nullable Object[][] next = new Object[1][];
         while (ids.size() < limit && cursor.fill(next, 1) > 0) {
-            ids.add(Bytes.wrap((byte[]) Objects.requireNonNull(next[0][positions.length])));
+            ids.add(Bytes.wrap((byte[]) Objects.requireNonNull(next[0][types.size()])));
         }
         return ids;
     }
 
     private boolean matches(@Nullable Object[] row, List<@Nullable Object> values) {
-        for (int i = 0; i < positions.length; i++) {
-            if (!ReferenceValues.isSame(table.columns().get(positions[i]).type(), row[i], values.get(i))) {
+        for (int i = 0; i < types.size(); i++) {
+            Object value = ReferenceValues.cast(row[i], columnTypes.get(i), types.get(i), context);
+            if (!ReferenceValues.isSame(types.get(i), value, values.get(i))) {
                 return false;
             }
         }
