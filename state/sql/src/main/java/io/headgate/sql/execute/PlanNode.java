@@ -5,9 +5,11 @@ import io.headgate.sql.execute.runtime.Operator;
 import io.headgate.sql.execute.runtime.OperatorProfile;
 import io.headgate.sql.execute.runtime.RowReader;
 import io.headgate.sql.execute.runtime.RowSource;
+import io.headgate.sql.execute.runtime.RowTransformer;
 import io.headgate.sql.value.ValueContext;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An operator with its description for {@code EXPLAIN}.
@@ -36,6 +38,22 @@ public record PlanNode(
             return RowSource.EMPTY;
         };
         return new PlanNode(drain, "", List.of(), List.of(this), cost, 0);
+    }
+
+    /** Returns a node that computes each row of this one only when it is requested. */
+    public PlanNode rowByRow() {
+        Operator single = execution -> new RowTransformer(open(execution)) {
+            @Override
+            protected int transform(@Nullable Object[][] batch, int count) {
+                return count;
+            }
+
+            @Override
+            public int fill(@Nullable Object[][] batch, int max) {
+                return super.fill(batch, 1);
+            }
+        };
+        return new PlanNode(single, "", List.of(), List.of(this), cost, rows);
     }
 
     /** Appends this node and its children, with the counters of a run if that was profiled. */

@@ -36,7 +36,8 @@ final class AggregatePlanner {
         this.aggregate = aggregate;
         keys = aggregate.keys().stream().map(Assignment::value).toList();
         calls = aggregate.calls().stream()
-                .filter(call -> demand.needed().contains(call.result()))
+                .filter(call -> demand.needed().contains(call.result())
+                        || finder.facts().isVolatile(call.call()))
                 .toList();
         var used =
                 new LogicalPlan.Aggregate(aggregate.input(), aggregate.keys(), aggregate.groupingSets(), calls, null);

@@ -111,7 +111,12 @@ final class CompoundPlanner {
                             scope.slot(union.workingTable()),
                             layout.shape(),
                             union.isAll());
-                    return node.finish("Recursive Union", operator, layout);
+                    // An iteration that is computed ahead of a LIMIT could fail, for example by an overflow.
+                    return new CompiledPlan(
+                            node.finish("Recursive Union", operator, layout)
+                                    .node()
+                                    .rowByRow(),
+                            layout);
                 });
     }
 

@@ -10,7 +10,9 @@ import io.headgate.sql.execute.expression.Subqueries;
 import io.headgate.sql.execute.expression.Subscripting;
 import io.headgate.sql.execute.runtime.EqualityKeys;
 import io.headgate.sql.execute.runtime.Evaluator;
+import io.headgate.sql.execute.runtime.Memo;
 import io.headgate.sql.logical.Expr;
+import io.headgate.sql.logical.Exprs;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.plan.rewrite.Conjuncts;
 import io.headgate.sql.plan.rewrite.PlanFacts;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Compiles expressions for the rows of one layout. A variable that is not in the layout is read from its slot. */
 final class ExpressionCompiler {
@@ -56,7 +59,10 @@ final class ExpressionCompiler {
             case Expr.IsBoolean test -> Logic.isBoolean(compile(test.operand()), test.value(), test.isNegated());
             case Expr.IsDistinct(var equality) -> Comparisons.isDistinct(equality, compile(equality.arguments()));
             case Expr.ArrayTest test ->
-                Comparisons.array(test, compile(test.comparison().arguments()));
+                Comparisons.array(
+                        test,
+                        compile(test.comparison().arguments()),
+                        memoOf(test.comparison().arguments().getLast()));
             case Expr.RowComparison rows ->
                 Comparisons.rows(
                         rows,
@@ -104,6 +110,15 @@ final class ExpressionCompiler {
         };
     }
 
+    /** Returns a memo for an array that is unknown while planning but the same for all rows; null for any other. */
+    private @Nullable Memo memoOf(Expr array) {
+        PlanFacts facts = scope.finder().facts();
+        boolean isLate = Exprs.contains(array, each -> each instanceof Expr.Parameter || each instanceof Expr.Subquery);
+        return isLate && !facts.uses(array, layout::has) && !facts.isVolatile(array)
+                ? scope.memo(facts.variables(array), /* isVolatile= */ false)
+                : null;
+    }
+
     private ExpressionCompiler in(PlanScope inner) {
         return new ExpressionCompiler(inner, layout, subplans);
     }
@@ -133,12 +148,12 @@ final class ExpressionCompiler {
                 .build(nested.scope());
         subplans.accept(plan.node());
         boolean isCorrelated = outer.stream().anyMatch(layout::has);
-        boolean isRepeatable = !isCorrelated || !finder.facts().isVolatile(query.plan());
+        boolean isVolatile = finder.facts().isVolatile(query.plan());
         var source = new Subqueries.Source(
                 plan.node(),
                 plan.layout().shape(),
                 nested.binding(),
-                isRepeatable ? nested.scope().memo(outer) : null);
+                isCorrelated && isVolatile ? null : nested.scope().memo(outer, isVolatile));
         return switch (query.kind()) {
             case SCALAR -> Subqueries.scalar(source);
             case EXISTS -> Subqueries.exists(source);

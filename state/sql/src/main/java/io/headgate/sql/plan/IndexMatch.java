@@ -6,7 +6,7 @@ import io.headgate.sql.execute.operator.IndexRanges;
 import io.headgate.sql.execute.runtime.Evaluator;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.SortKey;
-import io.headgate.sql.storage.TableReader;
+import io.headgate.sql.storage.format.IndexLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -41,7 +41,9 @@ record IndexMatch(
                         conditions,
                         key,
                         each -> each.test() == KeyCondition.Test.IS_NULL
-                                || (each.test() == KeyCondition.Test.ANY && !hasList));
+                                || (each.test() == KeyCondition.Test.ANY
+                                        && !hasList
+                                        && IndexLayout.hasDisjointRanges(index, equal.size())));
             }
             if (found == null) {
                 return new IndexMatch(
@@ -120,7 +122,7 @@ record IndexMatch(
             if (fixed.contains(value)) {
                 continue;
             }
-            if (position >= TableReader.exactlyOrderedKeys(index)
+            if (position >= IndexLayout.exactlyOrderedKeys(index, equal.size())
                     || !keys.get(position).equals(value)) {
                 return Direction.NONE;
             }

@@ -1,5 +1,6 @@
 package io.headgate.sql.plan;
 
+import io.headgate.sql.execute.runtime.Memo;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.LogicalPlan;
 import io.headgate.sql.logical.PlanVariable;
@@ -48,6 +49,11 @@ final class JoinSide {
 
     Set<PlanVariable> outerVariables() {
         return finder.facts().variables(plan);
+    }
+
+    /** Returns a memo for the rows of this side. */
+    Memo memo(PlanScope scope) {
+        return scope.memo(outerVariables(), finder.facts().isVolatile(plan));
     }
 
     /** Returns whether all keys of an order are computed from this side alone. */

@@ -102,13 +102,13 @@ final class JoinStep {
                 node -> {
                     CompiledPlan input = node.input(all);
                     Operator operator = BasicOperators.materialize(
-                            input.node(), input.layout().shape(), node.scope().memo(inner.outerVariables()));
+                            input.node(), input.layout().shape(), inner.memo(node.scope()));
                     return node.finish("Materialize", operator, input.layout());
                 });
     }
 
     PlanPath hash() {
-        return hash(result, outer, inner.path(), keys, scope -> scope.memo(inner.outerVariables()));
+        return hash(result, outer, inner.path(), keys, inner::memo);
     }
 
     /** Returns a hash join that builds its table of the outer path, for when that is the smaller side. */

@@ -16,6 +16,7 @@ final class NodeBuilder {
     private final PlanPath path;
     private final List<PlanNode> children = new ArrayList<>();
     private final List<PlanNode.Detail> details = new ArrayList<>();
+    private boolean isVolatile;
 
     NodeBuilder(PlanScope scope, PlanPath path) {
         this.scope = scope;
@@ -37,17 +38,22 @@ final class NodeBuilder {
     }
 
     Evaluator compile(Expr expr, RowLayout layout) {
+        isVolatile = isVolatile || scope.finder().facts().isVolatile(expr);
         return new ExpressionCompiler(scope, layout, children::add).compile(expr);
     }
 
     Evaluator[] compile(List<? extends Expr> exprs, RowLayout layout) {
-        return new ExpressionCompiler(scope, layout, children::add).compile(exprs);
+        var evaluators = new Evaluator[exprs.size()];
+        for (int i = 0; i < evaluators.length; i++) {
+            evaluators[i] = compile(exprs.get(i), layout);
+        }
+        return evaluators;
     }
 
     /** Compiles a conjunction, and shows it in {@code EXPLAIN}. */
     Evaluator condition(String name, List<Expr> conjuncts, RowLayout layout) {
         showCondition(name, conjuncts);
-        return compile(Conjuncts.and(conjuncts), layout);
+        return compile(Conjuncts.and(ConjunctOrder.sorted(conjuncts)), layout);
     }
 
     void showCondition(String name, List<Expr> conjuncts) {
@@ -67,9 +73,9 @@ final class NodeBuilder {
     }
 
     CompiledPlan finish(String label, Operator operator, RowLayout layout) {
-        return new CompiledPlan(
-                new PlanNode(operator, label, List.copyOf(details), List.copyOf(children), path.cost(), path.rows()),
-                layout);
+        var node = new PlanNode(operator, label, List.copyOf(details), List.copyOf(children), path.cost(), path.rows());
+        // In batches, the calls of nextval and the like in different operators would be in another order.
+        return new CompiledPlan(isVolatile ? node.rowByRow() : node, layout);
     }
 
     /** Finishes a node that {@code EXPLAIN} leaves out. */

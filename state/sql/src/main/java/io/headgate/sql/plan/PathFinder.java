@@ -120,7 +120,7 @@ final class PathFinder {
         Predicate<Expr> isLocal = each -> facts.uses(each, local::contains);
         var conjuncts = new ArrayList<>(Conjuncts.of(filter.condition()));
         List<Expr> once = Conjuncts.extract(conjuncts, each -> !isLocal.test(each) && !facts.isVolatile(each));
-        conjuncts.addAll(Conjuncts.extract(conjuncts, PlanFacts::hasSubquery));
+
         PlanPath path;
         if (filter.input() instanceof LogicalPlan.Scan scan) {
             path = new ScanPlanner(this, scan, conjuncts, demand).cheapest();
@@ -145,20 +145,29 @@ final class PathFinder {
     /** Plans a scan in a correlated subquery as a probe of a hash table that is built once; null if it cannot be. */
     private @Nullable PlanPath hashLookup(
             LogicalPlan.Scan scan, List<Expr> conjuncts, Set<PlanVariable> local, PathDemand demand) {
+        Predicate<Expr> isOwn = each -> local.containsAll(facts.variables(each));
+        double keyCost = conjuncts.stream()
+                .filter(EquiKeys::isEquality)
+                .filter(isOwn.negate())
+                .mapToDouble(ConjunctOrder::cost)
+                .min()
+                .orElse(0);
         var correlated = new ArrayList<>(conjuncts);
-        List<Expr> own = Conjuncts.extract(
-                correlated, each -> local.containsAll(facts.variables(each)) && !facts.isVolatile(each));
+        // Building the table must not evaluate a conjunct that a scan would evaluate only on the rows with the key.
+        List<Expr> later =
+                Conjuncts.extract(correlated, each -> ConjunctOrder.cost(each) > keyCost || facts.isVolatile(each));
+        List<Expr> own = Conjuncts.extract(correlated, isOwn);
         var table = new JoinSide(
                 this,
                 Conjuncts.filter(scan, own),
-                demand.whole().plus(facts.variables(correlated)).correlated(false));
+                demand.whole().plus(facts.variables(conjuncts)).correlated(false));
         var step = new JoinStep(this, JoinRule.Result.MATCHES, path(LogicalPlan.SINGLE_ROW, demand), table, correlated);
         if (step.keys().isEmpty() || table.path().rows() > MAX_LOOKUP_ROWS) {
             return null;
         }
         PlanPath hash = step.hash();
-        return new PlanPath(
-                hash.rows(), 0, hash.cost() / SUBQUERY_RUNS + hash.rows(), /* isOrdered= */ false, hash.builder());
+        double cost = hash.cost() / SUBQUERY_RUNS + hash.rows();
+        return filter(new PlanPath(hash.rows(), 0, cost, /* isOrdered= */ false, hash.builder()), later, hash.rows());
     }
 
     PlanPath filter(PlanPath input, List<Expr> conjuncts, double resultRows) {

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ final class PlanScope {
     private final IdentityHashMap<Expr.Subquery, Evaluator> subqueries = new IdentityHashMap<>(0);
     private final boolean isRepeated;
     private boolean isInCommonTable;
+
+    /** The slot of the row that the variables of this scope are from, or -1. */
+    private int rowSlot = -1;
 
     /** Used in the root only. */
     private int slotCount;
@@ -82,29 +87,43 @@ final class PlanScope {
         int firstSlot = root.slotCount;
         List<PlanVariable> bound = used.stream().filter(row::has).toList();
         bound.forEach(variable -> nested.slots.put(variable, root.slotCount++));
+        nested.rowSlot = root.slotCount++;
         return new Nested(
                 nested, new OuterBinding(bound.stream().mapToInt(row::position).toArray(), firstSlot));
     }
 
     int slot(PlanVariable variable) {
-        for (PlanScope scope = this; scope != null; scope = scope.parent) {
-            Integer slot = scope.slots.get(variable);
-            if (slot != null) {
-                return slot;
+        PlanScope scope = scopeOf(variable);
+        if (scope == null) {
+            throw new IllegalStateException("variable " + variable + " is not defined");
+        }
+        return Objects.requireNonNull(scope.slots.get(variable));
+    }
+
+    private @Nullable PlanScope scopeOf(PlanVariable variable) {
+        PlanScope scope = this;
+        while (scope != null && !scope.slots.containsKey(variable)) {
+            scope = scope.parent;
+        }
+        return scope;
+    }
+
+    /**
+     * Returns a memo for a result that depends on those of some variables that are outer ones here. A volatile result
+     * is computed for each outer row, even if it has the same values as the previous one.
+     */
+    Memo memo(Collection<PlanVariable> variables, boolean isVolatile) {
+        IntStream.Builder dependencies = IntStream.builder();
+        for (PlanVariable variable : variables) {
+            PlanScope scope = scopeOf(variable);
+            if (scope != null) {
+                dependencies.add(scope.slot(variable));
+                if (isVolatile && scope.rowSlot >= 0) {
+                    dependencies.add(scope.rowSlot);
+                }
             }
         }
-        throw new IllegalStateException("variable " + variable + " is not defined");
-    }
-
-    private boolean has(PlanVariable variable) {
-        return slots.containsKey(variable) || (parent != null && parent.has(variable));
-    }
-
-    /** Returns a memo for a result that depends on those of some variables that are outer ones here. */
-    Memo memo(Collection<PlanVariable> variables) {
-        return new Memo(
-                root.slotCount++,
-                variables.stream().filter(this::has).mapToInt(this::slot).toArray());
+        return new Memo(root.slotCount++, dependencies.build().toArray());
     }
 
     /** Returns a memo for a result that may depend on any outer variable. */
@@ -113,7 +132,7 @@ final class PlanScope {
         for (PlanScope scope = this; scope != null; scope = scope.parent) {
             all.addAll(scope.slots.keySet());
         }
-        return memo(all);
+        return memo(all, /* isVolatile= */ true);
     }
 
     /**

@@ -176,7 +176,7 @@ final class ScanPlanner {
                 new TableReader(table, match == null ? null : match.index(), numbers, filterCount),
                 match != null && match.isRestricted() ? match.compile(node) : null,
                 isBackward,
-                filter.isEmpty() ? null : node.compile(Conjuncts.and(filter), layout));
+                filter.isEmpty() ? null : node.compile(Conjuncts.and(ConjunctOrder.sorted(filter)), layout));
         return node.finish(label + " on " + name(), operator, layout);
     }
 
@@ -192,7 +192,10 @@ final class ScanPlanner {
         return scan.alias().equals(table) ? table : table + " " + scan.alias();
     }
 
-    /** A virtual table may ask other nodes for its rows, so it is read once, and only constant bounds are passed on. */
+    /**
+     * A virtual table may query other nodes for its rows, so it is read once, and only constant bounds are passed on.
+     * The exception is the lookup of an oid in {@code pg_catalog}, which is cheap enough for each outer row.
+     */
     private PlanPath virtual(VirtualTable table) {
         return new PlanPath(
                 tableRows,
@@ -201,38 +204,53 @@ final class ScanPlanner {
                 /* isOrdered= */ false,
                 node -> {
                     var bounds = new ArrayList<VirtualScanOperator.Bounds>();
+                    boolean isLookup = false;
                     for (int i = 0; i < scan.columns().size(); i++) {
-                        String column = table.columns().get(i).name();
-                        if (table.searchableColumns().contains(column)) {
-                            Evaluator lowest = bound(node, scan.columns().get(i), KeyCondition::isLowerBound);
-                            Evaluator highest = bound(node, scan.columns().get(i), KeyCondition::isUpperBound);
+                        PlanVariable column = scan.columns().get(i);
+                        String name = table.columns().get(i).name();
+                        if (table.searchableColumns().contains(name)) {
+                            KeyCondition lowest = bound(column, KeyCondition::isLowerBound);
+                            KeyCondition highest = bound(column, KeyCondition::isUpperBound);
                             if (lowest != null || highest != null) {
-                                bounds.add(new VirtualScanOperator.Bounds(column, lowest, highest));
+                                bounds.add(new VirtualScanOperator.Bounds(
+                                        name, compile(node, lowest), compile(node, highest)));
+                                isLookup |= isCorrelated(lowest) || isCorrelated(highest);
                             }
                         }
                     }
                     RowLayout layout = RowLayout.of(scan.columns());
                     Operator operator = new VirtualScanOperator(table, bounds);
-                    if (node.scope().isRepeated()) {
+                    if (node.scope().isRepeated() && !isLookup) {
                         operator = BasicOperators.materialize(
-                                operator, layout.shape(), node.scope().memo(List.of()));
+                                operator, layout.shape(), node.scope().memo(List.of(), /* isVolatile= */ false));
                     }
                     return node.finish("System Scan on " + name(), operator, layout);
                 });
     }
 
-    private @Nullable Evaluator bound(NodeBuilder node, PlanVariable column, Predicate<KeyCondition> isBound) {
+    private @Nullable KeyCondition bound(PlanVariable column, Predicate<KeyCondition> isBound) {
+        DataType type = column.type();
         for (KeyCondition condition : conditions) {
-            Expr value = condition.value();
-            DataType type = column.type();
+            boolean isEqual = condition.test() == KeyCondition.Test.EQUAL;
             if (condition.key().equals(column)
-                    && (condition.test() == KeyCondition.Test.EQUAL || isBound.test(condition))
-                    && (type == value.type() || type.category() == 'S' || type == Types.INT8)
-                    && finder.facts().variables(value).isEmpty()) {
-                node.show("Bound", List.of(condition.conjunct()));
-                return node.compile(EquiKeys.widen(value, type), RowLayout.EMPTY);
+                    && (isEqual || isBound.test(condition))
+                    && (type == condition.value().type() || type.category() == 'S' || type == Types.INT8)
+                    && (!isCorrelated(condition) || (isEqual && type == Types.OID))) {
+                return condition;
             }
         }
         return null;
+    }
+
+    private boolean isCorrelated(@Nullable KeyCondition bound) {
+        return bound != null && !finder.facts().variables(bound.value()).isEmpty();
+    }
+
+    private static @Nullable Evaluator compile(NodeBuilder node, @Nullable KeyCondition bound) {
+        if (bound == null) {
+            return null;
+        }
+        node.show("Bound", List.of(bound.conjunct()));
+        return node.compile(EquiKeys.widen(bound.value(), bound.key().type()), RowLayout.EMPTY);
     }
 }

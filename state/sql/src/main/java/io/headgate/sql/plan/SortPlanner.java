@@ -2,6 +2,7 @@ package io.headgate.sql.plan;
 
 import io.headgate.sql.execute.operator.BasicOperators;
 import io.headgate.sql.execute.operator.CompiledFrame;
+import io.headgate.sql.execute.operator.RankingOperator;
 import io.headgate.sql.execute.operator.SortOperator;
 import io.headgate.sql.execute.operator.WindowFunction;
 import io.headgate.sql.execute.operator.WindowOperator;
@@ -43,6 +44,13 @@ final class SortPlanner {
     }
 
     PlanPath window(LogicalPlan.Window window, PathDemand demand) {
+        List<WindowCall> calls = window.calls().stream()
+                .filter(call -> demand.needed().contains(call.result())
+                        || finder.facts().isVolatile(call.call()))
+                .toList();
+        if (calls.isEmpty()) {
+            return finder.path(window.input(), demand);
+        }
         List<SortKey> keys = Stream.concat(window.partition().stream(), window.order().stream())
                 .toList();
         PathDemand ofInput = demand.whole()
@@ -54,22 +62,36 @@ final class SortPlanner {
         List<SortKey> order = input.keys().subList(partition.size(), keys.size());
         return sorted.then(sorted.rows(), Costs.HASH_PROBE, (node, rows) -> {
                     RowLayout layout = rows.layout();
-                    var operator = new WindowOperator(
-                            rows.node(),
-                            layout.shape(),
-                            order(partition, layout),
-                            order(order, layout),
-                            window.calls().stream()
-                                    .map(call -> compile(node, call, layout))
-                                    .toList());
+                    Operator operator = calls.stream().allMatch(SortPlanner::isRanking)
+                            ? new RankingOperator(
+                                    rows.node(),
+                                    order(partition, layout),
+                                    order(order, layout),
+                                    calls.stream()
+                                            .map(call -> (FunctionBody.Window)
+                                                    call.call().body())
+                                            .toList())
+                            : new WindowOperator(
+                                    rows.node(),
+                                    layout.shape(),
+                                    order(partition, layout),
+                                    order(order, layout),
+                                    calls.stream()
+                                            .map(call -> compile(node, call, layout))
+                                            .toList());
                     return node.finish(
                             "WindowAgg",
                             operator,
-                            layout.append(window.calls().stream()
-                                    .map(WindowCall::result)
-                                    .toList()));
+                            layout.append(calls.stream().map(WindowCall::result).toList()));
                 })
                 .blocking();
+    }
+
+    /** A frame does not change a rank, but its offsets are still checked. */
+    private static boolean isRanking(WindowCall call) {
+        return RankingOperator.FUNCTIONS.contains(call.call().body())
+                && !(call.frame().start() instanceof WindowFrame.Offset)
+                && !(call.frame().end() instanceof WindowFrame.Offset);
     }
 
     private static WindowFunction compile(NodeBuilder node, WindowCall call, RowLayout layout) {

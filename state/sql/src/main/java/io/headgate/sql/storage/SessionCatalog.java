@@ -124,6 +124,10 @@ final class SessionCatalog {
         return number >= base.nextId() && number < nextId;
     }
 
+    boolean isCommittedTemporary(StorageId id) {
+        return storageOf(committedTemporary).contains(id);
+    }
+
     int storedFormat() {
         return version.format();
     }

@@ -202,6 +202,13 @@ public final class SessionTransaction implements AutoCloseable {
         keys.dependOn(StorageId.of(table).range());
     }
 
+    /** Returns whether this transaction has created or truncated a table. */
+    public boolean isNew(TableDefinition table) {
+        return table.isTemporary()
+                ? !catalog.isCommittedTemporary(StorageId.of(table))
+                : isCreatedHere(StorageId.of(table));
+    }
+
     /** Returns whether deferred constraint checks involve a table. */
     public boolean hasPendingChecks(TableDefinition table) {
         return constraints.involves(table.oid());

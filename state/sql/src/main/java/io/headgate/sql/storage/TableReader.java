@@ -80,11 +80,6 @@ public final class TableReader {
         return columns;
     }
 
-    /** Returns how many leading keys of an index come in exactly PostgreSQL's order. */
-    public static int exactlyOrderedKeys(IndexDefinition index) {
-        return IndexLayout.exactlyOrderedKeys(index);
-    }
-
     /**
      * Starts a scan, which may return rows outside the range.
      *
@@ -140,7 +135,8 @@ public final class TableReader {
         @Override
         public int fill(@Nullable Object[][] target, int max) {
             int count = 0;
-            while (count < max && scan.next()) {
+            long bytes = 0;
+            while (count < max && bytes < BATCH_BYTES && scan.next()) {
                 if (!load()) {
                     continue;
                 }
@@ -157,6 +153,7 @@ public final class TableReader {
                     decode(values, filterCount, values.length);
                 }
                 target[count++] = values;
+                bytes += row.size();
             }
             return count;
         }

@@ -26,10 +26,14 @@ final class QueryGenerator {
             "CREATE INDEX ON b (m) WHERE n > 1",
             "CREATE INDEX ON d (m)",
             "CREATE INDEX ON d (lower(s))",
-            "INSERT INTO a SELECT i, nullif(i % 5, 3), nullif(i * 7 % 4 - 1, 2), (ARRAY['a', 'b', '', 'Ab'])[i % 5] FROM generate_series(1, 9) i",
-            "INSERT INTO b SELECT i * 2, i % 4, nullif(i % 6, 1), (ARRAY['b', 'ab', 'c'])[i % 4] FROM generate_series(0, 7) i",
-            "INSERT INTO c VALUES (1, 1, 1, 'a'), (1, 1, 1, 'a'), (NULL, NULL, NULL, NULL), (3, -1, 2, 'b'), (4, 2, NULL, 'B')",
-            "INSERT INTO d SELECT i / 3, i % 3, nullif(i % 11, 4), nullif(chr(97 + i % 4), 'd') FROM generate_series(0, 29) i",
+            "INSERT INTO a SELECT i, nullif(i % 5, 3), nullif(i * 7 % 4 - 1, 2), (ARRAY['a', 'b', '', 'Ab'])[i % 5]"
+                    + " FROM generate_series(1, 9) i",
+            "INSERT INTO b SELECT i * 2, i % 4, nullif(i % 6, 1), (ARRAY['b', 'ab', 'c'])[i % 4]"
+                    + " FROM generate_series(0, 7) i",
+            "INSERT INTO c VALUES (1, 1, 1, 'a'), (1, 1, 1, 'a'), (NULL, NULL, NULL, NULL),"
+                    + " (3, -1, 2, 'b'), (4, 2, NULL, 'B')",
+            "INSERT INTO d SELECT i / 3, i % 3, nullif(i % 11, 4), nullif(chr(97 + i % 4), 'd')"
+                    + " FROM generate_series(0, 29) i",
             "ANALYZE a, b, d");
 
     private static final List<String> COLUMNS = List.of("id", "n", "m", "s");
@@ -91,7 +95,8 @@ final class QueryGenerator {
                 "BEGIN",
                 statement + dice.sometimes(2, () -> " RETURNING t.*"),
                 "SELECT * FROM c UNION ALL SELECT * FROM a UNION ALL SELECT * FROM d",
-                "SELECT * FROM a WHERE n = 1 UNION ALL SELECT * FROM a WHERE s = 'a' UNION ALL SELECT * FROM d WHERE m = 1",
+                "SELECT * FROM a WHERE n = 1 UNION ALL SELECT * FROM a WHERE s = 'a'"
+                        + " UNION ALL SELECT * FROM d WHERE m = 1",
                 "ROLLBACK");
     }
 

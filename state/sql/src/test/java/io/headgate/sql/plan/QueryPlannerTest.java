@@ -2,7 +2,9 @@ package io.headgate.sql.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.session.TestDatabase;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,6 +35,8 @@ final class QueryPlannerTest {
                         "insert into a select n, n % 400, 'n' || n, 'T' || n, n > 5 from generate_series(1, 800) n",
                         "insert into b select n, n % 300, 'b' || n from generate_series(0, 399) n",
                         "insert into c select n, 'c' || n from generate_series(0, 299) n",
+                        "create type state as enum ('open', 'closed')",
+                        "create table d (state state, id int, primary key (state, id))",
                         "analyze")
                 .forEach(client::run);
     }
@@ -59,20 +63,29 @@ final class QueryPlannerTest {
             select * from a order by id desc limit 3                      | Limit, Index Scan Backward using a_pkey
             select * from a where b = 3 order by name                     | Index Scan using a_b
             select * from a order by name desc nulls last limit 3         | Limit, Sort, Seq Scan
-            select max(id) from a                                         | Aggregate, Append, Limit, Index Scan Backward using a_pkey
+            select max(id) from a \
+                | Aggregate, Append, Limit, Index Scan Backward using a_pkey
+            select * from d where state = 'open' order by id limit 3      | Limit, Index Scan using d_pkey
+            select id from (select id, rank() over (order by tag) from a) s | Seq Scan
             select * from a where 1 = 0                                   | Result, Seq Scan
             with x as (select * from a) select * from x where id = 3      | Index Scan using a_pkey
-            select * from a join b on b.id = a.b where a.id = 3           | Nested Loop, Index Scan using a_pkey, Index Scan using b_pkey
-            select * from ab where id = 3                                 | Nested Loop Left Join, Index Scan using a_pkey, Index Scan using b_pkey
+            select * from a join b on b.id = a.b where a.id = 3 \
+                | Nested Loop, Index Scan using a_pkey, Index Scan using b_pkey
+            select * from ab where id = 3 \
+                | Nested Loop Left Join, Index Scan using a_pkey, Index Scan using b_pkey
             select * from ab where note = 'b3'                            | Nested Loop, Seq Scan, Index Scan using a_b
             select * from b join c on c.note = b.note                     | Hash Join, Seq Scan, Seq Scan
-            select * from b join c using (id)                             | Merge Join, Index Scan using b_pkey, Index Scan using c_pkey
+            select * from b join c using (id) \
+                | Merge Join, Index Scan using b_pkey, Index Scan using c_pkey
             select * from b full join c using (note)                      | Hash Full Join, Seq Scan, Seq Scan
-            select * from a join b on b.id = a.b order by a.id limit 2    | Limit, Nested Loop, Index Scan using a_pkey, Index Scan using b_pkey
+            select * from a join b on b.id = a.b order by a.id limit 2 \
+                | Limit, Nested Loop, Index Scan using a_pkey, Index Scan using b_pkey
             select * from b where exists (select from c where c.note = b.note)     | Hash Semi Join, Seq Scan, Seq Scan
             select * from b where not exists (select from c where c.note = b.note) | Hash Anti Join, Seq Scan, Seq Scan
-            select * from a where id in (select c from b where id = 9)    | Nested Loop, Unique, Index Scan using b_pkey, Index Scan using a_pkey
-            select (select count(*) from c where c.note = b.note) from b  | Seq Scan, Aggregate, Hash Join, Result, Seq Scan
+            select * from a where id in (select c from b where id = 9) \
+                | Nested Loop, Unique, Index Scan using b_pkey, Index Scan using a_pkey
+            select (select count(*) from c where c.note = b.note) from b \
+                | Seq Scan, Aggregate, Hash Join, Result, Seq Scan
             update a set tag = 'x' where id = 3                           | Update, Index Scan using a_pkey
             """)
     void aStatementGetsItsPlan(String statement, String operators) {
@@ -90,6 +103,22 @@ final class QueryPlannerTest {
         List<String> lines = client.run("explain analyze select * from a join b on b.id = a.b order by a.id limit 1");
 
         assertThat(lines).anyMatch(line -> line.matches(".*a_pkey.*actual rows=1 loops=1\\)"));
+    }
+
+    @Test
+    void largeValuesAreNotComputedInBatches() {
+        List<String> lines = client.run("explain analyze select generate_series(1, 1), length(x)"
+                + " from (select repeat('x', 2000000 + id) x from c offset 0) s limit 2");
+
+        assertThat(lines).filteredOn(line -> line.contains("Limit")).allMatch(line -> line.contains("actual rows=2 "));
+    }
+
+    @Test
+    void aRowOfManyLargeValuesIsRejected() {
+        String values = String.join(", ", Collections.nCopies(20, "x"));
+
+        assertThat(client.failure("select num_nulls(" + values + ") from repeat('x', 16000000) x"))
+                .isEqualTo(SqlState.PROGRAM_LIMIT_EXCEEDED);
     }
 
     @Test

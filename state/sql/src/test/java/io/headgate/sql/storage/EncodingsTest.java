@@ -104,7 +104,7 @@ class EncodingsTest {
 
         int ofKeys = layout.prefix(Collections.singletonList(a)).compareTo(layout.prefix(Collections.singletonList(b)));
         assertThat(ofKeys == 0).isEqualTo(order.compare(a, b) == 0);
-        boolean isOrdered = IndexLayout.exactlyOrderedKeys(index) == 1;
+        boolean isOrdered = IndexLayout.exactlyOrderedKeys(index, 0) == 1;
         if (isOrdered) {
             assertThat(Integer.signum(ofKeys)).isEqualTo(Integer.signum(order.compare(a, b)));
         }

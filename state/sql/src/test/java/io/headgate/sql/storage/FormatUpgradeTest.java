@@ -65,9 +65,9 @@ class FormatUpgradeTest {
 
         assertThat(format()).isEqualTo(upgrades ? 2 : 1);
         assertThat(client.run("select * from kinds"))
-                .containsExactly(
-                        "1|t|5000000000|1.5|-0.25|1200|12.50|aé|x  |\\x00ff|1969-12-31|01:02:03.5|2020-01-01 10:00:00+00"
-                                + "|a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11|{\"b\":1,\"a\":[2]}|{\"k\":\"v\"}|7");
+                .containsExactly("1|t|5000000000|1.5|-0.25|1200|12.50|aé|x  |\\x00ff|1969-12-31|01:02:03.5"
+                        + "|2020-01-01 10:00:00+00"
+                        + "|a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11|{\"b\":1,\"a\":[2]}|{\"k\":\"v\"}|7");
         assertThat(client.run("select * from counted")).containsExactly("2");
         assertThat(client.run("select w from short_words order by w")).containsExactly("a", "\ufffd");
         assertThat(client.run("select nextval('tickets')")).containsExactly("510");
@@ -83,9 +83,9 @@ class FormatUpgradeTest {
 
         client.run("with gone as (delete from kinds returning *) select count(*) from gone");
         assertThat(keys()).hasSize(before.size() - 2);
-        client.run(
-                "insert into kinds (id, b, l, r, d, n, m, v, c, y, dt, u) values (1, true, 5000000000, 1.5, -0.25, 1200.0,"
-                        + " 12.5, 'aé', 'x', '\\x00ff', '1969-12-31', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11')");
+        client.run("insert into kinds (id, b, l, r, d, n, m, v, c, y, dt, u)"
+                + " values (1, true, 5000000000, 1.5, -0.25, 1200.0,"
+                + " 12.5, 'aé', 'x', '\\x00ff', '1969-12-31', 'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11')");
 
         assertThat(keys()).isEqualTo(before);
     }
@@ -122,12 +122,19 @@ class FormatUpgradeTest {
     }
 
     @Test
+    void aListOfTimesWithNanosecondsFindsEachRowOnce() {
+        String neighbours = "'2020-01-01 00:00:00.123456', '2020-01-01 00:00:00.123457'";
+
+        assertThat(client.run("select what from events where at in (" + neighbours + ")"))
+                .containsOnlyOnce("z");
+    }
+
+    @Test
     void jsonColumnsWorkAsJsonAndAsJsonb() {
         client.run("update kinds set j = '[1]'::jsonb, jb = jb || '{\"n\": 1}'");
 
-        assertThat(
-                        client.run(
-                                "select distinct json_array_length(j), jb ->> 'n', jsonb_typeof(jb), j from kinds where jb @> '{\"k\": \"v\"}' and j = '[1]'"))
+        assertThat(client.run("select distinct json_array_length(j), jb ->> 'n', jsonb_typeof(jb), j from kinds"
+                        + " where jb @> '{\"k\": \"v\"}' and j = '[1]'"))
                 .containsExactly("1|1|object|[1]");
         isFleetUpgraded = true;
         client.run("alter table kinds alter jb type jsonb, alter j type json");

@@ -1,6 +1,7 @@
 package io.headgate.sql.execute.expression;
 
 import io.headgate.sql.execute.runtime.Evaluator;
+import io.headgate.sql.execute.runtime.Memo;
 import io.headgate.sql.function.ComparisonOperator;
 import io.headgate.sql.function.FunctionBody;
 import io.headgate.sql.logical.Expr;
@@ -47,19 +48,32 @@ public final class Comparisons {
         };
     }
 
-    public static Evaluator array(Expr.ArrayTest test, Evaluator[] operands) {
-        Evaluator scan = scan(test, operands);
-        ComparisonOperator searchable = test.isAll() ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL;
+    /** Returns {@code ANY} or {@code ALL} over an array. It has a memo if it is the same for all rows of a run. */
+    public static Evaluator array(Expr.ArrayTest test, Evaluator[] operands, @Nullable Memo memo) {
         Expr array = test.comparison().arguments().getLast();
-        if (test.comparison().body() instanceof FunctionBody.Comparison body
-                && body.operator() == searchable
-                && array instanceof Expr.Constant constant
-                && constant.value() instanceof ArrayValue list
-                && list.size() >= MIN_SEARCHED_LIST
-                && "NS".indexOf(array.type().element().category()) >= 0) {
-            return search(test, operands[0], list, array.type().element());
+        DataType element = array.type().element();
+        ComparisonOperator searchable = test.isAll() ? ComparisonOperator.NOT_EQUAL : ComparisonOperator.EQUAL;
+        if (!(test.comparison().body() instanceof FunctionBody.Comparison body && body.operator() == searchable)
+                || "NSU".indexOf(element.category()) < 0
+                || !element.codec().isOrdered()) {
+            return scan(test, operands);
         }
-        return scan;
+        if (array instanceof Expr.Constant constant
+                && constant.value() instanceof ArrayValue list
+                && list.size() >= MIN_SEARCHED_LIST) {
+            return search(test, operands[0], list, element);
+        }
+        if (memo == null) {
+            return scan(test, operands);
+        }
+        return (row, execution) -> memo.<Evaluator>get(execution, memory -> {
+                    if (!(operands[1].evaluate(row, execution) instanceof ArrayValue list)) {
+                        return (_, _) -> null;
+                    }
+                    memory.reserve(array.type().codec().heapBytes(list));
+                    return list.size() == 0 ? (_, _) -> test.isAll() : search(test, operands[0], list, element);
+                })
+                .evaluate(row, execution);
     }
 
     private static Evaluator scan(Expr.ArrayTest test, Evaluator[] operands) {

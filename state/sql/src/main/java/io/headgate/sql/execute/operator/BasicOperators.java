@@ -8,7 +8,6 @@ import io.headgate.sql.execute.runtime.RowProducer;
 import io.headgate.sql.execute.runtime.RowShape;
 import io.headgate.sql.execute.runtime.RowSource;
 import io.headgate.sql.execute.runtime.RowTransformer;
-import io.headgate.sql.execute.runtime.Rows;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,7 @@ public final class BasicOperators {
             }
 
             @Override
-            protected boolean keepsAllRows() {
+            protected boolean passesLimit() {
                 return false;
             }
         };
@@ -58,29 +57,12 @@ public final class BasicOperators {
     }
 
     public static Operator project(Operator input, Evaluator[] columns) {
-        return execution -> new RowTransformer(input.open(execution)) {
-            @Override
-            protected int transform(@Nullable Object[][] rows, int count) {
-                for (int i = 0; i < count; i++) {
-                    execution.checkCancelled();
-                    rows[i] = Evaluator.all(columns, rows[i], execution);
-                }
-                return count;
-            }
-        };
+        return execution -> new Projection(input.open(execution), columns, /* keepsInput= */ false, execution);
     }
 
     /** Returns an operator that appends columns to each row. */
     public static Operator extend(Operator input, Evaluator[] columns) {
-        return execution -> new RowTransformer(input.open(execution)) {
-            @Override
-            protected int transform(@Nullable Object[][] rows, int count) {
-                for (int i = 0; i < count; i++) {
-                    rows[i] = Rows.concat(rows[i], Evaluator.all(columns, rows[i], execution));
-                }
-                return count;
-            }
-        };
+        return execution -> new Projection(input.open(execution), columns, /* keepsInput= */ true, execution);
     }
 
     /** Returns the rows of several inputs, one after the other. */

@@ -33,7 +33,7 @@ public record DistinctOperator(Operator input, List<Evaluator> keys, RowShape ke
             }
 
             @Override
-            protected boolean keepsAllRows() {
+            protected boolean passesLimit() {
                 return false;
             }
 

@@ -7,7 +7,7 @@ public final class OuterBinding {
     private final int[] positions;
     private final int firstSlot;
 
-    /** Creates a binding to consecutive slots. */
+    /** Creates a binding to consecutive slots: one for each column, and a last one for the row itself. */
     public OuterBinding(int[] positions, int firstSlot) {
         this.positions = positions.clone();
         this.firstSlot = firstSlot;
@@ -17,5 +17,6 @@ public final class OuterBinding {
         for (int i = 0; i < positions.length; i++) {
             execution.setSlot(firstSlot + i, row[positions[i]]);
         }
+        execution.setSlot(firstSlot + positions.length, row);
     }
 }

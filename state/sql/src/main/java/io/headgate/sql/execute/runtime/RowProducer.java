@@ -1,5 +1,6 @@
 package io.headgate.sql.execute.runtime;
 
+import io.headgate.sql.storage.RowCursor;
 import org.jspecify.annotations.Nullable;
 
 /** A source that computes its rows one by one. */
@@ -17,13 +18,15 @@ public abstract class RowProducer implements RowSource {
     @Override
     public final int fill(@Nullable Object[][] rows, int max) {
         int count = 0;
-        while (count < max && !isDone) {
+        long bytes = 0;
+        while (count < max && bytes < RowCursor.BATCH_BYTES && !isDone) {
             execution.checkCancelled();
             @Nullable Object[] row = next();
             if (row == null) {
                 isDone = true;
             } else {
                 rows[count++] = row;
+                bytes += Rows.roughBytes(row);
             }
         }
         return count;

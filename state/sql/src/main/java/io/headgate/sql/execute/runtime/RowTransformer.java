@@ -13,13 +13,13 @@ public abstract class RowTransformer implements RowSource {
     /** Replaces the first {@code count} rows with the results, and returns their number. */
     protected abstract int transform(@Nullable Object[][] rows, int count);
 
-    /** Returns whether every input row has a result. */
-    protected boolean keepsAllRows() {
+    /** Returns whether a limit on the results also applies to the input. */
+    protected boolean passesLimit() {
         return true;
     }
 
     @Override
-    public final int fill(@Nullable Object[][] rows, int max) {
+    public int fill(@Nullable Object[][] rows, int max) {
         for (int count = input.fill(rows, max); count > 0; count = input.fill(rows, max)) {
             int kept = transform(rows, count);
             if (kept > 0) {
@@ -31,7 +31,7 @@ public abstract class RowTransformer implements RowSource {
 
     @Override
     public final void expectAtMost(long rows) {
-        if (keepsAllRows()) {
+        if (passesLimit()) {
             input.expectAtMost(rows);
         }
     }

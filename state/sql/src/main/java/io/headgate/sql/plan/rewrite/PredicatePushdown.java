@@ -59,7 +59,9 @@ public final class PredicatePushdown {
                                         table.handle(), push(table.plan(), List.of()), table.isMaterialized()))
                                 .toList(),
                         push(with.input(), Conjuncts.extract(pending, _ -> true)));
-            case LogicalPlan.SetOperation operation -> setOperation(operation, pending);
+            // Below EXCEPT, a conjunct could fail on the very rows that the query excludes.
+            case LogicalPlan.SetOperation operation
+            when operation.kind() != LogicalPlan.SetOperation.Kind.EXCEPT -> setOperation(operation, pending);
             default -> below(plan, List.of());
         };
         return settle(pushed, pending);

@@ -13,6 +13,7 @@ public final class EncodedRow {
 
     private int located;
     private int count;
+    private int size;
 
     public EncodedRow(TableDefinition table) {
         positions = new int[table.nextColumn()];
@@ -27,9 +28,15 @@ public final class EncodedRow {
     }
 
     private void begin(ByteSource row) {
+        size = row.remaining();
         count = RowCodec.begin(row);
         positions[0] = row.position();
         located = 1;
+    }
+
+    /** Returns the bytes of the current row, or 0 before the first. */
+    public int size() {
+        return size;
     }
 
     /** Returns the source at a column's value, or null if the row is older than the column. */

@@ -35,12 +35,12 @@ public final class IndexLayout {
         format = index.keyFormat();
     }
 
-    /** Returns how many leading keys of an index are in exactly PostgreSQL's order. */
-    public static int exactlyOrderedKeys(IndexDefinition index) {
+    /** Returns how many leading keys are in exactly PostgreSQL's order, if the first {@code fixed} have one value. */
+    public static int exactlyOrderedKeys(IndexDefinition index, int fixed) {
         int count = 0;
         for (IndexKey key : index.keys()) {
             StoredKind kind = StoredKind.of(key.type());
-            if (!isOrdered(key.type()) || (index.keyFormat() == 1 && isText(kind))) {
+            if (count >= fixed && (!isOrdered(key.type()) || (index.keyFormat() == 1 && isText(kind)))) {
                 break;
             }
             count++;
@@ -49,6 +49,12 @@ public final class IndexLayout {
             }
         }
         return count;
+    }
+
+    /** Returns whether different values of the key at a place, after the same leading ones, have disjoint ranges. */
+    public static boolean hasDisjointRanges(IndexDefinition index, int place) {
+        return index.keys().subList(0, place + 1).stream()
+                .noneMatch(key -> hasNanoseconds(StoredKind.of(key.type()), index.keyFormat()));
     }
 
     private static boolean isOrdered(DataType type) {
