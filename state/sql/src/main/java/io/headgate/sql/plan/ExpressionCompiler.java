@@ -98,7 +98,8 @@ final class ExpressionCompiler {
                 yield Containers.map(
                         compile(map.array()),
                         inner.slot(map.element()),
-                        in(inner).compile(map.body()));
+                        in(inner).compile(map.body()),
+                        map.type().element());
             }
             case Expr.RowOf row -> Containers.row(compile(row.fields()), row.type());
             case Expr.FieldOf field -> Containers.field(compile(field.row()), field.index());

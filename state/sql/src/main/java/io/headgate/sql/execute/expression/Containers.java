@@ -50,12 +50,12 @@ public final class Containers {
         return container;
     }
 
-    public static Evaluator map(Evaluator array, int elementSlot, Evaluator body) {
+    public static Evaluator map(Evaluator array, int elementSlot, Evaluator body, DataType resultElement) {
         return (row, execution) -> {
             if (!(array.evaluate(row, execution) instanceof ArrayValue value)) {
                 return null;
             }
-            return value.map(element -> {
+            return value.convert(resultElement, element -> {
                 execution.checkCancelled();
                 execution.setSlot(elementSlot, element);
                 return body.evaluate(row, execution);

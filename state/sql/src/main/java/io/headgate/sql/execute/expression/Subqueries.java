@@ -13,6 +13,7 @@ import io.headgate.sql.execute.runtime.OuterBinding;
 import io.headgate.sql.execute.runtime.RowBuffer;
 import io.headgate.sql.execute.runtime.RowReader;
 import io.headgate.sql.execute.runtime.RowShape;
+import io.headgate.sql.execute.runtime.Rows;
 import io.headgate.sql.type.ArrayValue;
 import io.headgate.sql.type.DataType;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ public final class Subqueries {
     public record RowTest(OuterBinding binding, Evaluator condition) {}
 
     public static Evaluator scalar(Source source) {
-        return (row, execution) -> source.<@Nullable Object>compute(row, execution, _ -> {
+        return (row, execution) -> source.<@Nullable Object>compute(row, execution, memory -> {
             try (var reader = new RowReader(source.operator(), execution)) {
                 @Nullable Object[] first = reader.next();
                 if (first != null && reader.next() != null) {
@@ -63,7 +64,11 @@ public final class Subqueries {
                             SqlState.CARDINALITY_VIOLATION,
                             "more than one row returned by a subquery used as an expression");
                 }
-                return first == null ? null : first[0];
+                if (first == null) {
+                    return null;
+                }
+                memory.reserve(Rows.roughBytes(first));
+                return first[0];
             }
         });
     }
