@@ -2,7 +2,6 @@ package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.IndexDefinition;
-import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
@@ -45,6 +44,10 @@ public final class CatalogFunctions {
     private static final Map<Character, String> RELATION_KINDS =
             Map.of('r', "table", 'v', "view", 'i', "index", 'S', "sequence");
 
+    /** The types for which {@code format_type} prints no modifier. */
+    private static final Set<DataType> IGNORE_MODIFIER =
+            Set.of(Types.BOOL, Types.INT2, Types.INT4, Types.INT8, Types.FLOAT4, Types.FLOAT8);
+
     private CatalogFunctions() {}
 
     public static void register(FunctionTableBuilder table) {
@@ -54,6 +57,7 @@ public final class CatalogFunctions {
         comments(table);
         rows(table);
         PrivilegeFunctions.register(table);
+        SizeFunctions.register(table);
     }
 
     /** Gives all overloads of a function one body. */
@@ -82,15 +86,20 @@ public final class CatalogFunctions {
         define(
                 table,
                 "pg_get_constraintdef",
-                arguments -> ListedConstraint.find(
-                                arguments.int8(0), snapshot(arguments).catalog())
+                arguments -> snapshot(arguments)
+                        .constraint(arguments.int8(0))
                         .map(printer(arguments)::constraint)
                         .orElse(null));
+        define(table, "pg_get_viewdef", CatalogFunctions::view);
         define(
                 table,
-                "pg_get_viewdef",
-                arguments -> relation(arguments) instanceof ViewDefinition view
-                        ? printer(arguments).view(view)
+                "pg_get_replica_identity_index",
+                arguments -> relation(arguments) instanceof TableDefinition stored
+                        ? stored.indexes().stream()
+                                .filter(IndexDefinition::isPrimary)
+                                .map(index -> (long) index.oid())
+                                .findFirst()
+                                .orElse(null)
                         : null);
         define(
                 table,
@@ -115,9 +124,14 @@ public final class CatalogFunctions {
                 "pg_get_function_result",
                 (snapshot, oid) -> snapshot.function(oid)
                         .map(function -> (function.returnsSet() ? "SETOF " : "") + function.result()));
-        for (String name : List.of("pg_get_function_arguments", "pg_get_function_identity_arguments")) {
-            byOid(table, name, (snapshot, oid) -> snapshot.function(oid).map(CatalogFunctions::parameters));
-        }
+        byOid(
+                table,
+                "pg_get_function_arguments",
+                (snapshot, oid) -> snapshot.function(oid).map(function -> parameters(function, defaults(function))));
+        byOid(
+                table,
+                "pg_get_function_identity_arguments",
+                (snapshot, oid) -> snapshot.function(oid).map(function -> parameters(function, List.of())));
     }
 
     private static void names(FunctionTableBuilder table) {
@@ -130,12 +144,24 @@ public final class CatalogFunctions {
                 "pg_table_is_visible",
                 (snapshot, oid) -> snapshot.relation(oid).map(snapshot.catalog()::isVisible));
         byOid(table, "pg_type_is_visible", (snapshot, oid) -> snapshot.type(oid).map(snapshot::isVisible));
-        for (String kind : List.of("function", "operator", "collation", "opclass", "opfamily")) {
+        byOid(
+                table,
+                "pg_function_is_visible",
+                (snapshot, oid) -> snapshot.name(ObjectNames.Kind.FUNCTION, oid).map(_ -> true));
+        byOid(
+                table,
+                "pg_operator_is_visible",
+                (snapshot, oid) -> snapshot.functions()
+                        .allOperators()
+                        .filter(operator -> operator.oid() == oid)
+                        .findFirst()
+                        .map(_ -> true));
+        for (String kind : List.of("collation", "opclass", "opfamily")) {
             // These objects exist only in pg_catalog.
-            define(
-                    table,
-                    "pg_" + kind + "_is_visible",
-                    arguments -> (arguments.int8(0) > 0 && arguments.int8(0) < ObjectIds.FIRST) ? true : null);
+            Set<Long> oids = CatalogFacts.rows("pg_" + kind).stream()
+                    .map(row -> (long) CatalogFacts.number(row, "oid"))
+                    .collect(Collectors.toUnmodifiableSet());
+            define(table, "pg_" + kind + "_is_visible", arguments -> oids.contains(arguments.int8(0)) ? true : null);
         }
         define(
                 table,
@@ -164,7 +190,6 @@ public final class CatalogFunctions {
                 "pg_get_statisticsobjdef_columns",
                 "pg_get_statisticsobjdef_expressions",
                 "pg_get_function_sqlbody",
-                "pg_get_replica_identity_index",
                 "pg_partition_root",
                 "pg_conversion_is_visible",
                 "pg_statistics_obj_is_visible",
@@ -175,22 +200,7 @@ public final class CatalogFunctions {
                 "shobj_description")) {
             define(table, name, _ -> null);
         }
-        // The store does not account for space by table.
-        for (String name : List.of(
-                "pg_table_size",
-                "pg_indexes_size",
-                "pg_total_relation_size",
-                "pg_database_size",
-                "pg_tablespace_size")) {
-            define(table, name, _ -> 0L);
-        }
-        define(table, "pg_relation_size", arguments -> {
-            // Every reltoastrelid is 0, so a statement that passes one asks about a TOAST table.
-            if (arguments.int8(0) == 0) {
-                throw SqlException.unsupported("the size of a TOAST table");
-            }
-            return 0L;
-        });
+
         define(table, "pg_tablespace_location", _ -> "");
         byOid(
                 table,
@@ -201,6 +211,11 @@ public final class CatalogFunctions {
                                 && !stored.options().isUnlogged()));
         table.function("pg_partition_ancestors", Types.REGCLASS).setReturning(_ -> Collections.emptyIterator());
         define(table, "row_security_active", _ -> false);
+        for (String counter : List.of(StatisticsViews.COUNTER, StatisticsViews.TIME)) {
+            define(table, counter, _ -> {
+                throw SqlException.unsupported("reading the counters of a statistics view");
+            });
+        }
     }
 
     private static void comments(FunctionTableBuilder table) {
@@ -278,16 +293,29 @@ public final class CatalogFunctions {
         }
         CatalogSnapshot snapshot = snapshot(arguments);
         return snapshot.type(arguments.int8(0))
-                .map(type -> arguments.isNull(1)
+                .map(type -> arguments.isNull(1) || IGNORE_MODIFIER.contains(type.isArray() ? type.element() : type)
                         ? snapshot.displayName(type)
                         : ExprLiterals.typeName(type, arguments.int4(1), arguments.context()))
                 .orElse(arguments.int8(0) == 0 ? "-" : "???");
     }
 
+    private static @Nullable Object view(FunctionArguments arguments) {
+        if (!(relation(arguments) instanceof ViewDefinition view)) {
+            return null;
+        }
+        if (!(arguments.value(arguments.size() - 1) instanceof Integer wrapColumn)) {
+            return printer(arguments).view(view);
+        }
+        if (wrapColumn != 0) {
+            throw SqlException.unsupported("pg_get_viewdef with a line width");
+        }
+        return new DefinitionPrinter(arguments.context(), /* isPretty= */ true).view(view);
+    }
+
     private static @Nullable Object rule(FunctionArguments arguments) {
-        long oid = arguments.int8(0);
         CatalogSnapshot snapshot = snapshot(arguments);
-        if (!(snapshot.relation(oid - (ObjectIds.BLOCK - 1)).orElse(null) instanceof ViewDefinition view)) {
+        ViewDefinition view = snapshot.viewOfRule(arguments.int8(0)).orElse(null);
+        if (view == null) {
             return null;
         }
         String name = Boolean.TRUE.equals(arguments.value(arguments.size() - 1))
@@ -310,22 +338,41 @@ public final class CatalogFunctions {
                         .orElse(null);
             case CatalogOids.PG_CLASS ->
                 snapshot.relation(oid)
-                        .flatMap(relation -> {
-                            String whole = RELATION_KINDS.get(RelationRows.kind(relation)) + " "
-                                    + snapshot.displayName(relation);
-                            return column == 0
-                                    ? Optional.of(whole)
-                                    : relation.columns().stream()
-                                            .filter(each -> each.number() == column)
-                                            .findFirst()
-                                            .map(each -> "column " + each.name() + " of " + whole);
-                        })
+                        .map(relation -> describe(snapshot, relation, column))
+                        .orElse(null);
+            case CatalogOids.PG_CONSTRAINT ->
+                snapshot.constraint(oid)
+                        .map(constraint ->
+                                "constraint " + constraint.name() + " on " + describe(snapshot, constraint.table(), 0))
+                        .orElse(null);
+            case CatalogOids.PG_REWRITE ->
+                snapshot.viewOfRule(oid)
+                        .map(view -> "rule _RETURN on " + describe(snapshot, view, 0))
                         .orElse(null);
             default -> throw SqlException.unsupported("pg_describe_object for this catalog");
         };
     }
 
-    private static String parameters(FunctionSignature function) {
+    private static @Nullable String describe(CatalogSnapshot snapshot, CatalogRelation relation, int column) {
+        String whole = RELATION_KINDS.get(RelationRows.kind(relation)) + " " + snapshot.displayName(relation);
+        return column == 0
+                ? whole
+                : RelationRows.columns(relation, snapshot.catalog()).stream()
+                        .filter(each -> each.number() == column)
+                        .findFirst()
+                        .map(each -> "column " + each.name() + " of " + whole)
+                        .orElse(null);
+    }
+
+    /** Returns the defaults of a function's last parameters. */
+    static List<String> defaults(FunctionSignature function) {
+        return function.defaults().isEmpty()
+                ? List.of()
+                : List.of(function.defaults().split(", ", -1));
+    }
+
+    private static String parameters(FunctionSignature function, List<String> defaults) {
+        int firstDefault = function.parameters().size() - defaults.size();
         var items = new ArrayList<String>();
         List<String> names = function.parameterNames();
         for (int i = 0; i < function.parameters().size(); i++) {
@@ -333,7 +380,8 @@ public final class CatalogFunctions {
                     function.variadic() != null && i == function.parameters().size() - 1;
             items.add((isVariadic ? "VARIADIC " : "")
                     + (i < names.size() ? Identifiers.quote(names.get(i)) + " " : "")
-                    + function.parameters().get(i));
+                    + function.parameters().get(i)
+                    + (i < firstDefault ? "" : " DEFAULT " + defaults.get(i - firstDefault)));
         }
         function.outputs()
                 .forEach(output -> items.add("OUT " + Identifiers.quote(output.name()) + " " + output.type()));

@@ -7,6 +7,8 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.function.FunctionContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One scan of a catalog relation: the objects to describe, and the rows so far. Confined to the session's thread. */
@@ -40,11 +42,7 @@ final class CatalogScan {
 
     /** Returns the relations of a kind, without those that the query excludes by oid or by name. */
     <T extends CatalogRelation> List<T> relations(Class<T> kind) {
-        return catalog().relations().stream()
-                .filter(kind::isInstance)
-                .filter(this::isWanted)
-                .map(kind::cast)
-                .toList();
+        return candidates().filter(kind::isInstance).map(kind::cast).toList();
     }
 
     /** Returns the tables and views of all kinds. */
@@ -66,18 +64,16 @@ final class CatalogScan {
         return rows;
     }
 
-    private boolean isWanted(CatalogRelation candidate) {
-        for (ColumnBounds bound : bounds) {
-            Object value = bound.lowest();
-            boolean isEquality = value != null
-                    && value.equals(bound.highest())
-                    && relation.searchableColumns().contains(bound.column());
-            if (isEquality
-                    && ((value instanceof Long oid && oid != candidate.oid())
-                            || (value instanceof String name && !name.equals(candidate.name())))) {
-                return false;
+    private Stream<CatalogRelation> candidates() {
+        List<Object> keys = bounds.stream()
+                .filter(bound -> bound.lowest() != null && bound.lowest().equals(bound.highest()))
+                .map(bound -> Objects.requireNonNull(bound.lowest()))
+                .toList();
+        for (Object key : keys) {
+            if (key instanceof Long oid) {
+                return snapshot().relation(oid).stream();
             }
         }
-        return true;
+        return catalog().relations().stream().filter(each -> keys.isEmpty() || keys.contains(each.name()));
     }
 }

@@ -4,6 +4,7 @@ import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SchemaDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionSignature;
@@ -25,13 +26,47 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that a statement sees, and the user that it runs as. Resolves the names of {@code regclass} and its
- * relatives.
- *
- * @param mayWrite whether the user has more privileges than to read
+ * relatives. Confined to the session's thread.
  */
-public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, String user, boolean mayWrite)
-        implements ObjectNames {
+public final class CatalogSnapshot implements ObjectNames {
     static final String DATABASE_OWNER = "pg_database_owner";
+
+    private final SchemaCatalog catalog;
+    private final FunctionTable functions;
+    private final String user;
+    private final boolean mayWrite;
+
+    // By oid, and null until first used. Clients look up one of these for each row of a catalog.
+    private @Nullable Map<Integer, ListedConstraint> constraintsByOid;
+    private @Nullable Map<Integer, FunctionSignature> functionsByOid;
+
+    /**
+     * Creates a snapshot.
+     *
+     * @param mayWrite whether the user has more privileges than to read
+     */
+    public CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, String user, boolean mayWrite) {
+        this.catalog = catalog;
+        this.functions = functions;
+        this.user = user;
+        this.mayWrite = mayWrite;
+    }
+
+    public SchemaCatalog catalog() {
+        return catalog;
+    }
+
+    FunctionTable functions() {
+        return functions;
+    }
+
+    String user() {
+        return user;
+    }
+
+    boolean mayWrite() {
+        return mayWrite;
+    }
 
     static CatalogSnapshot of(ValueContext context) {
         return (CatalogSnapshot) context.objectNames();
@@ -74,6 +109,12 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
         return catalog.relation((int) oid);
     }
 
+    Optional<ViewDefinition> viewOfRule(long oid) {
+        return relation(oid - (ObjectIds.BLOCK - 1))
+                .filter(ViewDefinition.class::isInstance)
+                .map(ViewDefinition.class::cast);
+    }
+
     Optional<DataType> type(long oid) {
         return catalog.type((int) oid);
     }
@@ -83,10 +124,18 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
     }
 
     Optional<FunctionSignature> function(long oid) {
-        return functions
-                .allFunctions()
-                .filter(function -> function.oid() == oid)
-                .findFirst();
+        if (functionsByOid == null) {
+            functionsByOid = functions.allFunctions().collect(Collectors.toMap(FunctionSignature::oid, each -> each));
+        }
+        return Optional.ofNullable(functionsByOid.get((int) oid));
+    }
+
+    Optional<ListedConstraint> constraint(long oid) {
+        if (constraintsByOid == null) {
+            constraintsByOid = ListedConstraint.of(catalog.relations(), catalog).stream()
+                    .collect(Collectors.toMap(ListedConstraint::oid, each -> each, (first, _) -> first));
+        }
+        return Optional.ofNullable(constraintsByOid.get((int) oid));
     }
 
     Optional<String> roleName(long oid) {
@@ -149,6 +198,17 @@ public record CatalogSnapshot(SchemaCatalog catalog, FunctionTable functions, St
         DataType type = catalog.type(schemaOf(name.name()), name.name().name())
                 .orElseThrow(() ->
                         missing(SqlState.UNDEFINED_OBJECT, "type", name.name().toString()));
+        if (!name.modifiers().isEmpty()) {
+            // The modifier is not part of the result, but must be valid.
+            int _ = (type.isArray() ? type.element() : type)
+                    .codec()
+                    .encodeModifier(name.modifiers())
+                    .orElseThrow(() ->
+                            new SqlException(SqlState.SYNTAX_ERROR, "type modifier is not allowed for type " + type));
+        }
+        if (name.array() && !type.hasArray()) {
+            throw missing(SqlState.UNDEFINED_OBJECT, "type", name.name() + "[]");
+        }
         return name.array() ? type.array() : type;
     }
 

@@ -16,14 +16,19 @@ import org.jspecify.annotations.Nullable;
 /** A relation of {@code pg_catalog} or {@code information_schema} whose rows are computed in each scan. Immutable. */
 final class ComputedRelation implements VirtualTable {
     /** The columns that identify the relation which a row describes. Clients nearly always filter on one. */
-    private static final Map<String, Set<String>> SEARCHABLE = Map.of(
-            "pg_class", Set.of("oid", "relname"),
-            "pg_attribute", Set.of("attrelid"),
-            "pg_constraint", Set.of("conrelid"),
-            "pg_index", Set.of("indrelid"),
-            "pg_indexes", Set.of("tablename"),
-            "pg_views", Set.of("viewname"),
-            "columns", Set.of("table_name"));
+    private static final Map<String, Set<String>> SEARCHABLE = Map.ofEntries(
+            Map.entry("pg_class", Set.of("oid", "relname")),
+            Map.entry("pg_attribute", Set.of("attrelid")),
+            Map.entry("pg_constraint", Set.of("conrelid")),
+            Map.entry("pg_index", Set.of("indrelid")),
+            Map.entry("pg_sequence", Set.of("seqrelid")),
+            Map.entry("pg_rewrite", Set.of("ev_class")),
+            Map.entry("pg_tables", Set.of("tablename")),
+            Map.entry("tables", Set.of("table_name")),
+            Map.entry("views", Set.of("table_name")),
+            Map.entry("pg_indexes", Set.of("tablename")),
+            Map.entry("pg_views", Set.of("viewname")),
+            Map.entry("columns", Set.of("table_name")));
 
     private final int oid;
     private final String schema;
@@ -88,7 +93,7 @@ final class ComputedRelation implements VirtualTable {
     }
 
     /** Returns whether PostgreSQL has this relation as a view. */
-    boolean isView() {
+    public boolean isView() {
         return isView;
     }
 

@@ -10,7 +10,6 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** A constraint of any kind, as the catalogs list it. */
 sealed interface ListedConstraint {
@@ -92,11 +91,5 @@ sealed interface ListedConstraint {
 
     static List<ListedConstraint> of(CatalogScan scan) {
         return of(scan.relations(TableDefinition.class), scan.catalog());
-    }
-
-    static Optional<ListedConstraint> find(long oid, SchemaCatalog catalog) {
-        return of(catalog.relations(), catalog).stream()
-                .filter(constraint -> constraint.oid() == oid)
-                .findFirst();
     }
 }

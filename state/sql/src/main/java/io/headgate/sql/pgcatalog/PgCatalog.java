@@ -32,7 +32,6 @@ public final class PgCatalog {
             entry("pg_sequence", RelationRows::sequences),
             entry("pg_rewrite", RelationRows::rules),
             entry("pg_tables", RelationRows::tableNames),
-            entry("pg_statio_all_tables", RelationRows::ioStatistics),
             entry("pg_views", RelationRows::viewNames),
             entry("pg_indexes", RelationRows::indexNames),
             entry("pg_constraint", ConstraintRows::constraints),
@@ -61,6 +60,9 @@ public final class PgCatalog {
             entry("view_column_usage", StandardRows::viewColumns),
             entry("table_privileges", StandardRows::privileges),
             entry("role_table_grants", StandardRows::privileges),
+            entry("column_privileges", StandardRows::columnPrivileges),
+            entry("role_column_grants", StandardRows::columnPrivileges),
+            entry("column_udt_usage", StandardRows::columnTypes),
             entry("sequences", StandardRows::sequences),
             entry("table_constraints", StandardConstraintRows::constraints),
             entry("check_constraints", StandardConstraintRows::checks),
@@ -121,7 +123,7 @@ public final class PgCatalog {
         for (String column : row[4].split(" ", -1)) {
             columns.add(column(columns.size() + 1, column));
         }
-        String query = QUERIES.get(name);
+        String query = QUERIES.getOrDefault(name, StatisticsViews.query(name, columns));
         return query == null
                 ? new ComputedRelation(oid, row[1], name, row[3].equals("v"), columns, source(row[1], name))
                 : new ViewDefinition(oid, row[1], name, columns, query, List.of());

@@ -1,6 +1,7 @@
 package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.catalog.CatalogRelation;
+import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionArguments;
@@ -30,7 +31,7 @@ final class PrivilegeFunctions {
                 ObjectNames.Kind.RELATION,
                 COLUMN_PRIVILEGES + " delete truncate trigger");
         privilege(table, "has_any_column_privilege", ObjectNames.Kind.RELATION, COLUMN_PRIVILEGES);
-        privilege(table, "has_sequence_privilege", ObjectNames.Kind.RELATION, "usage select update");
+        CatalogFunctions.define(table, "has_sequence_privilege", PrivilegeFunctions::onSequence);
         privilege(table, "has_schema_privilege", ObjectNames.Kind.SCHEMA, "create usage");
         privilege(table, "has_type_privilege", ObjectNames.Kind.TYPE, "usage");
         privilege(table, "has_function_privilege", ObjectNames.Kind.FUNCTION_WITH_PARAMETERS, "execute");
@@ -55,6 +56,20 @@ final class PrivilegeFunctions {
         });
     }
 
+    private static @Nullable Object onSequence(FunctionArguments arguments) {
+        boolean isGranted = isGranted(arguments, "usage select update", 2);
+        CatalogSnapshot snapshot = CatalogSnapshot.of(arguments.context());
+        CatalogRelation relation = snapshot.relation(
+                        oid(snapshot, ObjectNames.Kind.RELATION, arguments.value(arguments.size() - 2)))
+                .orElse(null);
+        return switch (relation) {
+            case null -> null;
+            case SequenceDefinition _ -> isGranted;
+            default ->
+                throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not a sequence");
+        };
+    }
+
     private static @Nullable Object onColumn(FunctionArguments arguments) {
         boolean isGranted = isGranted(arguments, COLUMN_PRIVILEGES, 3);
         CatalogSnapshot snapshot = CatalogSnapshot.of(arguments.context());
@@ -62,7 +77,9 @@ final class PrivilegeFunctions {
                 snapshot.relation(oid(snapshot, ObjectNames.Kind.RELATION, arguments.value(arguments.size() - 3)));
         Object column = arguments.value(arguments.size() - 2);
         boolean exists = relation.stream()
-                .flatMap(found -> found.columns().stream())
+                .flatMap(found ->
+                        Stream.of(RelationRows.systemColumns(found), RelationRows.columns(found, snapshot.catalog())))
+                .flatMap(List::stream)
                 .anyMatch(each ->
                         each.name().equals(column) || (column instanceof Short number && number == each.number()));
         if (!exists && relation.isPresent() && column instanceof String name) {

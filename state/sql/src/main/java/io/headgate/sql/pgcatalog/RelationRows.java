@@ -15,6 +15,7 @@ import io.headgate.sql.catalog.VirtualTable;
 import io.headgate.sql.storage.SequenceTable;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.type.DataType;
+import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,6 +28,14 @@ import org.jspecify.annotations.Nullable;
 final class RelationRows {
     private static final int DESCENDING = 1;
     private static final int NULLS_FIRST = 2;
+
+    private static final List<ColumnDefinition> SYSTEM_COLUMNS = List.of(
+            systemColumn(-6, "tableoid", "oid"),
+            systemColumn(-5, "cmax", "cid"),
+            systemColumn(-4, "xmax", "xid"),
+            systemColumn(-3, "cmin", "cid"),
+            systemColumn(-2, "xmin", "xid"),
+            systemColumn(-1, "ctid", "tid"));
 
     /** A row of {@code pg_attrdef}. */
     record ColumnDefault(long oid, TableDefinition table, ColumnDefinition column) {}
@@ -99,6 +108,9 @@ final class RelationRows {
 
     static void attributes(CatalogScan scan) {
         for (CatalogRelation relation : scan.relations(CatalogRelation.class)) {
+            for (ColumnDefinition column : systemColumns(relation)) {
+                attribute(scan, relation, column).set("attstattarget", 0);
+            }
             int next = 1;
             for (ColumnDefinition column : columns(relation, scan.catalog())) {
                 droppedAttributes(scan, relation, next, column.number());
@@ -190,18 +202,6 @@ final class RelationRows {
         }
     }
 
-    /** Sequelize reads this view for the oids of tables. The counters are null: there are no blocks to count. */
-    static void ioStatistics(CatalogScan scan) {
-        for (CatalogRelation relation : scan.tablesAndViews()) {
-            if (kind(relation) == 'r') {
-                scan.add()
-                        .set("relid", relation.oid())
-                        .set("schemaname", relation.schema())
-                        .set("relname", relation.name());
-            }
-        }
-    }
-
     static void viewNames(CatalogScan scan) {
         for (CatalogRelation relation : scan.tablesAndViews()) {
             if (kind(relation) == 'v') {
@@ -271,7 +271,7 @@ final class RelationRows {
                         index.predicateSql() == null ? null : new NodeTree(NodeTree.Kind.PREDICATE, index.oid(), 0));
     }
 
-    private static void attribute(CatalogScan scan, CatalogRelation relation, ColumnDefinition column) {
+    private static CatalogRow attribute(CatalogScan scan, CatalogRelation relation, ColumnDefinition column) {
         DataType type = column.type();
         Map<String, String> facts = CatalogFacts.type(type);
         String identity = switch (column.identity()) {
@@ -279,7 +279,7 @@ final class RelationRows {
             case BY_DEFAULT -> "d";
             case ALWAYS -> "a";
         };
-        scan.add()
+        return scan.add()
                 .set("attrelid", relation.oid())
                 .set("attname", column.name())
                 .set("atttypid", type.oid())
@@ -317,7 +317,17 @@ final class RelationRows {
         }
     }
 
-    private static List<ColumnDefinition> columns(CatalogRelation relation, SchemaCatalog catalog) {
+    /** Returns the columns that PostgreSQL adds to every table and sequence. They are listed, but cannot be read. */
+    static List<ColumnDefinition> systemColumns(CatalogRelation relation) {
+        return "rS".indexOf(kind(relation)) >= 0 ? SYSTEM_COLUMNS : List.of();
+    }
+
+    private static ColumnDefinition systemColumn(int number, String name, String type) {
+        return ColumnDefinition.of(number, name, Types.byName(type).orElseThrow(), ValueCodec.NO_MODIFIER)
+                .withNotNull(true);
+    }
+
+    static List<ColumnDefinition> columns(CatalogRelation relation, SchemaCatalog catalog) {
         return switch (relation) {
             case IndexDefinition index -> indexColumns(index, catalog.table(index.table()));
             case SequenceDefinition sequence -> new SequenceTable(sequence).columns();

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The rows of the views in {@code information_schema} that describe schemas, relations and columns. */
@@ -32,6 +33,8 @@ final class StandardRows {
 
     private static final List<String> PRIVILEGES =
             List.of("INSERT", "SELECT", "UPDATE", "DELETE", "TRUNCATE", "REFERENCES", "TRIGGER");
+
+    private static final List<String> COLUMN_PRIVILEGES = List.of("INSERT", "SELECT", "UPDATE", "REFERENCES");
 
     /** The columns of one table or view that a view reads. */
     private record ViewUsage(ViewDefinition view, CatalogRelation table, Collection<Integer> columns) {
@@ -114,17 +117,50 @@ final class StandardRows {
     }
 
     static void privileges(CatalogScan scan) {
-        String user = scan.snapshot().user();
         for (CatalogRelation relation : scan.tablesAndViews()) {
-            boolean isWritable = scan.snapshot().mayWrite() && !(relation instanceof VirtualTable);
-            for (String privilege : isWritable ? PRIVILEGES : List.of("SELECT")) {
+            grants(
+                    scan,
+                    relation,
+                    PRIVILEGES,
+                    (row, privilege) -> row.flag("with_hierarchy", privilege.equals("SELECT")));
+        }
+    }
+
+    static void columnPrivileges(CatalogScan scan) {
+        for (CatalogRelation relation : scan.tablesAndViews()) {
+            for (ColumnDefinition column : relation.columns()) {
+                grants(scan, relation, COLUMN_PRIVILEGES, (row, _) -> row.set("column_name", column.name()));
+            }
+        }
+    }
+
+    /** Adds a row for each of some privileges that the user has on a relation, and passes it on to be completed. */
+    private static void grants(
+            CatalogScan scan, CatalogRelation relation, List<String> privileges, BiConsumer<CatalogRow, String> rest) {
+        String user = scan.snapshot().user();
+        boolean isWritable = scan.snapshot().mayWrite() && !(relation instanceof VirtualTable);
+        for (String privilege : isWritable ? privileges : List.of("SELECT")) {
+            rest.accept(
+                    scan.add()
+                            .set("grantor", user)
+                            .set("grantee", user)
+                            .name("table", relation.schema(), relation.name())
+                            .set("privilege_type", privilege)
+                            .flag("is_grantable", true),
+                    privilege);
+        }
+    }
+
+    static void columnTypes(CatalogScan scan) {
+        for (CatalogRelation relation : scan.tablesAndViews()) {
+            for (ColumnDefinition column : relation.columns()) {
                 scan.add()
-                        .set("grantor", user)
-                        .set("grantee", user)
+                        .name(
+                                "udt",
+                                column.type().definition().schema(),
+                                column.type().name())
                         .name("table", relation.schema(), relation.name())
-                        .set("privilege_type", privilege)
-                        .flag("is_grantable", true)
-                        .flag("with_hierarchy", privilege.equals("SELECT"));
+                        .set("column_name", column.name());
             }
         }
     }
@@ -216,6 +252,7 @@ final class StandardRows {
                         .set(
                                 "character_octet_length",
                                 isModified ? (modifier - HEADER) * MAX_BYTES_PER_CHARACTER : MAX_TEXT_BYTES);
+            case "bit", "varbit" -> row.set("character_maximum_length", isModified ? modifier : null);
             case "int2", "int4", "int8" ->
                 row.set("numeric_precision", BITS.get(type.name()))
                         .set("numeric_precision_radix", 2)

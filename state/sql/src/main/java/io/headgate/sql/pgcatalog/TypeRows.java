@@ -2,11 +2,14 @@ package io.headgate.sql.pgcatalog;
 
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.function.CastSignature;
+import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.function.SupportFunctions;
 import io.headgate.sql.syntax.Identifiers;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.EnumValue;
 import io.headgate.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Map;
 
 /** The rows of the catalogs that describe types, and the functions, operators and casts on them. */
@@ -53,7 +56,7 @@ final class TypeRows {
                 case AGGREGATE, ORDERED_SET, HYPOTHETICAL_SET -> 'a';
                 case WINDOW -> 'w';
             };
-            function(scan, function.oid(), function.name())
+            CatalogRow row = function(scan, function.oid(), function.name())
                     .set("prokind", kind)
                     .set(
                             "provariadic",
@@ -68,8 +71,29 @@ final class TypeRows {
                     .set(
                             "proargtypes",
                             function.parameters().stream().map(DataType::oid).toList())
-                    .set("proargnames", RelationRows.nullIfEmpty(function.parameterNames()));
+                    .set("pronargdefaults", CatalogFunctions.defaults(function).size());
+            parameters(row, function);
         });
+    }
+
+    private static void parameters(CatalogRow row, FunctionSignature function) {
+        var names = new ArrayList<>(function.parameterNames());
+        var types = new ArrayList<>(function.parameters());
+        var modes = new ArrayList<>(Collections.nCopies(types.size(), 'i'));
+        if (function.variadic() != null) {
+            modes.set(modes.size() - 1, 'v');
+        }
+        for (DataType.Field output : function.outputs()) {
+            names.addAll(Collections.nCopies(types.size() - names.size(), ""));
+            names.add(output.name());
+            types.add(output.type());
+            modes.add('o');
+        }
+        row.set("proargnames", RelationRows.nullIfEmpty(names));
+        if (function.variadic() != null || !function.outputs().isEmpty()) {
+            row.set("proargmodes", modes)
+                    .set("proallargtypes", types.stream().map(DataType::oid).toList());
+        }
     }
 
     static void operators(CatalogScan scan) {

@@ -35,6 +35,7 @@ final class SessionCatalogs {
     /** The catalog that a transaction saw last. */
     private @Nullable SchemaCatalog latest;
 
+    private @Nullable CatalogSnapshot names;
     private @Nullable SchemaCatalog compiledFor;
     private @Nullable StoredExpressions expressions;
 
@@ -99,8 +100,11 @@ final class SessionCatalogs {
     }
 
     ObjectNames objectNames(SchemaCatalog catalog) {
-        SqlUser user = context.user();
-        return new CatalogSnapshot(catalog, BuiltInFunctions.TABLE, user.name(), user.mayWrite());
+        if (names == null || names.catalog() != catalog) {
+            SqlUser user = context.user();
+            names = new CatalogSnapshot(catalog, BuiltInFunctions.TABLE, user.name(), user.mayWrite());
+        }
+        return names;
     }
 
     StoredExpressions expressions(SchemaCatalog catalog) {

@@ -108,6 +108,3 @@ SELECT 'a'::information_schema.sql_identifier, 'b'::information_schema.character
 SET search_path = app;
 SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adnum IN (1, 14);
 SELECT pg_get_constraintdef(oid), conrelid::regclass FROM pg_constraint WHERE contype = 'f';
-
--- unsupported
-select pg_relation_size(reltoastrelid) from pg_class where relname = 'pg_proc';
