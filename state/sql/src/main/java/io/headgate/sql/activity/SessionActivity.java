@@ -2,6 +2,7 @@ package io.headgate.sql.activity;
 
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.syntax.Identifiers;
 import org.jspecify.annotations.Nullable;
 
 /** The published state of one session. Written by the session's thread, and read by any. */
@@ -88,7 +89,7 @@ public final class SessionActivity {
     /** Publishes the start of a statement. An empty text, as of an implicit commit, keeps the previous one. */
     public void begin(String text, long transactionMicros, long nowMicros) {
         Snapshot last = snapshot;
-        String query = text.length() > MAX_QUERY_LENGTH ? text.substring(0, MAX_QUERY_LENGTH) : text;
+        String query = text.length() > MAX_QUERY_LENGTH ? Identifiers.truncate(text, MAX_QUERY_LENGTH) : text;
         snapshot = text.isEmpty()
                 ? new Snapshot(
                         State.ACTIVE,

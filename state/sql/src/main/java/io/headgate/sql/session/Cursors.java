@@ -67,7 +67,8 @@ final class Cursors {
             unfinished
                     .keySet()
                     .removeIf(each -> each instanceof DeclaredCursor cursor
-                            && cursor.declaration().hold());
+                            && cursor.declaration().hold()
+                            && !cursor.isFailed());
             rollBackTo(0);
         }
     }
@@ -76,7 +77,7 @@ final class Cursors {
     void checkTablesUnchanged(SchemaCatalog catalog) {
         for (DeclaredCursor cursor : byName.values()) {
             QueryPlan plan = cursor.scope().plan;
-            if (plan == null || !unfinished.containsKey(cursor)) {
+            if (plan == null || cursor.isFailed() || !unfinished.containsKey(cursor)) {
                 continue;
             }
             for (CatalogRelation table : plan.relations()) {

@@ -34,8 +34,17 @@ record DeclareCommand(SessionContext context, SessionStatement.DeclareCursor sta
         StatementScope scope = context.newScope(declaring.text);
         context.setScope(scope);
         try {
-            check(query.plan().bound());
-            context.cursors().add(new DeclaredCursor(context, statement, scope, query.start(parameters)));
+            BoundStatement bound = query.plan().bound();
+            check(bound);
+            var declaration = bound.locks()
+                    ? new SessionStatement.DeclareCursor(
+                            statement.name(),
+                            statement.binary(),
+                            /* scroll= */ false,
+                            /* hold= */ false,
+                            statement.query())
+                    : statement;
+            context.cursors().add(new DeclaredCursor(context, declaration, scope, query.start(parameters)));
         } catch (RuntimeException e) {
             scope.close();
             throw e;

@@ -31,6 +31,7 @@ final class DeclaredCursor implements Cursors.Unfinished {
     private long keptBytes;
     private long computedCount;
     private boolean isComputed;
+    private boolean isFailed;
 
     /** The number of the current row: 0 before the first, and one more than their count after the last. */
     private long position;
@@ -65,6 +66,11 @@ final class DeclaredCursor implements Cursors.Unfinished {
     boolean isScrollable() {
         Boolean scroll = declaration.scroll();
         return scroll != null ? scroll : kept.size() == computedCount;
+    }
+
+    /** Returns whether computing a row has failed. Such a cursor keeps its name until its transaction ends. */
+    boolean isFailed() {
+        return isFailed;
     }
 
     boolean isOnRow() {
@@ -126,7 +132,8 @@ final class DeclaredCursor implements Cursors.Unfinished {
                 source.close();
             }
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            discard();
+            isFailed = true;
+            release();
             throw e;
         } finally {
             context.setScope(fetching);
@@ -135,6 +142,11 @@ final class DeclaredCursor implements Cursors.Unfinished {
 
     @Override
     public void discard() {
+        release();
+        context.cursors().remove(this);
+    }
+
+    private void release() {
         if (!isComputed) {
             isComputed = true;
             source.close();
@@ -142,6 +154,5 @@ final class DeclaredCursor implements Cursors.Unfinished {
         kept.clear();
         computedCount = 0;
         scope.close();
-        context.cursors().remove(this);
     }
 }

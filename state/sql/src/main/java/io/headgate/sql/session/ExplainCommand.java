@@ -7,6 +7,7 @@ import io.headgate.sql.syntax.tree.StatementOption;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -57,17 +58,27 @@ record ExplainCommand(SessionContext context, ExecutableCommand explained, List<
     }
 
     private boolean isAnalyze() {
-        boolean isAnalyze = false;
+        var enabled = new HashSet<String>();
         for (StatementOption option : options) {
             switch (option.name()) {
-                case "analyze" -> isAnalyze = OptionValues.bool(option);
-                case "verbose", "costs", "settings", "buffers", "wal", "timing", "summary" -> OptionValues.bool(option);
+                case "analyze", "verbose", "costs", "settings", "buffers", "wal", "timing", "summary" -> {
+                    if (OptionValues.bool(option)) {
+                        enabled.add(option.name());
+                    } else {
+                        enabled.remove(option.name());
+                    }
+                }
                 case "format" -> checkFormat(OptionValues.text(option));
                 default ->
                     throw new SqlException(
                                     SqlState.SYNTAX_ERROR, "unrecognized EXPLAIN option \"" + option.name() + "\"")
                             .at(option.position());
             }
+        }
+        boolean isAnalyze = enabled.contains("analyze");
+        if (!isAnalyze && (enabled.contains("wal") || enabled.contains("timing"))) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "the EXPLAIN options WAL and TIMING require ANALYZE");
         }
         return isAnalyze;
     }

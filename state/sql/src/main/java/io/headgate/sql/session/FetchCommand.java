@@ -1,5 +1,7 @@
 package io.headgate.sql.session;
 
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.syntax.tree.SessionStatement;
 import io.headgate.sql.type.DataType;
 import java.util.List;
@@ -29,6 +31,10 @@ record FetchCommand(SessionContext context, SessionStatement.Fetch statement, St
     @Override
     public CommandOutput start(@Nullable Object[] parameters) {
         DeclaredCursor cursor = context.cursors().get(statement.cursor());
+        if (cursor.isFailed()) {
+            throw new SqlException(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "cursor \"" + statement.cursor() + "\" has failed");
+        }
         if (statement.move()
                 && statement.count() == 0
                 && statement.direction() != SessionStatement.Direction.ABSOLUTE) {

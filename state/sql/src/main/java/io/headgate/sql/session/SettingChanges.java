@@ -53,7 +53,7 @@ final class SettingChanges {
     <T> void apply(SessionSetting<T> setting, T value, boolean isLocal) {
         boolean isMode =
                 setting.name().startsWith("transaction_") && !setting.name().contains(".");
-        if (!value.equals(settings.get(setting))) {
+        if (!value.equals(settings.get(setting)) || setting.equals(SettingTable.DEFERRABLE)) {
             if (isMode) {
                 checkMode(setting, value);
             } else {

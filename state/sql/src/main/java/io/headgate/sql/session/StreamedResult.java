@@ -59,12 +59,15 @@ final class StreamedResult implements SqlResult, Cursors.Unfinished {
     }
 
     private void fill() {
-        while (state == State.COMPUTING && rows.size() < chunk.length) {
-            fetch(chunk.length - rows.size(), /* isReserved= */ false);
+        long bytes = 0;
+        while (state == State.COMPUTING && rows.size() < chunk.length && bytes < CHUNK_BYTES) {
+            int count = fetch(chunk.length - rows.size(), /* isReserved= */ false);
+            // The executor ends a batch early at a large row, so the last one is the one to measure.
+            bytes += count == 0 ? 0 : count * RowSizes.row(columns(), rows.getLast());
         }
     }
 
-    private void fetch(int max, boolean isReserved) {
+    private int fetch(int max, boolean isReserved) {
         int count = source().fetch(chunk, max);
         for (int i = 0; i < count; i++) {
             if (isReserved) {
@@ -75,6 +78,7 @@ final class StreamedResult implements SqlResult, Cursors.Unfinished {
         if (count == 0) {
             finish();
         }
+        return count;
     }
 
     private void finish() {

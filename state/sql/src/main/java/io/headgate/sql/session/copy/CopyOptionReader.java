@@ -7,6 +7,7 @@ import io.headgate.sql.session.copy.CopyOptions.Header;
 import io.headgate.sql.syntax.tree.StatementOption;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -141,7 +142,11 @@ final class CopyOptionReader {
         if (!isAllowed) {
             throw SqlException.unsupported("option " + name + " in COPY " + (isInput ? "FROM" : "TO"));
         }
+        var seen = new HashSet<String>();
         for (String column : option.list()) {
+            if (!seen.add(column)) {
+                throw new SqlException(SqlState.DUPLICATE_COLUMN, "column \"" + column + "\" specified more than once");
+            }
             if (!allColumns.contains(column)) {
                 throw new SqlException(SqlState.UNDEFINED_COLUMN, "column \"" + column + "\" does not exist");
             }

@@ -5,9 +5,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Creates the parameters whose values are booleans, numbers, strings or one of several words. */
 final class PlainSettings {
+    private static final Pattern RADIX_PREFIXED =
+            Pattern.compile("^\\s*+([+-]?0(?:[xX]\\p{XDigit}{1,15}+|[0-7]{1,20}+))(?![\\d.eE])");
+
     private PlainSettings() {}
 
     /** Creates a parameter from the fields of a line of {@code parameters.tsv}. */
@@ -50,7 +54,8 @@ final class PlainSettings {
         return new SessionSetting<>(
                 name,
                 initial,
-                (text, _) -> (long) inRange(name, text, Math.rint(number(name, text, unit)), minimum, maximum),
+                (text, _) ->
+                        (long) inRange(name, text, Math.rint(number(name, inDecimal(text), unit)), minimum, maximum),
                 value -> value <= 0 || unit.isEmpty() ? value.toString() : SettingUnits.format(value, unit));
     }
 
@@ -75,7 +80,9 @@ final class PlainSettings {
             case "debug" -> "debug2";
             default -> word;
         };
-        if (!choices.contains(canonical)) {
+        // PostgreSQL accepts this message level without listing it.
+        boolean isUnlisted = canonical.equals("info") && choices.contains("notice");
+        if (!choices.contains(canonical) && !isUnlisted) {
             throw SessionSetting.invalidValue(name, text, String.join(", ", choices));
         }
         return canonical;
@@ -87,6 +94,13 @@ final class PlainSettings {
             case "f", "fa", "fal", "fals", "false", "n", "no", "of", "off", "0" -> Optional.of(false);
             default -> Optional.empty();
         };
+    }
+
+    /** Rewrites a leading hexadecimal or octal integer, which is written as in C. */
+    private static String inDecimal(String text) {
+        return RADIX_PREFIXED
+                .matcher(text)
+                .replaceFirst(number -> Long.decode(number.group(1)).toString());
     }
 
     private static double number(String name, String text, String unit) {

@@ -8,6 +8,7 @@ import io.headgate.sql.value.SessionSetting;
 import io.headgate.sql.value.datetime.DateTimeSettings;
 import io.headgate.sql.value.number.NumberCodecs;
 import io.headgate.sql.value.text.TextCodecs;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -25,9 +26,10 @@ public final class SettingTable {
         FactTable.rows(SettingTable.class, "parameters.tsv").forEach(row -> add(PlainSettings.fromRow(row)));
         define(DateTimeSettings.TIME_ZONE, "string");
         define(DateTimeSettings.DATE_STYLE, "string");
-        define(DateTimeSettings.INTERVAL_STYLE, "enum");
-        define(NumberCodecs.EXTRA_FLOAT_DIGITS, "integer");
-        define(TextCodecs.BYTEA_OUTPUT, "enum");
+        defineChoice(DateTimeSettings.INTERVAL_STYLE, "postgres", "postgres_verbose", "sql_standard", "iso_8601");
+        add(new SettingDefinition(
+                NumberCodecs.EXTRA_FLOAT_DIGITS, Handling.APPLIED, "integer", "", "-15", "3", List.of()));
+        defineChoice(TextCodecs.BYTEA_OUTPUT, "escape", "hex");
 
         add(SettingDefinition.of(PlainSettings.bool("is_superuser", false), Handling.CONSTANT, "bool"));
         add(SettingDefinition.of(PlainSettings.bool("default_with_oids", false), Handling.DEFAULT_ONLY, "bool"));
@@ -64,7 +66,8 @@ public final class SettingTable {
     public static final SessionSetting<String> SESSION_AUTHORIZATION =
             define(PlainSettings.text("session_authorization", ""), "string");
 
-    public static final SessionSetting<String> APPLICATION_NAME = listed("application_name");
+    public static final SessionSetting<String> APPLICATION_NAME =
+            define(new SessionSetting<>("application_name", "", (text, _) -> printable(text), name -> name), "string");
     public static final SessionSetting<String> CLIENT_MIN_MESSAGES = listed("client_min_messages");
     public static final SessionSetting<Long> STATEMENT_TIMEOUT = listed("statement_timeout");
     public static final SessionSetting<Long> LOCK_TIMEOUT = listed("lock_timeout");
@@ -123,6 +126,16 @@ public final class SettingTable {
                 throw SqlException.unsupported("client_encoding " + name)
                         .withHint("Use UTF8, for example with PGCLIENTENCODING=UTF8.");
         };
+    }
+
+    /** Truncates a text like a name, and replaces each of its bytes that is not printable ASCII. */
+    private static String printable(String text) {
+        byte[] bytes = Identifiers.truncate(text).getBytes(StandardCharsets.UTF_8);
+        return new String(bytes, StandardCharsets.ISO_8859_1).replaceAll("[^ -~]", "?");
+    }
+
+    private static void defineChoice(SessionSetting<?> setting, String... choices) {
+        add(new SettingDefinition(setting, Handling.APPLIED, "enum", "", "", "", List.of(choices)));
     }
 
     private static <T> SessionSetting<T> define(SessionSetting<T> setting, String type) {

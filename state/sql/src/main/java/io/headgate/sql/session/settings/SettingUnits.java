@@ -45,10 +45,16 @@ final class SettingUnits {
         if (written.isEmpty()) {
             return OptionalDouble.of(number);
         }
-        return family(baseUnit).stream()
-                .filter(unit -> unit.name().equals(written))
-                .mapToDouble(unit -> number * unit.size() / size(baseUnit))
-                .findFirst();
+        List<Unit> units = family(baseUnit);
+        for (int i = 0; i < units.size(); i++) {
+            if (units.get(i).name().equals(written)) {
+                // A fraction is rounded to the next smaller unit.
+                double step = units.get(Math.min(i + 1, units.size() - 1)).size();
+                double steps = number * units.get(i).size() / step;
+                return OptionalDouble.of((i + 1 < units.size() ? Math.rint(steps) : steps) * step / size(baseUnit));
+            }
+        }
+        return OptionalDouble.empty();
     }
 
     /** Formats a value in the largest unit that divides it. */

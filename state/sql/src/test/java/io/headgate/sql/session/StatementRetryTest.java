@@ -1,0 +1,88 @@
+package io.headgate.sql.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.sql.error.SqlLimits;
+import io.headgate.sql.error.SqlState;
+import io.headgate.sql.spi.SqlEnvironment;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A schema change of which every attempt takes an hour on the engine's clock, and conflicts with another session. */
+class StatementRetryTest {
+    /** Each attempt sends one notice, because the first column exists. */
+    private static final String CHANGE = "alter table t add column if not exists id int, add column extra int";
+
+    private final TestDatabase database = new TestDatabase();
+    private final TestDatabase.Client other = database.client();
+    private final AtomicLong skippedNanos = new AtomicLong();
+    private final SqlEngine engine = new SqlEngine(database.store(), List::of, new SkippingClock(), () -> true);
+    private final TestDatabase.Client client = new TestDatabase.Client(engine.open(
+            new SqlUser("test", /* mayWrite= */ true, /* mayReadAll= */ true),
+            new SessionClient(1, /* address= */ null, _ -> interfere(), () -> {})));
+    private int attempts;
+
+    private final class SkippingClock implements SqlEnvironment {
+        @Override
+        public long nanoTime() {
+            return REAL.nanoTime() + skippedNanos.get();
+        }
+
+        @Override
+        public long wallMillis() {
+            return REAL.wallMillis();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return REAL.random();
+        }
+
+        @Override
+        public void pause(long nanos) {
+            REAL.pause(nanos);
+        }
+
+        @Override
+        public Thread background(String name, Runnable task) {
+            return REAL.background(name, task);
+        }
+    }
+
+    private void interfere() {
+        attempts++;
+        other.run("alter table t add column c" + attempts + " int");
+        skippedNanos.addAndGet(Duration.ofHours(1).toNanos());
+    }
+
+    @BeforeEach
+    void createTable() {
+        other.run("create table t (id int primary key)");
+    }
+
+    @AfterEach
+    void close() {
+        client.session().close();
+        engine.close();
+        database.close();
+    }
+
+    @Test
+    void withoutATimeoutAllAttemptsAreMade() {
+        assertThat(client.failure(CHANGE)).isEqualTo(SqlState.SERIALIZATION_FAILURE);
+        assertThat(attempts).isEqualTo(SqlLimits.STATEMENT_ATTEMPTS);
+    }
+
+    @Test
+    void theTimeoutCoversAllAttemptsTogether() {
+        client.run("set statement_timeout = '150min'");
+
+        assertThat(client.failure(CHANGE)).isEqualTo(SqlState.QUERY_CANCELED);
+        assertThat(attempts).isEqualTo(3);
+    }
+}
