@@ -42,10 +42,7 @@ final class AggregateBinder {
         var order = new ArrayList<SortKey>();
         Expr.Call call;
         if (written.withinGroup()) {
-            for (int i = 0; i < Math.min(items.size(), written.arguments().size()); i++) {
-                OperatorBinder.checkCollations(
-                        written.arguments().get(i), items.get(i).expression());
-            }
+
             call = orderedSet(resolved, items, order);
         } else {
             if (written.distinct()) {

@@ -51,12 +51,21 @@ enum Clause {
         this.allows = allows;
     }
 
+    /** Returns whether expressions here are matched with grouping or sort keys. */
+    boolean hasKeys() {
+        return this == GROUP_BY || allowsAggregates();
+    }
+
+    private boolean allowsAggregates() {
+        return allows.compareTo(Allows.AGGREGATES) >= 0;
+    }
+
     void checkSubquery() {
         check(allows != Allows.NOTHING, SqlState.FEATURE_NOT_SUPPORTED, "subqueries");
     }
 
     void checkAggregate() {
-        check(allows.compareTo(Allows.AGGREGATES) >= 0, SqlState.GROUPING_ERROR, "aggregate functions");
+        check(allowsAggregates(), SqlState.GROUPING_ERROR, "aggregate functions");
     }
 
     void checkWindowCall() {

@@ -2,7 +2,6 @@ package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.CatalogRelation;
-import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -165,7 +164,7 @@ final class ColumnResolver {
             return columns.getFirst();
         }
         CatalogRelation relation = entry.relation();
-        if (relation == null || relation instanceof ViewDefinition) {
+        if (relation == null || !entry.hasSystemColumns()) {
             return null;
         }
         if (STORAGE_COLUMNS.contains(name)) {

@@ -9,7 +9,6 @@ import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.logical.RowChange;
 import io.headgate.sql.syntax.SqlParser;
-import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.IndexElement;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SqlQuery;
@@ -24,18 +23,18 @@ final class ConflictBinder {
     private final StatementState statement;
     private final TableDefinition table;
     private final List<PlanVariable> existing;
-    private final FromEntry entry;
+    private final ModificationBinder target;
 
     ConflictBinder(QueryLevel level, ModificationBinder target) {
         this.level = level;
         statement = level.statement();
         table = target.table();
         existing = FromEntry.variables(table);
-        entry = target.entry(existing);
+        this.target = target;
     }
 
     RowChange.OnConflict bind(SqlQuery.OnConflict clause) {
-        level.scope().add(entry);
+        level.scope().add(target.entry(existing));
         try {
             boolean updates = !clause.assignments().isEmpty();
             if (updates && clause.keys().isEmpty() && clause.constraint() == null) {
@@ -54,8 +53,8 @@ final class ConflictBinder {
 
     private RowChange.ConflictUpdate update(SqlQuery.OnConflict clause) {
         List<PlanVariable> excluded = FromEntry.variables(table);
-        level.scope().add(FromEntry.ofRelation(level, table, new FromItem.Alias("excluded", List.of()), excluded));
-        SetClause set = SetClause.bind(clause.assignments(), table, existing, level);
+        level.scope().add(target.excluded(excluded));
+        SetClause set = SetClause.bind(target.inTable(clause.assignments()), table, existing, level);
         Expr condition = level.condition(clause.where(), Clause.WHERE);
         return new RowChange.ConflictUpdate(existing, excluded, condition, set.shared(), set.newRow());
     }
@@ -71,10 +70,15 @@ final class ConflictBinder {
         }
         Set<ExprKey> keys = clause.keys().stream().map(this::key).collect(Collectors.toSet());
         Expr predicate = level.condition(clause.indexPredicate(), Clause.INDEX_PREDICATE);
-        return unique.stream()
+        List<IndexDefinition> arbiters = unique.stream()
                 .filter(index -> index.isReady() && keys.equals(keys(index)) && covers(predicate, index))
                 .filter(index -> clause.keys().stream().allMatch(key -> hasOperatorClass(index, key)))
                 .toList();
+        // PostgreSQL also accepts another class of the same operator family.
+        if (arbiters.isEmpty() && clause.keys().stream().anyMatch(key -> key.operatorClass() != null)) {
+            throw SqlException.unsupported("an operator class in ON CONFLICT that the index does not name");
+        }
+        return arbiters;
     }
 
     private static void checkArbiters(SqlQuery.OnConflict clause, List<IndexDefinition> arbiters) {
@@ -91,17 +95,21 @@ final class ConflictBinder {
     }
 
     private IndexDefinition constraint(String name, List<IndexDefinition> unique) {
-        if (table.checks().stream().anyMatch(check -> check.name().equals(name))
-                || table.foreignKeys().stream().anyMatch(key -> key.name().equals(name))) {
+        boolean isView = target.target().isView();
+        if (!isView
+                && (table.checks().stream().anyMatch(check -> check.name().equals(name))
+                        || table.foreignKeys().stream()
+                                .anyMatch(key -> key.name().equals(name)))) {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE, "constraint in ON CONFLICT clause has no associated index");
         }
         return unique.stream()
-                .filter(index -> index.isConstraint() && index.name().equals(name))
+                .filter(index -> !isView && index.isConstraint() && index.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new SqlException(
                         SqlState.UNDEFINED_OBJECT,
-                        "constraint \"" + name + "\" for table \"" + table.name() + "\" does not exist"));
+                        "constraint \"" + name + "\" for table \""
+                                + target.target().relation().name() + "\" does not exist"));
     }
 
     private ExprKey key(IndexElement element) {

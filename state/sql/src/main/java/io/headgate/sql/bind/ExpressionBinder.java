@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.typing.ExplicitCollations;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
@@ -30,7 +31,9 @@ final class ExpressionBinder {
     Expr bind(SqlExpression expression) {
         try {
             statement.count(1);
-            return dispatch(expression);
+            Expr value = dispatch(expression);
+            statement.collations().derive(expression, value.type());
+            return value;
         } catch (SqlException e) {
             throw e.at(expression.position());
         }
@@ -65,7 +68,8 @@ final class ExpressionBinder {
             case SqlExpression.NumberLiteral number -> number(number.text());
             case SqlExpression.StringLiteral(String value, int position) ->
                 statement.untyped().literal(value, position);
-            case SqlExpression.BitLiteral _ -> throw SqlException.unsupported("type bit");
+            case SqlExpression.BitLiteral(String value, int position) ->
+                level.casts().implicit(statement.untyped().literal(value, position), Types.BIT);
             case SqlExpression.BooleanLiteral literal -> literal.value() ? Expr.Constant.TRUE : Expr.Constant.FALSE;
             case SqlExpression.NullLiteral _ -> new Expr.Constant(Types.UNKNOWN, null);
             case SqlExpression.Parameter(int number, int position) ->
@@ -150,8 +154,7 @@ final class ExpressionBinder {
 
     private Expr collate(SqlExpression.Collate collate) {
         Expr operand = bind(collate.operand());
-        DataType type = operand.type().isArray() ? operand.type().element() : operand.type();
-        if (type != Types.UNKNOWN && type.category() != 'S' && type != Types.PG_NODE_TREE) {
+        if (!ExplicitCollations.isCollatable(operand.type())) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH, "collations are not supported by type " + operand.type());
         }
@@ -159,15 +162,25 @@ final class ExpressionBinder {
         if (!CatalogNames.isInSystemSchema(name, statement.catalog()) || !COLLATIONS.contains(name.name())) {
             throw SqlException.unsupported("collation \"" + name + "\"");
         }
-        if (!statement.keepsNotes()) {
+        // The value stays the same, but a printer needs a node, and so does matching the keys of clauses.
+        if (!statement.isForPrinting()
+                && (operand.type() == Types.UNKNOWN || !level.clause().hasKeys())) {
             return operand;
         }
-        // The collation changes nothing, but a printer needs a node for it.
         Expr typed = level.casts().typed(operand);
         Expr collated =
                 new Expr.Cast(typed, typed.type(), typed.modifier(), Expr.Cast.Method.RELABEL, Expr.Notation.FUNCTION);
         statement.note(notes -> notes.postfixes.put(collated, "COLLATE " + Identifiers.quote(name.name())));
         return collated;
+    }
+
+    /** Removes the node of a {@code COLLATE} clause, which would keep an index from providing an order. */
+    static Expr withoutCollation(Expr value) {
+        return value instanceof Expr.Cast cast
+                        && cast.method() == Expr.Cast.Method.RELABEL
+                        && cast.notation() == Expr.Notation.FUNCTION
+                ? cast.operand()
+                : value;
     }
 
     private Expr sessionValue(SqlExpression.SessionValue value) {

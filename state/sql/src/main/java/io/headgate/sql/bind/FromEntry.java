@@ -6,6 +6,7 @@ import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Assignment;
@@ -44,6 +45,7 @@ final class FromEntry {
     private QueryNotes.@Nullable Source described;
     private boolean isNullable;
     private boolean isScalar;
+    private boolean hasSystemColumns;
     private boolean hasAlias = true;
 
     FromEntry(QueryLevel level, @Nullable String name, List<Column> columns, @Nullable CatalogRelation relation) {
@@ -51,6 +53,7 @@ final class FromEntry {
         this.name = name;
         this.columns = columns;
         this.relation = relation;
+        hasSystemColumns = relation != null && !(relation instanceof ViewDefinition);
         level.statement().count(columns.size() + 1);
         for (Column column : columns) {
             columnsByName
@@ -146,6 +149,14 @@ final class FromEntry {
         return hasAlias ? null : relation;
     }
 
+    boolean hasSystemColumns() {
+        return hasSystemColumns;
+    }
+
+    void hideSystemColumns() {
+        hasSystemColumns = false;
+    }
+
     boolean isNullable() {
         return isNullable;
     }
@@ -169,6 +180,10 @@ final class FromEntry {
         }
         level.statement().count(columns.size());
         return pseudoColumns.computeIfAbsent("*", key -> pseudoColumn(key, row()));
+    }
+
+    boolean isWholeRow(Expr value) {
+        return value.equals(pseudoColumns.get("*"));
     }
 
     Expr tableOid(CatalogRelation table) {

@@ -42,22 +42,39 @@ final class IndirectionBinder {
         if (!row.type().isRow()) {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "type " + row.type() + " is not composite");
         }
-        List<DataType.Field> fields = row.type().fields();
-        if (hidesFields(row)) {
+        List<String> fields = fieldNames(row, level.statement());
+        if (hidesFields(row, level.statement())) {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "record type has not been registered");
         }
         var outputs = new ArrayList<BoundQuery.Output>();
         for (int i = 0; i < fields.size(); i++) {
             Expr copy = i == 0 || row instanceof Expr.RowOf ? row : bind(indirection, steps);
-            outputs.add(new BoundQuery.Output(fields.get(i).name(), selected(copy, i, level.statement())));
+            outputs.add(new BoundQuery.Output(fields.get(i), selected(copy, i, level.statement())));
         }
         return outputs;
     }
 
     /** Returns a row's field, or null if the value has none of that name. */
     static @Nullable Expr field(Expr row, String name, StatementState statement) {
-        int index = hidesFields(row) ? -1 : fieldIndex(row.type(), name);
+        List<String> names = hidesFields(row, statement) ? List.of() : fieldNames(row, statement);
+        int index = names.indexOf(name);
+        if (index != names.lastIndexOf(name) && wholeRowOf(row, statement) != null) {
+            throw ColumnResolver.ambiguous(name);
+        }
         return index < 0 ? null : selected(row, index, statement);
+    }
+
+    /** The fields of an entry of {@code FROM} go by its column aliases. */
+    private static List<String> fieldNames(Expr row, StatementState statement) {
+        FromEntry entry = wholeRowOf(row, statement);
+        return entry == null
+                ? row.type().fields().stream().map(DataType.Field::name).toList()
+                : entry.columns().stream().map(FromEntry.Column::name).toList();
+    }
+
+    private static @Nullable FromEntry wholeRowOf(Expr row, StatementState statement) {
+        FromEntry entry = statement.origins().get(row);
+        return entry != null && entry.isWholeRow(row) ? entry : null;
     }
 
     /** Returns a field that the statement selects. For printing, a {@code ROW} constructor stays around it. */
@@ -70,12 +87,13 @@ final class IndirectionBinder {
     }
 
     /** PostgreSQL knows the fields of an anonymous row only if it can trace them to a constructor or function. */
-    private static boolean hidesFields(Expr row) {
+    private static boolean hidesFields(Expr row, StatementState statement) {
         return row.type().isSame(Types.RECORD)
                 && switch (row) {
                     case Expr.RowOf _ -> false;
-                    case PlanVariable _, Expr.Call _, Expr.FieldOf _ ->
-                        row.type().fields().isEmpty();
+                    case Expr.Call call -> call.function().outputs().size() < 2;
+                    case PlanVariable _ when !statement.origins().containsKey(row) -> true;
+                    case PlanVariable _, Expr.FieldOf _ -> row.type().fields().isEmpty();
                     default -> true;
                 };
     }
@@ -126,7 +144,7 @@ final class IndirectionBinder {
     }
 
     private static int assignedField(DataType type, String name, String column) {
-        int index = fieldIndex(type, name);
+        int index = type.fields().stream().map(DataType.Field::name).toList().indexOf(name);
         if (index < 0) {
             throw new SqlException(
                     type.isRow() ? SqlState.UNDEFINED_COLUMN : SqlState.DATATYPE_MISMATCH,
@@ -235,10 +253,6 @@ final class IndirectionBinder {
                 .takeWhile(step ->
                         step instanceof SqlExpression.Step.Subscript || step instanceof SqlExpression.Step.Slice)
                 .count();
-    }
-
-    private static int fieldIndex(DataType type, String name) {
-        return type.fields().stream().map(DataType.Field::name).toList().indexOf(name);
     }
 
     private static Expr fieldOf(Expr row, int index) {

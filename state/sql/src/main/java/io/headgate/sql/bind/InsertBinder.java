@@ -65,9 +65,7 @@ final class InsertBinder {
             case SqlQuery query -> query(query);
         };
         List<Expr> row = withDefaults(source.values());
-        if (insert.onConflict() != null && target.target().isView()) {
-            throw SqlException.unsupported("ON CONFLICT on a view");
-        }
+
         RowChange.OnConflict onConflict =
                 insert.onConflict() == null ? null : new ConflictBinder(level, target).bind(insert.onConflict());
         level.scope().replace(List.of());

@@ -12,11 +12,12 @@ import io.headgate.sql.logical.RowChange;
 import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Binds {@code UPDATE} and {@code DELETE}, and the target and {@code RETURNING} clause of any modification. */
 final class ModificationBinder {
@@ -50,11 +51,18 @@ final class ModificationBinder {
 
     /** Returns the changed relation as an entry, for a row of its table. */
     FromEntry entry(List<PlanVariable> row) {
-        return entry(row, target.project(row));
+        return entry(row, target.project(row), written.alias());
     }
 
-    private FromEntry entry(List<PlanVariable> row, WriteTarget.Projection projection) {
-        FromEntry entry = FromEntry.ofRelation(level, target.relation(), written.alias(), projection.columns());
+    /** Returns the entry {@code excluded} of {@code ON CONFLICT}. */
+    FromEntry excluded(List<PlanVariable> row) {
+        FromEntry entry = entry(row, target.project(row), new FromItem.Alias("excluded", List.of()));
+        entry.hideSystemColumns();
+        return entry;
+    }
+
+    private FromEntry entry(List<PlanVariable> row, WriteTarget.Projection projection, FromItem.@Nullable Alias alias) {
+        FromEntry entry = FromEntry.ofRelation(level, target.relation(), alias, projection.columns());
         row.forEach(variable -> level.statement().origins().put(variable, entry));
         return entry;
     }
@@ -70,23 +78,29 @@ final class ModificationBinder {
                 input, new RowChange.Update(Objects.requireNonNull(scan.rowId()), scan.columns(), set.newRow()));
     }
 
-    private List<SqlQuery.Assignment> inTable(List<SqlQuery.Assignment> assignments) {
+    /** Returns the assignments of a {@code SET} clause with the names that the columns have in the table. */
+    List<SqlQuery.Assignment> inTable(List<SqlQuery.Assignment> assignments) {
         if (!target.isView()) {
             return assignments;
         }
         target.requireAssignableColumn();
-        var renamed = new ArrayList<SqlQuery.Assignment>();
-        for (SqlQuery.Assignment each : assignments) {
-            List<SqlExpression> values =
-                    each.value() instanceof SqlExpression.RowConstructor row ? row.fields() : List.of(each.value());
-            if (values.stream().anyMatch(SqlExpression.Default.class::isInstance)) {
-                // PostgreSQL assigns null there, whatever the default of the table's column is.
-                throw SqlException.unsupported("SET ... = DEFAULT on a view");
-            }
-            renamed.add(new SqlQuery.Assignment(
-                    each.columns().stream().map(target::inTable).toList(), each.multiple(), each.value()));
+        return assignments.stream()
+                .map(each -> new SqlQuery.Assignment(
+                        each.columns().stream().map(target::inTable).toList(), each.multiple(), withNullDefaults(each)))
+                .toList();
+    }
+
+    /** {@code DEFAULT} is null for a view's column, whatever the default of the table's column is. */
+    private static SqlExpression withNullDefaults(SqlQuery.Assignment assignment) {
+        if (assignment.columns().stream().anyMatch(column -> !column.steps().isEmpty())) {
+            return assignment.value();
         }
-        return renamed;
+        UnaryOperator<SqlExpression> replace = value ->
+                value instanceof SqlExpression.Default ? new SqlExpression.NullLiteral(value.position()) : value;
+        return assignment.multiple() && assignment.value() instanceof SqlExpression.RowConstructor row
+                ? new SqlExpression.RowConstructor(
+                        row.fields().stream().map(replace).toList(), row.explicit(), row.position())
+                : replace.apply(assignment.value());
     }
 
     BoundQuery delete(SqlQuery.Delete delete) {
@@ -100,10 +114,12 @@ final class ModificationBinder {
     }
 
     /** A bound {@code RETURNING} clause, which reads the row as it is stored. */
-    record Returning(TableDefinition table, List<PlanVariable> stored, List<BoundQuery.Output> columns) {
+    record Returning(WriteTarget target, List<PlanVariable> stored, List<BoundQuery.Output> columns) {
         BoundQuery above(LogicalPlan input, RowChange change) {
+            LogicalPlan plan = new LogicalPlan.Modify(input, target.table(), change, stored);
+
             return BoundQuery.project(
-                    new LogicalPlan.Modify(input, table, change, stored),
+                    plan,
                     columns.stream().map(BoundQuery.Output::name).toList(),
                     columns.stream().map(BoundQuery.Output::value).toList());
         }
@@ -113,7 +129,7 @@ final class ModificationBinder {
     Returning returning(List<SqlQuery.Target> targets) {
         List<PlanVariable> stored = FromEntry.variables(table);
         if (targets.isEmpty()) {
-            return new Returning(table, stored, List.of());
+            return new Returning(target, stored, List.of());
         }
         List<FromScope.Item> items = level.scope().items();
         level.scope()
@@ -128,7 +144,7 @@ final class ModificationBinder {
         if (list.columns().isEmpty()) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "RETURNING must have at least one column");
         }
-        return new Returning(table, stored, list.outputs());
+        return new Returning(target, stored, list.outputs());
     }
 
     LogicalPlan.Scan scan() {
@@ -138,8 +154,8 @@ final class ModificationBinder {
 
     private Supplier<LogicalPlan> from(LogicalPlan.Scan scan, List<FromItem> others) {
         WriteTarget.Projection projection = target.project(scan.columns());
-        FromSource rows =
-                FromSource.of(entry(scan.columns(), projection), PlanSteps.filter(scan, projection.condition()));
+        FromSource rows = FromSource.of(
+                entry(scan.columns(), projection, written.alias()), PlanSteps.filter(scan, projection.condition()));
         return new FromBinder(level, RowLocks.NONE).bind(rows, others);
     }
 }

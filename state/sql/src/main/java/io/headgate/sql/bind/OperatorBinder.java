@@ -1,5 +1,6 @@
 package io.headgate.sql.bind;
 
+import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.bind.algebra.SharedOperands;
 import io.headgate.sql.bind.typing.OperatorResolver;
 import io.headgate.sql.error.SqlException;
@@ -42,7 +43,7 @@ final class OperatorBinder {
             return new SubqueryBinder(level).rowComparison(name, fields(left), subquery.query());
         }
         Expr right = level.bind(operator.right());
-        checkCollations(written, operator.right());
+
         return apply(name, left, right, isRow(written) && isRow(operator.right()));
     }
 
@@ -65,6 +66,11 @@ final class OperatorBinder {
     }
 
     Expr between(SqlExpression.Between between) {
+        if (isRow(between.operand())
+                && (between.low() instanceof SqlExpression.Subquery
+                        || between.high() instanceof SqlExpression.Subquery)) {
+            throw SqlException.unsupported("BETWEEN with a row and a subquery");
+        }
         int setReturningCalls = level.setReturningCalls();
         var shared = new SharedOperands();
         Expr operand = shared.repeatable(level.bind(between.operand()));
@@ -93,6 +99,7 @@ final class OperatorBinder {
     /** The values that use no column become one array, if they have a common type with the operand. */
     Expr inList(SqlExpression.InList list) {
         String name = list.negated() ? "<>" : "=";
+        int setReturningCalls = level.setReturningCalls();
         Expr bound = level.bind(list.operand());
         List<Expr> values = new ExpressionBinder(level).bind(list.values());
         Map<Boolean, List<Expr>> byUseOfColumns =
@@ -105,9 +112,17 @@ final class OperatorBinder {
         var tests = new ArrayList<Expr>();
         if (array != null) {
             tests.add(operators.arrayTest(name, operand, array, list.negated()));
+            operand = reuse(operand);
         }
+        var inArray = new ArrayList<SqlExpression>();
         for (int i = 0; i < values.size(); i++) {
-            if (array == null || level.usesColumns(values.get(i))) {
+            if (array != null && !level.usesColumns(values.get(i))) {
+                inArray.add(list.values().get(i));
+            } else {
+                if (level.setReturningCalls() != setReturningCalls
+                        && (ExprSearch.returnsSet(bound) || ExprSearch.returnsSet(values.get(i)))) {
+                    throw new SqlException(SqlState.DATATYPE_MISMATCH, "argument of IN must not return a set");
+                }
                 statement.count(operand instanceof Expr.RowOf row ? row.fields().size() : 1);
                 tests.add(apply(
                         name,
@@ -116,6 +131,7 @@ final class OperatorBinder {
                         isRow(list.operand()) && isRow(list.values().get(i))));
             }
         }
+        statement.collations().common(inArray);
         return shared.around(list.negated() ? allOf(tests) : anyOf(tests));
     }
 
@@ -188,6 +204,9 @@ final class OperatorBinder {
                         SqlState.DATATYPE_MISMATCH,
                         "row comparison operator must yield type boolean, not type " + pair.type());
             }
+            if (level.setReturningCalls() > 0 && ExprSearch.returnsSet(pair)) {
+                throw new SqlException(SqlState.DATATYPE_MISMATCH, "row comparison operator must not return a set");
+            }
             pairs.add(pair);
         }
         return pairs;
@@ -195,17 +214,6 @@ final class OperatorBinder {
 
     private Expr reuse(Expr operand) {
         return statement.untyped().reuse(operand);
-    }
-
-    static void checkCollations(SqlExpression left, SqlExpression right) {
-        if (left instanceof SqlExpression.Collate one
-                && right instanceof SqlExpression.Collate other
-                && !one.collation().name().equals(other.collation().name())) {
-            throw new SqlException(
-                    SqlState.COLLATION_MISMATCH,
-                    "collation mismatch between explicit collations \"%s\" and \"%s\""
-                            .formatted(one.collation().name(), other.collation().name()));
-        }
     }
 
     private static Expr anyOf(List<Expr> tests) {

@@ -90,6 +90,7 @@ final class QueryBinder {
         for (List<SqlExpression> row : values.rows()) {
             rows.add(new ArrayList<>(level.in(Clause.VALUES, () -> new ConstructorBinder(level).list(row))));
             checkSameLength(rows.getFirst(), rows.getLast(), row.getFirst().position());
+            row.forEach(level.statement().collations()::checkOutput);
         }
         var outputs = new ArrayList<PlanVariable>();
         for (int i = 0; i < rows.getFirst().size(); i++) {

@@ -110,6 +110,13 @@ final class QueryLevel {
         return condition;
     }
 
+    /** Checks the collation of a bound result column. A view may predate the check, and is exempt. */
+    void checkCollation(SqlExpression column) {
+        if (depth > 0 && !statement.isInView()) {
+            statement.collations().checkOutput(column);
+        }
+    }
+
     /** Notes the value of a clause or key for a printer. */
     void note(SqlExpression written, Expr value) {
         statement.note(notes -> notes.values.put(written, value));

@@ -108,10 +108,13 @@ final class QueryTail {
         var late = new ArrayList<Assignment>();
         boolean hasSetKey = keys().anyMatch(key -> ExprSearch.returnsSet(key.value()));
         for (SelectList.Entry entry : list.entries()) {
-            if (isKey(entry) || (entry.name() != null && !isUntyped(entry.value()))) {
+            // The key of an unused window is not needed, unless it multiplies the rows.
+            boolean isNeeded = entry.name() == null ? ExprSearch.returnsSet(entry.value()) : !isUntyped(entry.value());
+            if (isKey(entry) || isNeeded) {
                 PlanVariable variable = PlanVariable.of(Objects.requireNonNullElse(entry.name(), "key"), entry.value());
                 variables.put(entry, variable);
-                (isAfterSort(entry, hasSetKey) ? late : early).add(new Assignment(variable, entry.value()));
+                (isAfterSort(entry, hasSetKey) ? late : early)
+                        .add(new Assignment(variable, ExpressionBinder.withoutCollation(entry.value())));
             }
         }
         boolean needsInput = !late.isEmpty() || level.statement().locks();

@@ -99,6 +99,7 @@ final class SelectList {
 
     private BoundQuery.Output output(SqlQuery.Target target) {
         Expr value = level.bind(target.expression());
+        level.checkCollation(target.expression());
         if (target.alias() != null) {
             return new BoundQuery.Output(target.alias(), value);
         }
@@ -183,13 +184,21 @@ final class SelectList {
 
     /** Rejects a type whose values cannot be sorted or grouped. */
     static void requireOrder(DataType type, String operation) {
-        // The fields of an anonymous row are checked when two rows are compared.
-        if (type == Types.VOID
-                || (!type.isSame(Types.RECORD)
-                        && !CastBuilder.requireSupported(type).codec().isOrdered())) {
+        if (!isOrdered(type)) {
             throw new SqlException(
                     SqlState.UNDEFINED_FUNCTION, "could not identify " + operation + " for type " + type);
         }
+    }
+
+    private static boolean isOrdered(DataType type) {
+        if (type.isArray()) {
+            return isOrdered(type.element());
+        }
+        if (type.isRow()) {
+            // The fields of an anonymous row are checked when two rows are compared.
+            return type.isSame(Types.RECORD) || type.fields().stream().allMatch(field -> isOrdered(field.type()));
+        }
+        return type != Types.VOID && CastBuilder.requireSupported(type).codec().isOrdered();
     }
 
     private @Nullable Entry named(String name, Clause clause) {

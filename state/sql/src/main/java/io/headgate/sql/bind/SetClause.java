@@ -26,6 +26,7 @@ record SetClause(List<Assignment> shared, List<Expr> newRow) {
             List<List<Optional<Expr>>> values = assignments.stream()
                     .map(each -> values(each, shared, level))
                     .toList();
+            assignments.forEach(each -> each.columns().forEach(column -> RowAssignments.position(table, column)));
             var row = new RowAssignments(level, table, new ColumnDefaults(level.statement(), table));
             for (int i = 0; i < assignments.size(); i++) {
                 List<SqlQuery.TargetColumn> targets = assignments.get(i).columns();

@@ -4,6 +4,7 @@ import io.headgate.sql.bind.algebra.ExprKey;
 import io.headgate.sql.bind.text.QueryNotes;
 import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.bind.typing.CastBuilder;
+import io.headgate.sql.bind.typing.ExplicitCollations;
 import io.headgate.sql.bind.typing.FunctionResolver;
 import io.headgate.sql.bind.typing.OperatorResolver;
 import io.headgate.sql.bind.typing.UntypedValues;
@@ -37,6 +38,7 @@ final class StatementState {
     private final CastBuilder casts;
     private final OperatorResolver operators;
     private final FunctionResolver functions;
+    private final ExplicitCollations collations = new ExplicitCollations();
 
     /** The entry of {@code FROM} that provides each variable, or each reference to a whole row. */
     private final IdentityHashMap<Expr, FromEntry> origins = new IdentityHashMap<>();
@@ -101,6 +103,10 @@ final class StatementState {
 
     FunctionResolver functions() {
         return functions;
+    }
+
+    ExplicitCollations collations() {
+        return collations;
     }
 
     IdentityHashMap<Expr, FromEntry> origins() {
@@ -226,8 +232,9 @@ final class StatementState {
         notes = kept;
     }
 
-    boolean keepsNotes() {
-        return notes != null;
+    /** Returns whether the query of a view is being bound. */
+    boolean isInView() {
+        return !expandingViews.isEmpty();
     }
 
     /** Returns whether the statement is bound to be printed, and will not run. */

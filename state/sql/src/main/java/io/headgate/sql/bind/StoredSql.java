@@ -132,13 +132,21 @@ public final class StoredSql {
     public String qualified() {
         var edits = new TextEdits(text);
         var hidden = new HashSet<Integer>();
+        var underStar = new HashSet<Integer>();
         for (TextReference reference : references) {
             switch (reference) {
                 case TextReference.Relation(int position, CatalogRelation relation, boolean _) ->
                     edits.replace(position, qualifiedName(relation.schema(), relation.name()));
                 case TextReference.Column column
                 when column.isSpelled() -> edits.replace(column.position(), spelling(column, column.name()));
-                case TextReference.Star star -> expand(star, edits);
+                case TextReference.Star star
+                when star.columns().stream().allMatch(TextReference.Column::isSpelled) -> expand(star, edits);
+                case TextReference.Star star ->
+                    Stream.concat(
+                                    star.columns().stream().map(TextReference.Column::stored),
+                                    all(TextReference.JoinColumn.class).map(TextReference.JoinColumn::stored))
+                            .filter(Objects::nonNull)
+                            .forEach(column -> underStar.add(column.relation()));
                 case TextReference.AliasedJoin join -> hidden.addAll(join.tables());
                 case TextReference.NaturalJoin join -> fixColumns(join, edits);
                 case TextReference.Type(int position, DataType type)
@@ -154,7 +162,8 @@ public final class StoredSql {
             }
         }
         all(TextReference.Relation.class)
-                .filter(table -> hidden.contains(table.position()))
+                .filter(table -> hidden.contains(table.position())
+                        || underStar.contains(table.relation().oid()))
                 .forEach(table -> fixColumns(table, edits));
         return edits.apply();
     }
@@ -187,17 +196,10 @@ public final class StoredSql {
                 .filter(each -> each.relation().oid() == oid)
                 .forEach(each -> {
                     // The old name lives on as an alias, because columns are qualified with it.
-                    boolean needsAlias = !each.hasAlias()
-                            && !each.relation().name().equals(name)
-                            && !edits.follows(each.position(), "table");
-                    edits.replace(
-                            each.position(),
-                            renamed
-                                    + (needsAlias
-                                            ? " "
-                                                    + Identifiers.quote(
-                                                            each.relation().name())
-                                            : ""));
+                    String oldName = each.relation().name();
+                    boolean needsAlias =
+                            !each.hasAlias() && !oldName.equals(name) && !edits.follows(each.position(), "table");
+                    edits.replace(each.position(), needsAlias ? renamed + " " + Identifiers.quote(oldName) : renamed);
                 });
         all(TextReference.Literal.class)
                 .filter(each ->
@@ -270,7 +272,7 @@ public final class StoredSql {
     }
 
     private void expand(TextReference.Star star, TextEdits edits) {
-        if (star.columns().isEmpty() || !star.columns().stream().allMatch(TextReference.Column::isSpelled)) {
+        if (star.columns().isEmpty()) {
             return;
         }
         String list = star.columns().stream()
@@ -279,11 +281,14 @@ public final class StoredSql {
         edits.replace(star.position(), edits.is(star.position(), "table") ? "SELECT " + list + " FROM" : list);
     }
 
-    /** The columns under a join's alias cannot be qualified, so a subquery keeps later ones from mixing with them. */
+    /**
+     * Replaces a table with a subquery of its present columns. That keeps later columns out of a join with an alias,
+     * and out of a {@code *} that cannot be expanded because of ambiguous names.
+     */
     private static void fixColumns(TextReference.Relation table, TextEdits edits) {
         CatalogRelation relation = table.relation();
         boolean canChange = relation instanceof TableDefinition || relation instanceof ViewDefinition;
-        if (canChange && !edits.follows(table.position(), "only")) {
+        if (canChange && !edits.follows(table.position(), "only") && !edits.follows(table.position(), "table")) {
             String columns = relation.columns().stream()
                     .map(column -> qualifiedName(relation.name(), column.name()))
                     .collect(Collectors.joining(", "));

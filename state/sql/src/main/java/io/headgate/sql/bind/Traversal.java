@@ -138,16 +138,12 @@ final class Traversal {
         SqlQuery.Search search = table.search();
         if (search != null) {
             Expr order = previous.next();
-            values.add(
-                    search.breadthFirst()
-                            ? breadth(
-                                    infix(
-                                            "+",
-                                            IndirectionBinder.fieldsOf(order).getFirst(),
-                                            new Expr.Constant(Types.INT8, 1L)),
-                                    search,
-                                    row)
-                            : infix("||", order, path(search.columns(), row)));
+            if (search.breadthFirst()) {
+                Expr depth = IndirectionBinder.fieldsOf(order).getFirst();
+                values.add(breadth(infix("+", depth, new Expr.Constant(Types.INT8, 1L)), search, row));
+            } else {
+                values.add(infix("||", order, path(search.columns(), row)));
+            }
         }
         Expr continues = Expr.Constant.TRUE;
         SqlQuery.Cycle cycle = table.cycle();

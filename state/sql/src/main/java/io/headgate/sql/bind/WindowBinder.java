@@ -20,6 +20,7 @@ import io.headgate.sql.syntax.tree.WindowSpecification;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -193,8 +194,10 @@ final class WindowBinder {
     }
 
     private Definition bind(WindowSpecification window) {
+        var seen = new HashSet<List<Object>>();
         List<SortKey> order = window.orderBy().stream()
                 .map(item -> new SortKey(key(item.expression()), item.descending(), item.nullsFirst()))
+                .filter(key -> seen.add(List.of(level.statement().key(key.value()), key.isDescending())))
                 .toList();
         List<SortKey> partition = window.partitionBy().stream()
                 .map(each -> new SortKey(key(each), false, false))

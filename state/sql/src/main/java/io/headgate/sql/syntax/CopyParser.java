@@ -14,7 +14,9 @@ final class CopyParser {
     static SessionStatement copy(TokenCursor in) {
         var options = new ArrayList<StatementOption>();
         if (in.at("(")) {
-            SqlQuery query = in.parenthesized(SelectParser::query);
+            if (!(in.parenthesized(SelectParser::statement) instanceof SqlQuery query)) {
+                throw in.unsupported("COPY of SELECT INTO");
+            }
             in.expect("to");
             streamAndOptions(in, options);
             return new SessionStatement.CopyTo(null, List.of(), query, List.copyOf(options));

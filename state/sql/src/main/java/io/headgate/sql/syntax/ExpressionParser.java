@@ -18,6 +18,9 @@ final class ExpressionParser {
     private final TokenCursor in;
     private final Context context;
 
+    /** The infix and postfix operators so far, without those inside operands. */
+    private int operators;
+
     /** The place of an expression, which decides whether a keyword continues it. */
     private enum Context {
         GENERAL,
@@ -42,6 +45,18 @@ final class ExpressionParser {
 
     static SqlExpression restricted(TokenCursor in) {
         return new ExpressionParser(in, Context.RESTRICTED).above(Precedence.NONE);
+    }
+
+    /** Parses the count of {@code OFFSET}. {@code ROW} or {@code ROWS} can follow only an operand or a number. */
+    static SqlExpression offset(TokenCursor in) {
+        var parser = new ExpressionParser(in, Context.GENERAL);
+        boolean isSigned = in.at("-") || in.at("+");
+        boolean isPrefixed = isSigned ? in.peek(1).kind() != Kind.NUMBER : in.at(Kind.OPERATOR);
+        SqlExpression count = parser.above(Precedence.NONE);
+        if (parser.operators == 0 && !isPrefixed) {
+            in.acceptEither("row", "rows");
+        }
+        return count;
     }
 
     /** Consumes a clause such as {@code WHERE condition}, if its keyword comes next. */
@@ -92,6 +107,7 @@ final class ExpressionParser {
         SqlExpression left = prefixed();
         for (Precedence level = nextLevel(floor); level.compareTo(floor) > 0; level = nextLevel(floor)) {
             in.grow();
+            operators++;
             left = extend(left, level);
         }
         in.leave(mark);
@@ -114,7 +130,11 @@ final class ExpressionParser {
     }
 
     private static boolean endsTarget(SqlToken token) {
-        return token.kind() == Kind.END || token.is(",") || token.is(";") || token.is(")") || token.is("from");
+        return token.kind() == Kind.END
+                || token.is(",")
+                || token.is(";")
+                || token.is(")")
+                || (token.kind() == Kind.WORD && SelectParser.AFTER_TARGETS.contains(token.text()));
     }
 
     private SqlExpression prefixed() {

@@ -88,8 +88,7 @@ final class QueryTailParser {
             int position = in.position();
             if (in.accept("offset")) {
                 requireFirst(offset == null, "OFFSET");
-                offset = ExpressionParser.expression(in);
-                in.acceptEither("row", "rows");
+                offset = ExpressionParser.offset(in);
                 continue;
             }
             requireFirst(limit == null, "LIMIT");

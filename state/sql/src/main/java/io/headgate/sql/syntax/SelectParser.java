@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class SelectParser {
     private static final Set<String> FIRST_WORDS =
             KeywordCategory.words("select values table with insert update delete merge");
-    private static final Set<String> AFTER_TARGETS = KeywordCategory.words("""
-            into from where group having window union intersect except order limit offset fetch for on returning with""");
+    static final Set<String> AFTER_TARGETS = KeywordCategory.words("""
+            into from where group having window union intersect except order limit offset fetch for on returning
+            with""");
 
     private final TokenCursor in;
 

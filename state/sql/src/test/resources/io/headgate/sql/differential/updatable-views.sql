@@ -19,8 +19,8 @@ INSERT INTO stocked (amount, amount) VALUES (1, 1);
 UPDATE stocked SET twice = 2;
 UPDATE plenty SET n = stock;
 UPDATE plenty SET n = 1 WHERE sum(odd) > 0;
-UPDATE stocked SET title = DEFAULT; -- unsupported
-INSERT INTO stocked (id) VALUES (2) ON CONFLICT DO NOTHING; -- unsupported
+UPDATE stocked SET title = DEFAULT;
+INSERT INTO stocked (id) VALUES (2) ON CONFLICT DO NOTHING;
 CREATE VIEW computed AS SELECT stock + 1 AS next FROM parts;
 INSERT INTO computed VALUES (1);
 DELETE FROM computed WHERE next IS NULL RETURNING *;

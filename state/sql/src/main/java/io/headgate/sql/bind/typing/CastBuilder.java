@@ -86,7 +86,7 @@ public final class CastBuilder {
     }
 
     /** Returns the type of a construct with alternatives, such as {@code CASE} or {@code UNION}. */
-    public DataType commonType(List<? extends Expr> alternatives, String construct) {
+    private DataType commonType(List<? extends Expr> alternatives, String construct) {
         DataType common = Types.UNKNOWN;
         for (Expr alternative : alternatives) {
             DataType type = alternative.type();
@@ -169,11 +169,11 @@ public final class CastBuilder {
             case TEXT_FORMAT ->
                 new Expr.Cast(value, type, NO_MODIFIER, Expr.Cast.Method.TEXT_FORMAT, notation(context));
             case ELEMENTS -> eachElement(value, type, modifier, context);
-            case FUNCTION -> byFunction(value, type, context);
+            case FUNCTION -> byFunction(value, type, modifier, context);
         };
     }
 
-    private Expr byFunction(Expr value, DataType type, CastSignature.Context context) {
+    private Expr byFunction(Expr value, DataType type, int modifier, CastSignature.Context context) {
         FunctionSignature function = Objects.requireNonNull(
                 functions.cast(value.type(), type).orElseThrow().function());
         FunctionBody body = functions
@@ -181,9 +181,12 @@ public final class CastBuilder {
                 .orElseThrow(() -> SqlException.unsupported("a cast from " + value.type() + " to " + type));
         // The cast from smallint to an object identifier type is the function to integer.
         DataType result = function.result() == Types.INT4 ? Types.INT4 : type;
-        var types = new CallTypes(List.of(value.type()), result, /* isVariadicArray= */ false);
+        // The cast from an integer to bit keeps the rightmost bits, so it needs the length.
+        List<Expr> arguments =
+                type == Types.BIT ? List.of(value, new Expr.Constant(Types.INT4, modifier)) : List.of(value);
+        var types = new CallTypes(FunctionResolver.types(arguments), result, /* isVariadicArray= */ false);
         Expr.Notation notation = result.isSame(type) ? notation(context) : Expr.Notation.IMPLICIT_CAST;
-        return convert(new Expr.Call(function, body, List.of(value), types, notation, ""), type, NO_MODIFIER, context);
+        return convert(new Expr.Call(function, body, arguments, types, notation, ""), type, NO_MODIFIER, context);
     }
 
     private Expr eachElement(Expr array, DataType type, int modifier, CastSignature.Context context) {

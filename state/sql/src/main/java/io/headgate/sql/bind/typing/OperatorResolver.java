@@ -76,7 +76,7 @@ public final class OperatorResolver {
         return new Expr.ArrayTest(call(name, function, List.of(value, elements), compared, Types.BOOL), isAll);
     }
 
-    public static SqlException undefined(String name, List<DataType> operands) {
+    private static SqlException undefined(String name, List<DataType> operands) {
         return new SqlException(SqlState.UNDEFINED_FUNCTION, "operator does not exist: " + describe(name, operands))
                 .withHint("Check the operator's name, or cast its operands.");
     }

@@ -1,0 +1,31 @@
+-- COLLATE clauses: their propagation, their conflicts, and their part in matching keys.
+create table words (id int primary key, word text, other varchar(9));
+insert into words values (1, 'pear', 'Plum'), (2, 'Fig', 'date'), (3, 'pear', 'lime');
+select lower(word collate "C") < upper(other collate "POSIX") from words;
+select length(word collate "C") < length(other collate "POSIX") from words order by id;
+select (word collate "POSIX" || 'x') collate "C" < other collate "C" from words order by id;
+select replace(word collate "C", 'a', other collate "POSIX") from words;
+select coalesce(word collate "C", other collate "default") from words;
+select case when word collate "C" > 'a' then other collate "POSIX" end from words order by id;
+select case when id = 1 then word collate "C" else other collate "POSIX" end from words;
+select array[[word collate "C"], [other collate "POSIX"]]::text[] from words;
+select (array[word collate "C"])[1] = other::text collate "POSIX" from words;
+select row(word collate "C", other collate "POSIX") from words order by id;
+select (word collate "C", other collate "POSIX") < (other, word) from words order by id;
+select (word collate "C", id) < (other collate "POSIX", 1) from words;
+select word between 'a' collate "C" and 'z' collate "POSIX" from words order by id;
+select word collate "C" between 'a' and 'z' collate "POSIX" from words;
+select word in ('a' collate "C", 'b' collate "POSIX") from words;
+select 'a' in (word collate "C", other collate "POSIX") from words order by id;
+select word collate "C" is distinct from other collate "POSIX" from words;
+select string_agg(word collate "C", '/' order by other collate "POSIX") from words;
+select rank('a' collate "C") within group (order by word collate "POSIX") from words;
+select * from (select word collate "C" from words) w order by 1;
+select * from (select word collate "POSIX" from words) w; -- unsupported
+select word collate "C" from words group by word order by 1;
+select word collate "C", count(*) from words group by word collate "C" having word collate "C" > 'G';
+select word from words group by word collate "C";
+select distinct word from words order by word collate "C";
+select distinct word collate "C" from words order by word collate "C";
+select array_agg(distinct word order by word collate "C") from words;
+select array_agg(distinct word collate "C" order by word collate "C") from words;

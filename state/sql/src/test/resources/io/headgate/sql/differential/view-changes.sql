@@ -1,0 +1,17 @@
+-- ON CONFLICT, DEFAULT and check options in changes to views.
+create table seats (id int primary key, holder text default 'nobody', price int, code text constraint one_code unique);
+insert into seats values (1, 'ada', 10, 'A'), (2, 'bob', 90, 'B');
+create view cheap as select code as label, id as seat, holder, price, price * 2 as doubled from seats where price < 50;
+insert into cheap (seat, price) values (1, 12), (3, 5) on conflict (seat)
+    do update set price = excluded.doubled + cheap.doubled returning *;
+insert into cheap as c (seat, label) values (9, 'B') on conflict (label)
+    do update set (holder, price) = (excluded.holder, c.price + 1) where c.doubled > 100 returning c;
+insert into cheap (seat) values (1) on conflict (id) do nothing;
+insert into cheap (seat) values (1) on conflict (doubled) do nothing;
+insert into cheap (seat) values (1) on conflict on constraint one_code do nothing;
+insert into cheap (seat) values (1) on conflict (seat) do update set code = 'C';
+insert into seats (id) values (1) on conflict (id) do update set holder = excluded.tableoid;
+update cheap set (holder, price) = (default, 11) where seat = 1 returning *;
+select * from seats order by id;
+create view sorted as select id, holder collate "C" as holder from seats;
+update sorted set holder = 'eve';
