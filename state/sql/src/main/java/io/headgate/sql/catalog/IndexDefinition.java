@@ -36,7 +36,7 @@ public record IndexDefinition(
         PRIMARY_KEY
     }
 
-    /** The access method and {@code reloptions} as declared.  */
+    /** The access method and {@code reloptions} as declared. */
     public record Options(String method, List<String> parameters) {
         public static final Options DEFAULT = new Options("btree", List.of());
 
@@ -62,9 +62,9 @@ public record IndexDefinition(
         return kind == Kind.UNIQUE_CONSTRAINT || kind == Kind.PRIMARY_KEY;
     }
 
-    /** Returns false for a GIN index, which is only recorded: queries give the same results without it. */
+    /** Returns false for a GIN or BRIN index, which is only recorded: queries give the same results without it. */
     public boolean hasEntries() {
-        return !options.method().equals("gin");
+        return !options.method().equals("gin") && !options.method().equals("brin");
     }
 
     /** Returns whether a scan may use this index. */

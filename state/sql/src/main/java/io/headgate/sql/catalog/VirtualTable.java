@@ -11,6 +11,11 @@ public non-sealed interface VirtualTable extends CatalogRelation {
     @Override
     List<ColumnDefinition> columns();
 
+    /** Returns whether PostgreSQL defines this relation as a view. */
+    default boolean isSystemView() {
+        return false;
+    }
+
     /** Returns the names of the columns whose bounds make {@link #rows} cheaper. */
     default Set<String> searchableColumns() {
         return Set.of();

@@ -74,7 +74,7 @@ final class ColumnAlteration {
 
     void drop(AlterAction.DropColumn drop) {
         if (drop.ifExists() && table.column(drop.column()).isEmpty() && !ObjectNaming.isSystemColumn(drop.column())) {
-            edit.failUnless(true, SqlState.UNDEFINED_COLUMN, ObjectLookup.missingColumn(table, drop.column()));
+            edit.skip(SqlState.UNDEFINED_COLUMN, ObjectLookup.missingColumn(table, drop.column()));
             return;
         }
         new Dropping(edit)

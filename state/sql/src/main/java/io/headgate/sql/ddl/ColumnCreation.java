@@ -3,6 +3,7 @@ package io.headgate.sql.ddl;
 import io.headgate.sql.bind.Binder;
 import io.headgate.sql.bind.TableExpressionKind;
 import io.headgate.sql.catalog.ColumnDefinition;
+import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
@@ -25,21 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Defines columns, with their defaults and sequences. */
 final class ColumnCreation {
-    private static final Map<String, DataType> SERIALS = Map.of(
-            "smallserial",
-            Types.INT2,
-            "serial2",
-            Types.INT2,
-            "serial",
-            Types.INT4,
-            "serial4",
-            Types.INT4,
-            "bigserial",
-            Types.INT8,
-            "serial8",
-            Types.INT8);
-
-    private static final Set<String> COLLATIONS = Set.of("C", "POSIX", "default", "ucs_basic");
+    private static final Map<String, DataType> SERIALS = Map.ofEntries(
+            Map.entry("smallserial", Types.INT2),
+            Map.entry("serial2", Types.INT2),
+            Map.entry("serial", Types.INT4),
+            Map.entry("serial4", Types.INT4),
+            Map.entry("bigserial", Types.INT8),
+            Map.entry("serial8", Types.INT8));
 
     private final SchemaEdit edit;
 
@@ -107,13 +100,14 @@ final class ColumnCreation {
         return type.name().schema() == null ? SERIALS.get(type.name().name()) : null;
     }
 
-    /** Accepts the collations that order by code point, as all text is ordered. */
+    /** Accepts one collation besides the default, so that columns, which do not record theirs, cannot conflict. */
     static void checkCollation(@Nullable QualifiedName collation, DataType type) {
         if (collation == null) {
             return;
         }
-        if (!COLLATIONS.contains(collation.name())) {
-            throw SqlException.unsupported("collation \"" + collation.name() + "\"")
+        if (!Set.of("C", "default").contains(collation.name())
+                || (collation.schema() != null && !collation.schema().equals(SchemaCatalog.SYSTEM))) {
+            throw SqlException.unsupported("collation \"" + collation + "\" for a column or index")
                     .at(collation.position());
         }
         if ((type.isArray() ? type.element() : type).category() != 'S') {

@@ -3,7 +3,10 @@ package io.headgate.sql.ddl;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.CommentTarget;
 import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.catalog.VirtualTable;
+import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
@@ -17,16 +20,17 @@ final class Commenting {
     }
 
     void onObject(SchemaStatement.Comment comment) {
-        int oid = edit.lookup().oid(comment.kind(), comment.name(), false).orElseThrow();
         if (comment.kind() == SchemaStatement.ObjectKind.TABLE) {
-            ObjectLookup.asTable(edit.catalog().relation(oid).orElseThrow());
+            set(new CommentTarget(ObjectLookup.asTable(relation(comment.name())).oid(), 0), comment.text());
+            return;
         }
+        int oid = edit.lookup().oid(comment.kind(), comment.name(), false).orElseThrow();
+
         set(new CommentTarget(oid, 0), comment.text());
     }
 
     void onColumn(SchemaStatement.CommentOnColumn comment) {
-        CatalogRelation relation =
-                edit.lookup().readable(comment.table(), false).orElseThrow();
+        CatalogRelation relation = relation(comment.table());
         if (!(relation instanceof ViewDefinition)) {
             ObjectLookup.asTable(relation);
         }
@@ -38,11 +42,18 @@ final class Commenting {
     }
 
     void onConstraint(SchemaStatement.CommentOnConstraint comment) {
-        int oid = edit.lookup()
-                .constraint(edit.lookup().table(comment.table()), comment.constraint(), false)
-                .orElseThrow();
+        TableDefinition table = ObjectLookup.ownerOfConstraint(relation(comment.table()), comment.constraint());
+        int oid = edit.lookup().constraint(table, comment.constraint(), false).orElseThrow();
         boolean isIndex = edit.catalog().relation(oid).isPresent();
         set(new CommentTarget(isIndex ? ObjectIds.constraint(oid) : oid, 0), comment.text());
+    }
+
+    private CatalogRelation relation(QualifiedName name) {
+        CatalogRelation relation = edit.lookup().readable(name);
+        if (relation instanceof VirtualTable) {
+            ObjectLookup.requireUserSchema(relation.schema());
+        }
+        return relation;
     }
 
     void set(CommentTarget target, @Nullable String text) {

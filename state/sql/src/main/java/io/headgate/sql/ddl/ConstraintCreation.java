@@ -26,6 +26,7 @@ import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -33,6 +34,9 @@ import java.util.stream.Stream;
 
 /** Adds constraints to one table, and checks its rows against them. */
 final class ConstraintCreation {
+    private static final Comparator<IndexCreation.Draft> PRIMARY_FIRST =
+            Comparator.comparing(key -> key.kind() != IndexDefinition.Kind.PRIMARY_KEY);
+
     private final SchemaEdit edit;
     private final int oid;
 
@@ -45,54 +49,48 @@ final class ConstraintCreation {
         this.isNewTable = isNewTable;
     }
 
-    /** Adds the checks, then the primary key, then the unique constraints. A new table gets no key twice. */
-    void addChecksAndKeys(List<TableElement.Constraint> constraints, boolean mayBeOnline) {
-        var keys = new ArrayList<IndexCreation.Draft>();
-        for (TableElement.Constraint constraint : constraints) {
-            if (constraint.rule() instanceof TableElement.Check check) {
-                addCheck(constraint, check);
-            } else if (constraint.rule() instanceof TableElement.Key key) {
-                if (key.existingIndex() != null) {
-                    adoptIndex(constraint, key, key.existingIndex());
-                } else {
-                    keys.add(draft(constraint, key));
+    /**
+     * Adds the checks, then the primary key, then the unique constraints.
+     *
+     * @param groups the constraints of a new table, or of each action of {@code ALTER TABLE}; a group gets no key twice
+     */
+    void addChecksAndKeys(List<List<TableElement.Constraint>> groups, boolean mayBeOnline) {
+        var drafts = new ArrayList<IndexCreation.Draft>();
+        for (List<TableElement.Constraint> group : groups) {
+            var keys = new ArrayList<IndexCreation.Draft>();
+            for (TableElement.Constraint constraint : group) {
+                if (constraint.rule() instanceof TableElement.Check check) {
+                    addCheck(constraint, check);
+                } else if (constraint.rule() instanceof TableElement.Key key) {
+                    if (key.existingIndex() != null) {
+                        adoptIndex(constraint, key, key.existingIndex());
+                    } else {
+                        keys.add(draft(constraint, key));
+                    }
                 }
             }
+            if (keys.stream()
+                            .filter(key -> key.kind() == IndexDefinition.Kind.PRIMARY_KEY)
+                            .count()
+                    > 1) {
+                throw IndexCreation.secondPrimaryKey(edit.table(oid));
+            }
+            keys.sort(PRIMARY_FIRST);
+            drafts.addAll(withoutRepetitions(keys));
         }
-        keys.sort(Comparator.comparing(key -> key.kind() != IndexDefinition.Kind.PRIMARY_KEY));
-        for (IndexCreation.Draft key : isNewTable ? withoutRepetitions(keys) : keys) {
-            new IndexCreation(edit).add(edit.table(oid), key, mayBeOnline);
-        }
+        drafts.sort(PRIMARY_FIRST);
+        drafts.forEach(key -> new IndexCreation(edit).add(edit.table(oid), key, mayBeOnline));
     }
 
     private static List<IndexCreation.Draft> withoutRepetitions(List<IndexCreation.Draft> keys) {
-        var result = new ArrayList<IndexCreation.Draft>();
+        var result = new LinkedHashMap<List<Object>, IndexCreation.Draft>();
         for (IndexCreation.Draft key : keys) {
-            IndexCreation.Draft same = result.stream()
-                    .filter(other -> key.kind() != IndexDefinition.Kind.PRIMARY_KEY
-                            && other.keys().equals(key.keys())
-                            && other.included().equals(key.included()))
-                    .filter(other ->
-                            other.deferral() == key.deferral() && other.nullsNotDistinct() == key.nullsNotDistinct())
-                    .findFirst()
-                    .orElse(null);
-            if (same == null) {
-                result.add(key);
-            } else if (same.name() == null) {
-                result.set(
-                        result.indexOf(same),
-                        new IndexCreation.Draft(
-                                key.name(),
-                                same.kind(),
-                                same.keys(),
-                                same.included(),
-                                null,
-                                same.nullsNotDistinct(),
-                                same.deferral(),
-                                same.options()));
-            }
+            result.merge(
+                    List.of(key.keys(), key.included(), key.deferral(), key.nullsNotDistinct()),
+                    key,
+                    (first, _) -> first.name() == null ? first.withName(key.name()) : first);
         }
-        return result;
+        return List.copyOf(result.values());
     }
 
     private IndexCreation.Draft draft(TableElement.Constraint constraint, TableElement.Key key) {
@@ -112,7 +110,7 @@ final class ConstraintCreation {
                 null,
                 key.nullsNotDistinct(),
                 deferral(constraint),
-                new IndexDefinition.Options("btree", StorageParameters.INDEX.set(List.of(), key.options())));
+                new IndexDefinition.Options("btree", StorageParameters.BTREE.set(List.of(), key.options())));
     }
 
     private static IndexDefinition.Kind kind(TableElement.Key key) {
@@ -152,7 +150,7 @@ final class ConstraintCreation {
         }
         String name = Objects.requireNonNullElse(constraint.name(), indexName);
         if (!name.equals(indexName)) {
-            edit.naming().isRelationFree(table.schema(), name, false);
+            edit.naming().requireRelationFree(table.schema(), name);
             edit.notice("ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"" + indexName + "\" to \"" + name
                     + "\"");
         }

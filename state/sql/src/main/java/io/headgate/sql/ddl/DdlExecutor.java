@@ -1,6 +1,7 @@
 package io.headgate.sql.ddl;
 
 import io.headgate.sql.catalog.SchemaCatalog;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.FunctionTable;
 import io.headgate.sql.storage.QueryContext;
 import io.headgate.sql.syntax.tree.SchemaStatement;
@@ -50,6 +51,10 @@ public final class DdlExecutor {
             // Objects have no owners, but dumps set them.
             case SchemaStatement.SetOwner owner -> edit.lookup().oid(owner.kind(), owner.name(), owner.ifExists());
             case SchemaStatement.Drop drop -> new Dropping(edit).drop(drop);
+            case SchemaStatement.DropAbsent drop ->
+                drop.names().forEach(name -> new Dropping(edit).skip(drop.kind(), name));
+            case SchemaStatement.KeepExtension(var name) ->
+                edit.skip(SqlState.DUPLICATE_OBJECT, "extension \"" + name + "\" already exists");
             case SchemaStatement.Truncate truncate -> new TableMaintenance(edit).truncate(truncate);
             case SchemaStatement.Analyze analyze -> new TableMaintenance(edit).analyze(analyze);
             case SchemaStatement.Reindex reindex -> new TableMaintenance(edit).reindex(reindex);
@@ -79,6 +84,8 @@ public final class DdlExecutor {
             case SchemaStatement.SetSchema move -> "ALTER " + move.kind();
             case SchemaStatement.SetOwner owner -> "ALTER " + owner.kind();
             case SchemaStatement.Drop drop -> "DROP " + drop.kind();
+            case SchemaStatement.DropAbsent drop -> "DROP " + drop.kind().sqlName();
+            case SchemaStatement.KeepExtension _ -> "CREATE EXTENSION";
             case SchemaStatement.Truncate _ -> "TRUNCATE TABLE";
             case SchemaStatement.Analyze analyze -> analyze.vacuum() ? "VACUUM" : "ANALYZE";
             case SchemaStatement.Reindex _ -> "REINDEX";

@@ -17,6 +17,7 @@ import io.headgate.sql.type.DataType;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,28 @@ final class Dropping {
             }
         }
         remove(drop.names().stream().flatMap(name -> find(drop, name).stream()).toList(), drop.cascade());
+    }
+
+    /** Reports that an object does not exist, unless its name is that of a built-in object or of another kind. */
+    void skip(SchemaStatement.AbsentKind kind, QualifiedName name) {
+        if (!edit.lookup().hasSchema(name, /* ifExists= */ true)) {
+            return;
+        }
+        boolean isInCatalog = name.schema() == null || name.schema().equals(SchemaCatalog.SYSTEM);
+        boolean isTaken = switch (kind) {
+            case TRIGGER, POLICY -> false;
+            case FUNCTION, PROCEDURE -> isInCatalog && edit.hasFunction(name.name());
+            case MATERIALIZED_VIEW ->
+                edit.catalog().relation(name.schema(), name.name()).isPresent();
+            case DOMAIN -> edit.catalog().type(name.schema(), name.name()).isPresent();
+            case EXTENSION -> Set.of("plpgsql", SchemaCatalog.HEADGATE).contains(name.name());
+        };
+        if (isTaken || "information_schema".equals(name.schema())) {
+            throw SqlException.unsupported("DROP " + kind.sqlName() + " of the existing object " + name);
+        }
+        edit.skip(
+                SqlState.UNDEFINED_OBJECT,
+                kind.sqlName().toLowerCase(Locale.ROOT) + " \"" + name + "\" does not exist");
     }
 
     private Optional<SchemaObject> find(SchemaStatement.Drop drop, QualifiedName name) {
@@ -95,8 +118,8 @@ final class Dropping {
     void remove(List<SchemaObject> objects, boolean cascade) {
         SchemaCatalog before = edit.catalog();
         var graph = new ObjectDependencies(edit);
-        var doomed = new LinkedHashSet<>(graph.withParts(objects));
-        List<SchemaObject> users = graph.users(doomed);
+        var dropped = new LinkedHashSet<>(graph.withParts(objects));
+        List<SchemaObject> users = graph.users(dropped);
         if (!users.isEmpty() && !cascade) {
             String subject = objects.size() == 1
                     ? objects.getFirst().describe(before) + " because other objects depend on it"
@@ -112,39 +135,39 @@ final class Dropping {
             edit.notice("drop cascades to "
                     + (users.size() == 1 ? users.getFirst().describe(before) : users.size() + " other objects"));
         }
-        doomed.addAll(graph.withParts(users));
+        dropped.addAll(graph.withParts(users));
         for (TableDefinition table : edit.all(TableDefinition.class)) {
-            if (doomed.contains(new SchemaObject.Relation(table.oid()))) {
+            if (dropped.contains(new SchemaObject.Relation(table.oid()))) {
                 edit.requireNoPendingChecks(table, "DROP TABLE");
             } else if (table.primaryKey()
-                    .filter(key -> doomed.contains(new SchemaObject.Relation(key.oid())))
+                    .filter(key -> dropped.contains(new SchemaObject.Relation(key.oid())))
                     .isPresent()) {
-                new TableRewrite(edit).rewrite(table, without(table, doomed), Map.of());
+                new TableRewrite(edit).rewrite(table, without(table, dropped), Map.of());
             }
         }
         SchemaCatalog now = edit.catalog();
-        edit.replace(now.with(without(now.stored(), doomed), without(now.temporary(), doomed)));
+        edit.replace(now.with(without(now.stored(), dropped), without(now.temporary(), dropped)));
     }
 
     /** Returns a catalog without objects and their comments and statistics, or the same one if it has none of them. */
-    private static StoredCatalog without(StoredCatalog catalog, Set<SchemaObject> doomed) {
+    private static StoredCatalog without(StoredCatalog catalog, Set<SchemaObject> dropped) {
         List<SchemaDefinition> schemas = catalog.schemas().stream()
-                .filter(schema -> !doomed.contains(new SchemaObject.Schema(schema)))
+                .filter(schema -> !dropped.contains(new SchemaObject.Schema(schema)))
                 .toList();
         List<DataType> enums = catalog.enums().stream()
-                .filter(type -> !doomed.contains(new SchemaObject.Type(type.oid())))
+                .filter(type -> !dropped.contains(new SchemaObject.Type(type.oid())))
                 .toList();
         List<CatalogRelation> relations = catalog.relations().stream()
-                .filter(relation -> !doomed.contains(new SchemaObject.Relation(relation.oid())))
-                .map(relation -> relation instanceof TableDefinition table ? without(table, doomed) : relation)
+                .filter(relation -> !dropped.contains(new SchemaObject.Relation(relation.oid())))
+                .map(relation -> relation instanceof TableDefinition table ? without(table, dropped) : relation)
                 .toList();
         Set<CommentTarget> targets =
-                doomed.stream().flatMap(Dropping::commentTargets).collect(Collectors.toSet());
+                dropped.stream().flatMap(Dropping::commentTargets).collect(Collectors.toSet());
         var comments = new HashMap<>(catalog.comments());
         comments.keySet()
                 .removeIf(target -> targets.contains(target) || targets.contains(new CommentTarget(target.oid(), 0)));
         var statistics = new HashMap<>(catalog.statistics());
-        statistics.keySet().removeIf(table -> doomed.contains(new SchemaObject.Relation(table)));
+        statistics.keySet().removeIf(table -> dropped.contains(new SchemaObject.Relation(table)));
         if (schemas.equals(catalog.schemas())
                 && enums.equals(catalog.enums())
                 && relations.equals(catalog.relations())
@@ -169,22 +192,22 @@ final class Dropping {
         };
     }
 
-    private static TableDefinition without(TableDefinition table, Set<SchemaObject> doomed) {
+    private static TableDefinition without(TableDefinition table, Set<SchemaObject> dropped) {
         int oid = table.oid();
         return table.withColumns(table.columns().stream()
-                        .filter(column -> !doomed.contains(new SchemaObject.Column(oid, column.number())))
-                        .map(column -> doomed.contains(new SchemaObject.Default(oid, column.number()))
+                        .filter(column -> !dropped.contains(new SchemaObject.Column(oid, column.number())))
+                        .map(column -> dropped.contains(new SchemaObject.Default(oid, column.number()))
                                 ? column.withDefault(null)
                                 : column)
                         .toList())
                 .withIndexes(table.indexes().stream()
-                        .filter(index -> !doomed.contains(new SchemaObject.Relation(index.oid())))
+                        .filter(index -> !dropped.contains(new SchemaObject.Relation(index.oid())))
                         .toList())
                 .withChecks(table.checks().stream()
-                        .filter(check -> !doomed.contains(new SchemaObject.Constraint(oid, check.oid())))
+                        .filter(check -> !dropped.contains(new SchemaObject.Constraint(oid, check.oid())))
                         .toList())
                 .withForeignKeys(table.foreignKeys().stream()
-                        .filter(key -> !doomed.contains(new SchemaObject.Constraint(oid, key.oid())))
+                        .filter(key -> !dropped.contains(new SchemaObject.Constraint(oid, key.oid())))
                         .toList());
     }
 }

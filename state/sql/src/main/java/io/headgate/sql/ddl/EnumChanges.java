@@ -24,7 +24,8 @@ final class EnumChanges {
     }
 
     void create(SchemaStatement.CreateEnum create) {
-        String schema = edit.lookup().creationSchema(create.name(), false);
+        String schema = edit.lookup().targetSchema(create.name(), false);
+        ObjectLookup.requireUserSchema(schema);
         if (schema.equals(SchemaCatalog.TEMPORARY)) {
             throw SqlException.unsupported("a temporary type");
         }

@@ -14,7 +14,6 @@ import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.storage.IndexBuilder;
-import io.headgate.sql.storage.format.StoredKind;
 import io.headgate.sql.syntax.SqlParser;
 import io.headgate.sql.syntax.tree.IndexElement;
 import io.headgate.sql.syntax.tree.SchemaStatement;
@@ -25,12 +24,10 @@ import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates indexes, including those of primary keys and unique constraints. */
 final class IndexCreation {
-    private static final Set<String> OTHER_METHODS = Set.of("gist", "spgist", "brin");
 
     private final SchemaEdit edit;
 
@@ -43,7 +40,11 @@ final class IndexCreation {
             @Nullable String predicateSql,
             boolean nullsNotDistinct,
             Deferral deferral,
-            IndexDefinition.Options options) {}
+            IndexDefinition.Options options) {
+        Draft withName(@Nullable String name) {
+            return new Draft(name, kind, keys, included, predicateSql, nullsNotDistinct, deferral, options);
+        }
+    }
 
     IndexCreation(SchemaEdit edit) {
         this.edit = edit;
@@ -55,7 +56,8 @@ final class IndexCreation {
         }
         TableDefinition table = edit.lookup().table(create.table());
         edit.requireNoPendingChecks(table, "CREATE INDEX");
-        checkMethod(create);
+        IndexMethod method = IndexMethod.named(create.method());
+        method.checkFeatures(create);
         String predicate = create.predicate() == null
                 ? null
                 : edit.bind(create.predicate(), table, TableExpressionKind.INDEX_PREDICATE, null)
@@ -64,101 +66,77 @@ final class IndexCreation {
                 create.name(),
                 create.unique() ? IndexDefinition.Kind.UNIQUE_INDEX : IndexDefinition.Kind.PLAIN,
                 create.keys().stream()
-                        .map(element -> key(table, element, create.method()))
+                        .map(element -> key(table, element, method))
                         .toList(),
                 ObjectLookup.columnNumbers(table, create.include()),
                 predicate,
                 create.nullsNotDistinct(),
                 Deferral.NOT_DEFERRABLE,
-                new IndexDefinition.Options(create.method(), StorageParameters.INDEX.set(List.of(), create.options())));
+                new IndexDefinition.Options(create.method(), method.parameters().set(List.of(), create.options())));
         if (create.name() == null
                 || edit.naming().isRelationFree(table.schema(), create.name(), create.ifNotExists())) {
             add(table, draft, /* mayBeOnline= */ true);
         }
     }
 
-    private static void checkMethod(SchemaStatement.CreateIndex create) {
-        String method = create.method();
-        if (OTHER_METHODS.contains(method)) {
-            throw SqlException.unsupported("index access method \"" + method + "\"");
+    private IndexKey key(TableDefinition table, IndexElement element, IndexMethod method) {
+        Expr bound = bind(element.key().expression(), table, TableExpressionKind.INDEX_KEY);
+        SqlExpression source = element.key().expression();
+        DataType type = source instanceof SqlExpression.StringLiteral || source instanceof SqlExpression.NullLiteral
+                ? Types.UNKNOWN
+                : bound.type();
+        ColumnCreation.checkCollation(element.collation(), type);
+        String operatorClass = method.operatorClass(
+                element.operatorClass() == null ? null : element.operatorClass().name(), type);
+        int column = columnNumber(table, bound);
+        String sql = null;
+        if (column == 0) {
+            ColumnCreation.requireNoPseudoType(new DataType.Field("expr", type));
+            sql = edit.bind(element.key(), table, TableExpressionKind.INDEX_KEY, null)
+                    .qualified();
         }
-        if (method.equals("btree")) {
-            return;
-        }
-        if (!method.equals("hash") && !method.equals("gin")) {
-            throw new SqlException(SqlState.UNDEFINED_OBJECT, "access method \"" + method + "\" does not exist");
-        }
-        if (create.unique()
-                || !create.include().isEmpty()
-                || create.keys().stream().anyMatch(IndexElement::explicitOrder)) {
-            throw SqlException.unsupported("UNIQUE, INCLUDE or an order with access method \"" + method + "\"");
-        }
-        if (method.equals("hash") ? create.keys().size() > 1 : !create.options().isEmpty()) {
-            throw SqlException.unsupported(
-                    method.equals("hash") ? "a hash index on several columns" : "a parameter of a GIN index");
-        }
+        return new IndexKey(
+                column,
+                sql,
+                column == 0 ? type : table.column(column).type(),
+                element.descending(),
+                element.nullsFirst(),
+                operatorClass);
     }
 
-    private IndexKey key(TableDefinition table, IndexElement element, String method) {
-        Expr bound = Binder.tableExpression(
-                        element.key().expression(),
-                        table,
-                        TableExpressionKind.INDEX_KEY,
-                        null,
-                        ValueCodec.NO_MODIFIER,
-                        edit.binding())
+    private Expr bind(SqlExpression expression, TableDefinition table, TableExpressionKind kind) {
+        return Binder.tableExpression(expression, table, kind, null, ValueCodec.NO_MODIFIER, edit.binding())
                 .expression();
-        if (element.key().expression() instanceof SqlExpression.StringLiteral) {
-            throw noOperatorClass(Types.UNKNOWN);
-        }
-        ColumnCreation.checkCollation(element.collation(), bound.type());
-        String declared =
-                element.operatorClass() == null ? null : element.operatorClass().name();
-        String operatorClass =
-                method.equals("gin") ? ginOperatorClass(declared, bound.type()) : operatorClass(declared, bound.type());
-        ColumnDefinition column = bound instanceof PlanVariable variable
-                ? table.column(variable.name()).orElse(null)
-                : null;
-        if (column != null) {
-            return new IndexKey(
-                    column.number(), null, column.type(), element.descending(), element.nullsFirst(), operatorClass);
-        }
-        ColumnCreation.requireNoPseudoType(new DataType.Field("expr", bound.type()));
-        String sql = edit.bind(element.key(), table, TableExpressionKind.INDEX_KEY, null)
-                .qualified();
-        return new IndexKey(0, sql, bound.type(), element.descending(), element.nullsFirst(), operatorClass);
     }
 
-    /** Returns an operator class unless it is the type's default. In locale C, all classes of a type order alike. */
-    private static @Nullable String operatorClass(@Nullable String name, DataType type) {
-        if (name == null) {
-            return null;
-        }
-        String typeName = name.replaceFirst("(_pattern)?_ops$", "");
-        boolean isTextClass = Set.of("text", "varchar").contains(typeName);
-        boolean isText = type.isSame(Types.TEXT) || type.isSame(Types.VARCHAR);
-        if (name.endsWith("_pattern_ops")
-                ? (isTextClass && isText) || (typeName.equals("bpchar") && type.isSame(Types.BPCHAR))
-                : name.equals("varchar_ops") && isText) {
-            return name;
-        }
-        if (name.equals((isText ? "text" : type.name()) + "_ops")) {
-            return null;
-        }
-        throw SqlException.unsupported("operator class \"" + name + "\" for type " + type);
+    /** Returns the number of the column that a key consists of, or 0 for any other expression. */
+    private static int columnNumber(TableDefinition table, Expr key) {
+        return key instanceof PlanVariable variable
+                ? table.column(variable.name()).map(ColumnDefinition::number).orElse(0)
+                : 0;
     }
 
-    private static @Nullable String ginOperatorClass(@Nullable String name, DataType type) {
-        if (!type.isArray() && !type.isSame(Types.JSONB)) {
-            throw SqlException.unsupported("a GIN index on type " + type);
+    /** Returns an index for the new column types of a table, or fails if its definition does not fit them. */
+    IndexDefinition rebound(TableDefinition table, IndexDefinition index) {
+        if (index.predicateSql() != null) {
+            bind(SqlParser.expression(index.predicateSql()), table, TableExpressionKind.INDEX_PREDICATE);
         }
-        if (name == null || name.equals(type.isArray() ? "array_ops" : "jsonb_ops")) {
-            return null;
+        IndexMethod method = IndexMethod.named(index.options().method());
+        var keys = new ArrayList<IndexKey>();
+        for (IndexKey key : index.keys()) {
+            String sql = key.expressionSql();
+            Expr bound = sql == null ? null : bind(SqlParser.expression(sql), table, TableExpressionKind.INDEX_KEY);
+            int column = bound == null ? key.column() : columnNumber(table, bound);
+            DataType type = bound == null ? table.column(column).type() : bound.type();
+            keys.add(new IndexKey(
+                    column,
+                    column == 0 ? sql : null,
+                    type,
+                    key.isDescending(),
+                    key.nullsFirst(),
+                    method.operatorClass(key.operatorClass(), type)));
         }
-        if (type.isArray() || !name.equals("jsonb_path_ops")) {
-            throw SqlException.unsupported("operator class \"" + name + "\" for type " + type);
-        }
-        return name;
+        return index.withKeys(keys, index.predicateSql());
     }
 
     /** Adds an index to a table and builds it. Returns its oid. */
@@ -168,7 +146,8 @@ final class IndexCreation {
                     SqlState.TOO_MANY_COLUMNS,
                     "cannot use more than " + SqlLimits.MAX_INDEX_KEYS + " columns in an index");
         }
-        draft.keys().forEach(key -> requireOrdered(key.type()));
+        IndexMethod method = IndexMethod.named(draft.options().method());
+        draft.keys().forEach(key -> method.operatorClass(key.operatorClass(), key.type()));
         String name = name(table, draft);
         int id = edit.newId(table.schema());
         var index = new IndexDefinition(
@@ -200,18 +179,6 @@ final class IndexCreation {
         return index.oid();
     }
 
-    static void requireOrdered(DataType type) {
-        if (StoredKind.of(type) == StoredKind.JSON || !type.codec().isOrdered()) {
-            throw noOperatorClass(type);
-        }
-    }
-
-    private static SqlException noOperatorClass(DataType type) {
-        return new SqlException(
-                SqlState.UNDEFINED_OBJECT,
-                "data type " + type + " has no default operator class for access method \"btree\"");
-    }
-
     private String name(TableDefinition table, Draft draft) {
         var parts = new ArrayList<String>();
         for (IndexKey key : draft.keys()) {
@@ -236,10 +203,14 @@ final class IndexCreation {
 
     static void requireNoPrimaryKey(TableDefinition table) {
         if (table.primaryKey().isPresent()) {
-            throw new SqlException(
-                    SqlState.INVALID_TABLE_DEFINITION,
-                    "multiple primary keys for table \"" + table.name() + "\" are not allowed");
+            throw secondPrimaryKey(table);
         }
+    }
+
+    static SqlException secondPrimaryKey(TableDefinition table) {
+        return new SqlException(
+                SqlState.INVALID_TABLE_DEFINITION,
+                "multiple primary keys for table \"" + table.name() + "\" are not allowed");
     }
 
     /** Moves the rows of a table under a new primary key. */

@@ -3,6 +3,7 @@ package io.headgate.sql.ddl;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.IndexDefinition;
+import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SchemaDefinition;
 import io.headgate.sql.catalog.SequenceDefinition;
@@ -23,8 +24,7 @@ import java.util.Set;
 
 /** Finds the objects that a statement names, with PostgreSQL's errors. */
 final class ObjectLookup {
-    private static final Set<String> SYSTEM_SCHEMAS =
-            Set.of(SchemaCatalog.SYSTEM, SchemaCatalog.HEADGATE, "information_schema");
+    private static final Set<String> SYSTEM_SCHEMAS = Set.of(SchemaCatalog.SYSTEM, "information_schema");
 
     private final SchemaEdit edit;
 
@@ -57,6 +57,9 @@ final class ObjectLookup {
     }
 
     Optional<SchemaDefinition> schema(String name, boolean ifExists) {
+        if (name.equals("pg_toast")) {
+            throw SqlException.unsupported("schema pg_toast");
+        }
         Optional<SchemaDefinition> found = edit.catalog().schema(name);
         if (found.isEmpty()) {
             edit.failUnless(ifExists, SqlState.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
@@ -65,13 +68,24 @@ final class ObjectLookup {
     }
 
     static void requireUserSchema(String schema) {
+        if (schema.equals(SchemaCatalog.HEADGATE)) {
+            throw systemSchema(schema);
+        }
         if (SYSTEM_SCHEMAS.contains(schema)) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied: schema " + schema + " belongs to the system");
+            throw SqlException.unsupported("a change to schema " + schema);
         }
     }
 
+    private static SqlException systemSchema(String schema) {
+        return new SqlException(
+                SqlState.INSUFFICIENT_PRIVILEGE, "permission denied: schema " + schema + " belongs to the system");
+    }
+
     /** Finds any relation, including a system table. */
+    CatalogRelation readable(QualifiedName name) {
+        return readable(name, /* ifExists= */ false).orElseThrow();
+    }
+
     Optional<CatalogRelation> readable(QualifiedName name, boolean ifExists) {
         if (!hasSchema(name, ifExists)) {
             return Optional.empty();
@@ -93,7 +107,11 @@ final class ObjectLookup {
 
     /** Fails unless a relation is of a kind and may be changed. */
     static void requireKind(CatalogRelation relation, SchemaStatement.ObjectKind kind) {
-        if (relation instanceof VirtualTable) {
+        if (relation instanceof VirtualTable table) {
+            // PostgreSQL protects the tables of its catalog, but not the views.
+            if (table.isSystemView() && SYSTEM_SCHEMAS.contains(table.schema())) {
+                throw SqlException.unsupported("a change to system view " + table.name());
+            }
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "permission denied: \"" + relation.name() + "\" is a system table");
@@ -106,7 +124,7 @@ final class ObjectLookup {
     }
 
     TableDefinition table(QualifiedName name) {
-        return asTable(readable(name, false).orElseThrow());
+        return asTable(readable(name));
     }
 
     static TableDefinition asTable(CatalogRelation relation) {
@@ -131,6 +149,14 @@ final class ObjectLookup {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, type + " is not an enum");
         }
         return type;
+    }
+
+    /** Finds a type to rename or move. */
+    DataType movableType(QualifiedName name) {
+        if (type(name, false).filter(type -> type.oid() < ObjectIds.FIRST).isPresent()) {
+            throw SqlException.unsupported("a change to the built-in type " + name);
+        }
+        return enumType(name);
     }
 
     Optional<Integer> oid(SchemaStatement.ObjectKind kind, QualifiedName name, boolean ifExists) {
@@ -169,19 +195,38 @@ final class ObjectLookup {
         return oids;
     }
 
+    /** Returns the relation in which a statement names a constraint as a table. A view has no constraints. */
+    static TableDefinition ownerOfConstraint(CatalogRelation relation, String constraint) {
+        if (relation instanceof ViewDefinition) {
+            throw new SqlException(SqlState.UNDEFINED_OBJECT, missingConstraint(relation, constraint));
+        }
+        return asTable(relation);
+    }
+
+    private static String missingConstraint(CatalogRelation relation, String name) {
+        return "constraint \"" + name + "\" of relation \"" + relation.name() + "\" does not exist";
+    }
+
     Optional<Integer> constraint(TableDefinition table, String name, boolean ifExists) {
         Optional<Integer> found = Optional.ofNullable(constraints(table).get(name));
         if (found.isEmpty()) {
-            edit.failUnless(
-                    ifExists,
-                    SqlState.UNDEFINED_OBJECT,
-                    "constraint \"" + name + "\" of relation \"" + table.name() + "\" does not exist");
+            edit.failUnless(ifExists, SqlState.UNDEFINED_OBJECT, missingConstraint(table, name));
         }
         return found;
     }
 
-    /** Returns the schema in which an object is created. */
+    /** Returns the schema in which a relation is created. */
     String creationSchema(QualifiedName name, boolean isTemporary) {
+        String schema = targetSchema(name, isTemporary);
+        if (schema.equals(SchemaCatalog.SYSTEM)) {
+            throw systemSchema(schema);
+        }
+        requireUserSchema(schema);
+        return schema;
+    }
+
+    /** Returns the schema that the name of a new object denotes, which may belong to the system. */
+    String targetSchema(QualifiedName name, boolean isTemporary) {
         hasSchema(name, false);
         String schema = name.schema();
         if (isTemporary) {
@@ -200,7 +245,6 @@ final class ObjectLookup {
                                     SqlState.INVALID_SCHEMA_NAME, "no schema has been selected to create in")
                             .at(name.position()));
         }
-        requireUserSchema(schema);
         return schema;
     }
 }

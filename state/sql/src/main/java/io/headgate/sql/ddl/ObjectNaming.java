@@ -43,6 +43,10 @@ final class ObjectNaming {
         return isFree;
     }
 
+    void requireRelationFree(String schema, String name) {
+        isRelationFree(schema, name, /* ifNotExists= */ false);
+    }
+
     /** Fails if a type has a name. The name of an array type can be taken, and then stands for the new type. */
     void requireTypeFree(String schema, String name) {
         if (edit.catalog().type(schema, name).filter(type -> !type.isArray()).isPresent()) {
@@ -72,7 +76,7 @@ final class ObjectNaming {
             @Nullable String given, TableDefinition table, List<String> columns, String label, boolean hasIndex) {
         if (given != null) {
             if (hasIndex) {
-                isRelationFree(table.schema(), given, false);
+                requireRelationFree(table.schema(), given);
             }
             requireConstraintFree(table, given);
             return given;

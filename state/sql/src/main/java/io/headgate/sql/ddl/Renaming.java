@@ -26,7 +26,7 @@ final class Renaming {
         switch (rename.kind()) {
             case SCHEMA -> new SchemaChanges(edit).rename(rename.name().name(), rename.newName());
             case TYPE -> {
-                DataType type = edit.lookup().enumType(rename.name());
+                DataType type = edit.lookup().movableType(rename.name());
                 new EnumChanges(edit).move(type, type.definition().schema(), rename.newName());
             }
             // ALTER INDEX and ALTER TABLE rename any relation.
@@ -44,7 +44,7 @@ final class Renaming {
 
     void setSchema(SchemaStatement.SetSchema move) {
         if (move.kind() == SchemaStatement.ObjectKind.TYPE) {
-            DataType type = edit.lookup().enumType(move.name());
+            DataType type = edit.lookup().movableType(move.name());
             if (isMove(type.definition().schema(), move.schema())) {
                 new EnumChanges(edit).move(type, move.schema(), type.name());
             }
@@ -80,12 +80,12 @@ final class Renaming {
     /** Gives a relation another schema or name. */
     void move(int oid, String schema, String name) {
         CatalogRelation relation = edit.catalog().relation(oid).orElseThrow();
-        edit.naming().isRelationFree(schema, name, false);
+        edit.naming().requireRelationFree(schema, name);
         if (relation instanceof TableDefinition || relation instanceof ViewDefinition) {
             edit.naming().requireTypeFree(schema, name);
         }
         if (relation instanceof TableDefinition table && !table.schema().equals(schema)) {
-            table.indexes().forEach(index -> edit.naming().isRelationFree(schema, index.name(), false));
+            table.indexes().forEach(index -> edit.naming().requireRelationFree(schema, index.name()));
         }
         if (relation instanceof IndexDefinition index && index.isConstraint()) {
             ObjectNaming.requireConstraintFree(edit.table(index.table()), name);
@@ -111,9 +111,11 @@ final class Renaming {
         }
         if (!(relation instanceof ViewDefinition)) {
             ObjectLookup.asTable(relation);
-            ObjectNaming.requireUserColumn(rename.to());
         }
         int number = ObjectLookup.column(relation, rename.from()).number();
+        if (relation instanceof TableDefinition) {
+            ObjectNaming.requireUserColumn(rename.to());
+        }
         if (relation.column(rename.to()).isPresent()) {
             throw new SqlException(
                     SqlState.DUPLICATE_COLUMN,
@@ -134,7 +136,7 @@ final class Renaming {
     void renameConstraint(SchemaStatement.RenameConstraint rename) {
         edit.lookup()
                 .readable(rename.table(), rename.ifExists())
-                .map(ObjectLookup::asTable)
+                .map(relation -> ObjectLookup.ownerOfConstraint(relation, rename.from()))
                 .ifPresent(table -> {
                     int oid = edit.lookup()
                             .constraint(table, rename.from(), false)

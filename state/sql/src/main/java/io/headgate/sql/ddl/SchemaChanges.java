@@ -2,6 +2,7 @@ package io.headgate.sql.ddl;
 
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SchemaDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
@@ -43,6 +44,7 @@ final class SchemaChanges {
     /** Moves the objects one by one, so that the stored texts can be bound after each step. */
     void rename(String from, String to) {
         SchemaDefinition schema = edit.lookup().schema(from, false).orElseThrow();
+        ObjectLookup.requireUserSchema(from);
         requireCreated(schema);
         isFree(to, false);
         var renamed = new SchemaDefinition(schema.oid(), to);
@@ -70,6 +72,9 @@ final class SchemaChanges {
 
     void requireCreated(SchemaDefinition schema) {
         if (!edit.catalog().stored().schemas().contains(schema)) {
+            if (!schema.name().equals(SchemaCatalog.SYSTEM) && !schema.name().equals(SchemaCatalog.HEADGATE)) {
+                throw SqlException.unsupported("a change to schema " + schema.name());
+            }
             throw new SqlException(
                     SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                     "schema " + schema.name() + " is required by the database system");

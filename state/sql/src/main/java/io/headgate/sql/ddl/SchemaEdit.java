@@ -84,6 +84,7 @@ final class SchemaEdit {
 
     /** Changes the stored or the temporary objects, whichever an oid belongs to. */
     void change(int oid, UnaryOperator<StoredCatalog> change) {
+        context.checkCancelled();
         SchemaCatalog now = catalog();
         if (oid >= ObjectIds.FIRST_TEMPORARY) {
             transaction().changeCatalog(now.stored(), change.apply(now.temporary()));
@@ -100,11 +101,19 @@ final class SchemaEdit {
         context.notice(SqlNotice.notice(message));
     }
 
+    boolean hasFunction(String name) {
+        return !functions.functions(name).isEmpty();
+    }
+
     /** Fails, or with {@code IF [NOT] EXISTS} reports that the statement skips an object. */
     void failUnless(boolean isSkipped, SqlState state, String message) {
         if (!isSkipped) {
             throw new SqlException(state, message);
         }
+        skip(state, message);
+    }
+
+    void skip(SqlState state, String message) {
         // PostgreSQL keeps the SQLSTATE only for objects that exist.
         SqlState reported = state.name().startsWith("DUPLICATE") ? state : SqlState.SUCCESSFUL_COMPLETION;
         context.notice(new SqlNotice(SqlNotice.Severity.NOTICE, reported, message + ", skipping"));
@@ -120,7 +129,15 @@ final class SchemaEdit {
         int modifier = target == null ? ValueCodec.NO_MODIFIER : target.modifier();
         // The parsed form comes first, because its errors have positions in the statement.
         Binder.tableExpression(source.expression(), table, kind, type, modifier, binding());
-        return StoredSql.ofExpression(source.text(), table, kind, type, modifier, binding());
+        StoredSql sql = StoredSql.ofExpression(source.text(), table, kind, type, modifier, binding());
+        if (kind != TableExpressionKind.USING && !table.isTemporary() && usesTemporary(sql)) {
+            throw SqlException.unsupported("a temporary object in the definition of a permanent table");
+        }
+        return sql;
+    }
+
+    static boolean usesTemporary(StoredSql sql) {
+        return sql.relationOids().stream().anyMatch(oid -> oid >= ObjectIds.FIRST_TEMPORARY);
     }
 
     void requireNoPendingChecks(TableDefinition table, String command) {

@@ -8,9 +8,11 @@ import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.catalog.VirtualTable;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.storage.SequenceFunctions;
+import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.sql.syntax.tree.SequenceOption;
 import io.headgate.sql.type.DataType;
@@ -31,9 +33,10 @@ final class SequenceChanges {
     void create(SchemaStatement.CreateSequence create) {
         String schema = edit.lookup()
                 .creationSchema(create.name(), create.persistence() == SchemaStatement.Persistence.TEMPORARY);
-        if (edit.naming().isRelationFree(schema, create.name().name(), create.ifNotExists())) {
+        String name = create.name().name();
+        if (!create.ifNotExists() || edit.naming().isRelationFree(schema, name, /* ifNotExists= */ true)) {
             requireNoName(create.options());
-            edit.put(withOwner(define(schema, create.name().name(), Types.INT8, create.options()), create.options()));
+            edit.put(withOwner(define(schema, name, Types.INT8, create.options()), create.options()));
         }
     }
 
@@ -42,10 +45,15 @@ final class SequenceChanges {
         if (find(options, SequenceOption.As.class).isPresent()) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options");
         }
-        String name = find(options, SequenceOption.Name.class)
-                .map(given -> given.name().name())
+        Optional<QualifiedName> given = find(options, SequenceOption.Name.class).map(SequenceOption.Name::name);
+        if (given.map(QualifiedName::schema)
+                .filter(schema -> !schema.equals(table.schema()))
+                .isPresent()) {
+            throw SqlException.unsupported("an identity sequence in another schema than its table");
+        }
+        String name = given.map(QualifiedName::name)
                 .orElseGet(() -> edit.naming().relationName(table, List.of(column.name()), "seq"));
-        edit.naming().isRelationFree(table.schema(), name, false);
+
         SequenceDefinition sequence =
                 define(table.schema(), name, column.type(), options).withOwner(table.oid(), column.number());
         edit.put(sequence);
@@ -53,12 +61,14 @@ final class SequenceChanges {
     }
 
     private SequenceDefinition define(String schema, String name, DataType defaultType, List<SequenceOption> given) {
-        edit.naming().requireTypeFree(schema, name);
+
         SequenceDefinition.Options options = options(null, defaultType, given);
         long first = find(given, SequenceOption.Restart.class)
                 .map(SequenceOption.Restart::value)
                 .orElse(options.start());
         requireWithin("RESTART", first, options);
+        edit.naming().requireRelationFree(schema, name);
+        edit.naming().requireTypeFree(schema, name);
         int id = edit.newId(schema);
         return new SequenceDefinition(ObjectIds.of(id), schema, name, id, first, options, 0, 0);
     }
@@ -169,9 +179,9 @@ final class SequenceChanges {
         if (owner.table() == null || owner.column() == null) {
             return sequence.withOwner(0, 0);
         }
-        CatalogRelation relation = edit.lookup().readable(owner.table(), false).orElseThrow();
-        if (relation instanceof ViewDefinition) {
-            throw SqlException.unsupported("a sequence that a view owns");
+        CatalogRelation relation = edit.lookup().readable(owner.table());
+        if (relation instanceof ViewDefinition || relation instanceof VirtualTable) {
+            throw SqlException.unsupported("a sequence that a view or system table owns");
         }
         TableDefinition table = ObjectLookup.asTable(relation);
         if (!table.schema().equals(sequence.schema())) {

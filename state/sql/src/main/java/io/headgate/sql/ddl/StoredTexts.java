@@ -13,7 +13,6 @@ import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlState;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ValueCodec;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Visits the queries and expressions of all definitions in a catalog, bound against that catalog. */
@@ -71,7 +71,7 @@ final class StoredTexts {
                 mayMention(subject, in, text) ? ifValid(bind).map(rewrite).orElse(text) : text);
     }
 
-    /** Spares most texts the binding. Stored text spells a relation's name as it is, except for doubled quotes. */
+    /** Avoids binding most texts. Stored text spells a relation's name as it is, except for doubled quotes. */
     private static boolean mayMention(@Nullable CatalogRelation subject, CatalogRelation in, String text) {
         return subject == null
                 || subject.oid() == in.oid()
@@ -84,7 +84,8 @@ final class StoredTexts {
         try {
             return Optional.of(bind.get());
         } catch (SqlException rejected) {
-            if (rejected.state() == SqlState.QUERY_CANCELED || rejected.state() == SqlState.ADMIN_SHUTDOWN) {
+            // After a conflict, a lack of memory, a cancellation or a defect, the text may well be valid.
+            if (Stream.of("40", "53", "57", "XX").anyMatch(rejected.state().code()::startsWith)) {
                 throw rejected;
             }
             return Optional.empty();

@@ -45,24 +45,24 @@ final class TableAlteration {
     private void alterTable(TableDefinition table, List<AlterAction> actions) {
         edit.requireNoPendingChecks(table, "ALTER TABLE");
         int oid = table.oid();
-        var constraints = new ArrayList<TableElement.Constraint>();
+        var constraints = new ArrayList<List<TableElement.Constraint>>();
         removeAndRetype(table, actions);
         for (AlterAction action : actions) {
             if (action instanceof AlterAction.AddColumn add && new ColumnAlteration(edit, edit.table(oid)).add(add)) {
-                constraints.addAll(add.column().constraints());
+                constraints.add(add.column().constraints());
             } else if (action instanceof AlterAction.AddConstraint(var constraint)) {
-                constraints.add(constraint);
+                constraints.add(List.of(constraint));
             }
         }
-        actions.stream()
-                .filter(action -> !isRemoval(action) && !usesConstraint(action))
-                .forEach(action -> apply(edit.table(oid), action));
+        actions.stream().filter(TableAlteration::setsNotNull).forEach(action -> apply(edit.table(oid), action));
         var creation = new ConstraintCreation(edit, oid, /* isNewTable= */ false);
         // An index that fails after the commit could not undo other actions.
         creation.addChecksAndKeys(
                 constraints, actions.size() == 1 && actions.getFirst() instanceof AlterAction.AddConstraint);
-        creation.addForeignKeys(constraints);
-        actions.stream().filter(TableAlteration::usesConstraint).forEach(action -> apply(edit.table(oid), action));
+        constraints.forEach(creation::addForeignKeys);
+        actions.stream()
+                .filter(action -> !isRemoval(action) && !setsNotNull(action))
+                .forEach(action -> apply(edit.table(oid), action));
     }
 
     /** Removals come first, except those of columns that a {@code USING} clause reads. */
@@ -97,8 +97,8 @@ final class TableAlteration {
         };
     }
 
-    private static boolean usesConstraint(AlterAction action) {
-        return action instanceof AlterAction.AlterConstraint || action instanceof AlterAction.ValidateConstraint;
+    private static boolean setsNotNull(AlterAction action) {
+        return action instanceof AlterAction.SetNotNull change && change.notNull();
     }
 
     private void apply(TableDefinition table, AlterAction action) {
@@ -108,6 +108,7 @@ final class TableAlteration {
             case AlterAction.AddColumn _,
                     AlterAction.AddConstraint _,
                     AlterAction.SetType _,
+                    AlterAction.SetOwner _,
                     AlterAction.NoChange _ -> {}
             case AlterAction.SetStatistics change -> columns.checkStatistics(change);
             case AlterAction.SetStorage change -> columns.checkStorage(change);
@@ -206,7 +207,10 @@ final class TableAlteration {
             when action instanceof AlterAction.SetOptions change ->
                 edit.put(index.withOptions(new IndexDefinition.Options(
                         index.options().method(),
-                        changed(StorageParameters.INDEX, index.options().parameters(), change))));
+                        changed(
+                                IndexMethod.named(index.options().method()).parameters(),
+                                index.options().parameters(),
+                                change))));
             case ViewDefinition view
             when action instanceof AlterAction.SetOptions change ->
                 edit.put(new ViewDefinition(
@@ -221,6 +225,7 @@ final class TableAlteration {
             case SequenceDefinition _
             when action instanceof AlterAction.SetLogged ->
                 throw SqlException.unsupported("changing the persistence of a sequence");
+            case CatalogRelation _ when action instanceof AlterAction.SetOwner -> {}
             default -> ObjectLookup.asTable(relation);
         }
     }

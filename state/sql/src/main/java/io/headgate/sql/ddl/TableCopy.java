@@ -27,7 +27,7 @@ final class TableCopy {
         this.edit = edit;
         this.columnsBefore = columnsBefore;
         including = like.including();
-        source = edit.lookup().readable(like.source(), false).orElseThrow();
+        source = edit.lookup().readable(like.source());
         if (source instanceof IndexDefinition || source instanceof SequenceDefinition) {
             throw new SqlException(
                             SqlState.WRONG_OBJECT_TYPE, "relation \"" + source.name() + "\" is invalid in LIKE clause")

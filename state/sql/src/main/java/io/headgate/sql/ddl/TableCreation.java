@@ -59,7 +59,7 @@ final class TableCreation {
         declared.forEach(column -> creation.createSequence(table, column));
         creation.bindExpressions(table, declared);
         var constraintCreation = new ConstraintCreation(edit, table, /* isNewTable= */ true);
-        constraintCreation.addChecksAndKeys(constraints, /* mayBeOnline= */ false);
+        constraintCreation.addChecksAndKeys(List.of(constraints), /* mayBeOnline= */ false);
         copies.forEach(copy -> copy.copyRest(table));
         constraintCreation.addForeignKeys(constraints);
     }
@@ -124,7 +124,7 @@ final class TableCreation {
                 declared.onCommit(),
                 StorageParameters.TABLE.set(List.of(), declared.options()));
         ColumnCreation.requireDistinctNames(columns);
-        edit.naming().isRelationFree(schema, name, false);
+        edit.naming().requireRelationFree(schema, name);
         edit.naming().requireTypeFree(schema, name);
         int id = edit.newId(schema);
         var table = new TableDefinition(

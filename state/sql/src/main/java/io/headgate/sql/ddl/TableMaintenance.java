@@ -64,8 +64,10 @@ final class TableMaintenance {
         if (reindex.kind() == SchemaStatement.ObjectKind.SCHEMA) {
             edit.lookup().schema(reindex.name().name(), false);
         } else if (reindex.kind() != null) {
-            CatalogRelation relation =
-                    edit.lookup().readable(reindex.name(), false).orElseThrow();
+            CatalogRelation relation = edit.lookup().readable(reindex.name());
+            if (relation instanceof VirtualTable) {
+                throw SqlException.unsupported("REINDEX of a system table");
+            }
             ObjectLookup.requireKind(relation, reindex.kind());
         } else if (!reindex.name().name().equals(SchemaCatalog.DATABASE)) {
             throw SqlException.unsupported("REINDEX of another database");
@@ -78,12 +80,14 @@ final class TableMaintenance {
             edit.requireNoBlock("VACUUM");
         }
         var tables = new ArrayList<>(analyze.tables().isEmpty() ? edit.all(TableDefinition.class) : List.of());
+        if (!analyze.analyze()
+                && analyze.tables().stream().anyMatch(named -> !named.columns().isEmpty())) {
+            throw SqlException.unsupported("a column list without ANALYZE");
+        }
+        // A missing table is reported before a missing column of an earlier one.
+        analyze.tables().forEach(named -> edit.lookup().readable(named.name()));
         for (SchemaStatement.AnalyzedTable named : analyze.tables()) {
-            if (!analyze.analyze() && !named.columns().isEmpty()) {
-                throw SqlException.unsupported("a column list without ANALYZE");
-            }
-            CatalogRelation relation =
-                    edit.lookup().readable(named.name(), false).orElseThrow();
+            CatalogRelation relation = edit.lookup().readable(named.name());
             if (relation instanceof TableDefinition table) {
                 ColumnCreation.requireDistinctNames(named.columns().stream()
                         .map(name -> ObjectLookup.column(table, name))

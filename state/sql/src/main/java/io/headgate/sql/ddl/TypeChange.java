@@ -3,6 +3,8 @@ package io.headgate.sql.ddl;
 import io.headgate.sql.bind.Binder;
 import io.headgate.sql.bind.StoredSql;
 import io.headgate.sql.bind.TableExpressionKind;
+import io.headgate.sql.bind.text.QueryNotes;
+import io.headgate.sql.catalog.CheckConstraint;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.ForeignKeyConstraint;
 import io.headgate.sql.catalog.IndexDefinition;
@@ -11,9 +13,11 @@ import io.headgate.sql.catalog.SequenceDefinition;
 import io.headgate.sql.catalog.StoredCatalog;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
+import io.headgate.sql.deparse.ExprPrinter;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.function.CastSignature;
+import io.headgate.sql.logical.Expr;
 import io.headgate.sql.plan.QueryPlanner;
 import io.headgate.sql.storage.ForeignKeyChecks;
 import io.headgate.sql.storage.RowExpression;
@@ -29,12 +33,13 @@ import io.headgate.sql.syntax.tree.TypeName;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import io.headgate.sql.value.ValueCodec;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +72,7 @@ final class TypeChange {
         if (actions.isEmpty()) {
             return;
         }
-        TableDefinition after = before;
+        TableDefinition after = withExplicitCasts(before, actions);
         var conversions = new HashMap<Integer, RowExpression>();
         boolean needsRewrite = before.indexes().stream().anyMatch(index -> !index.isReady());
         for (AlterAction.SetType action : actions) {
@@ -77,7 +82,7 @@ final class TypeChange {
                         SqlState.INVALID_COLUMN_DEFINITION,
                         "cannot specify USING when altering type of generated column");
             }
-            ColumnDefinition column = retyped(old, action);
+            ColumnDefinition column = retyped(before, old, action);
             if (conversions.put(old.number(), conversion(before, old, column, action.using())) != null) {
                 throw SqlException.unsupported("altering the type of column \"" + old.name() + "\" twice");
             }
@@ -85,7 +90,12 @@ final class TypeChange {
             needsRewrite |= isIndexed || action.using() != null || !includes(column, old);
             after = after.with(column);
         }
-        after = rebound(after);
+        try {
+            after = rebound(after);
+        } catch (SqlException misfit) {
+            // Its position is one in the stored text.
+            throw misfit.withoutPosition();
+        }
         if (needsRewrite) {
             new TableRewrite(edit).rewrite(before, after, conversions);
         } else {
@@ -97,7 +107,7 @@ final class TypeChange {
         checkForeignKeys(edit.table(before.oid()), conversions.keySet(), needsRewrite);
     }
 
-    private ColumnDefinition retyped(ColumnDefinition old, AlterAction.SetType action) {
+    private ColumnDefinition retyped(TableDefinition table, ColumnDefinition old, AlterAction.SetType action) {
         DataType.Field declared = Binder.type(action.type(), edit.binding());
         ColumnDefinition checked =
                 ColumnCreation.of(old.number(), new DataType.Field(old.name(), declared.type(), declared.modifier()));
@@ -107,21 +117,62 @@ final class TypeChange {
         }
         ColumnDefinition column = old.withType(checked.type(), checked.modifier());
         String sql = old.defaultSql();
-        // A literal has been read as the old type.
-        boolean isLiteral = sql != null && SqlParser.expression(sql) instanceof SqlExpression.StringLiteral;
-        return isLiteral && !old.type().isSame(column.type())
-                ? column.withDefault(sql + "::" + castName(old.type()))
-                : column;
+        if (sql == null || old.type().isSame(column.type())) {
+            return column;
+        }
+        return column.withDefault(withExplicitCasts(sql, table, TableExpressionKind.DEFAULT, old));
     }
 
-    private static String castName(DataType type) {
-        if (type.isArray()) {
-            return castName(type.element()) + "[]";
+    /** Returns the table with explicit casts in the checks and indexes that use a column whose type changes. */
+    private TableDefinition withExplicitCasts(TableDefinition table, List<AlterAction.SetType> actions) {
+        Set<Integer> changed = actions.stream()
+                .map(action -> ObjectLookup.column(table, action.column()).number())
+                .collect(Collectors.toSet());
+        BiFunction<String, TableExpressionKind, String> rewrite = (sql, kind) -> StoredTexts.ifValid(
+                        () -> StoredSql.ofExpression(sql, table, kind, null, ValueCodec.NO_MODIFIER, edit.binding()))
+                .filter(bound -> !Collections.disjoint(bound.columnNumbers(table.oid()), changed))
+                .map(_ -> withExplicitCasts(sql, table, kind, null))
+                .orElse(sql);
+        TableDefinition result = table;
+        for (CheckConstraint check : table.checks()) {
+            result = result.with(
+                    check.with(check.name(), rewrite.apply(check.sql(), TableExpressionKind.CHECK), check.isValid()));
         }
-        if (type.isEnum()) {
-            return Identifiers.quote(type.definition().schema()) + "." + Identifiers.quote(type.name());
+        for (IndexDefinition index : table.indexes()) {
+            List<IndexKey> keys = index.keys().stream()
+                    .map(key -> key.expressionSql() == null
+                            ? key
+                            : key.with(rewrite.apply(key.expressionSql(), TableExpressionKind.INDEX_KEY), key.type()))
+                    .toList();
+            String predicate = index.predicateSql();
+            result = result.with(index.withKeys(
+                    keys, predicate == null ? null : rewrite.apply(predicate, TableExpressionKind.INDEX_PREDICATE)));
         }
-        return type.isSame(Types.BPCHAR) ? type.name() : type.toString();
+        return result;
+    }
+
+    /**
+     * Returns an expression as {@code pg_get_expr} prints it. PostgreSQL keeps the types that it resolved when the
+     * expression was created: after a change from text to integer, {@code a > '5'} still compares with text.
+     */
+    private String withExplicitCasts(
+            String sql, TableDefinition table, TableExpressionKind kind, @Nullable ColumnDefinition target) {
+        // The builds that need format 1 cannot parse all printed expressions, such as ANY with an array.
+        if (target == null && edit.transaction().keyFormat(table.isTemporary()) == 1) {
+            return sql;
+        }
+        DataType type = target == null ? null : target.type();
+        int modifier = target == null ? ValueCodec.NO_MODIFIER : target.modifier();
+        return StoredTexts.ifValid(() -> {
+                    var notes = new QueryNotes();
+                    Expr bound = Binder.tableExpression(
+                                    SqlParser.expression(sql), table, kind, type, modifier, edit.binding(), notes)
+                            .expression();
+                    String printed = ExprPrinter.print(bound, notes, edit.context(), /* isPretty= */ false);
+                    return StoredSql.ofExpression(printed, table, kind, type, modifier, edit.binding())
+                            .qualified();
+                })
+                .orElse(sql);
     }
 
     private RowExpression conversion(
@@ -199,35 +250,18 @@ final class TypeChange {
                 }
             }
         }
-        table.checks().forEach(check -> typeOf(check.sql(), table, TableExpressionKind.CHECK));
-        return table.withIndexes(
-                table.indexes().stream().map(index -> rebound(table, index)).toList());
-    }
-
-    private IndexDefinition rebound(TableDefinition table, IndexDefinition index) {
-        if (index.predicateSql() != null) {
-            typeOf(index.predicateSql(), table, TableExpressionKind.INDEX_PREDICATE);
+        for (CheckConstraint check : table.checks()) {
+            Binder.tableExpression(
+                    SqlParser.expression(check.sql()),
+                    table,
+                    TableExpressionKind.CHECK,
+                    null,
+                    ValueCodec.NO_MODIFIER,
+                    edit.binding());
         }
-        var keys = new ArrayList<IndexKey>();
-        for (IndexKey key : index.keys()) {
-            String sql = key.expressionSql();
-            DataType type =
-                    sql == null ? table.column(key.column()).type() : typeOf(sql, table, TableExpressionKind.INDEX_KEY);
-            IndexCreation.requireOrdered(type);
-            keys.add(key.with(sql, type));
-        }
-        return index.withKeys(keys, index.predicateSql());
-    }
-
-    private DataType typeOf(String sql, TableDefinition table, TableExpressionKind kind) {
-        try {
-            return StoredSql.ofExpression(sql, table, kind, null, ValueCodec.NO_MODIFIER, edit.binding())
-                    .columns()
-                    .getFirst()
-                    .type();
-        } catch (SqlException misfit) {
-            throw misfit.withoutPosition();
-        }
+        return table.withIndexes(table.indexes().stream()
+                .map(index -> new IndexCreation(edit).rebound(table, index))
+                .toList());
     }
 
     private void followIdentity(ColumnDefinition column) {

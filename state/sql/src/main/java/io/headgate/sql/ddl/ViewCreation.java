@@ -5,6 +5,7 @@ import io.headgate.sql.bind.StoredSql;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
 import io.headgate.sql.catalog.ObjectIds;
+import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
@@ -29,15 +30,20 @@ final class ViewCreation {
         List<String> parameters = supported(StorageParameters.VIEW.set(List.of(), create.options()));
         List<ColumnDefinition> columns = columns(query, create.columns());
         String name = create.name().name();
-        boolean usesTemporary = query.relationOids().stream().anyMatch(oid -> oid >= ObjectIds.FIRST_TEMPORARY);
+        boolean usesTemporary = SchemaEdit.usesTemporary(query);
         if (usesTemporary && !create.temporary()) {
             edit.notice("view \"" + name + "\" will be a temporary view");
+        }
+        if (edit.catalog().temporary().all(TableDefinition.class).stream()
+                .anyMatch(table -> table.options().onCommit() == SchemaStatement.OnCommit.DROP
+                        && query.relationOids().contains(table.oid()))) {
+            throw SqlException.unsupported("a view on a table with ON COMMIT DROP");
         }
         String schema = edit.lookup().creationSchema(create.name(), create.temporary() || usesTemporary);
         CatalogRelation existing =
                 create.orReplace() ? edit.catalog().relation(schema, name).orElse(null) : null;
         if (existing == null) {
-            edit.naming().isRelationFree(schema, name, false);
+            edit.naming().requireRelationFree(schema, name);
             edit.naming().requireTypeFree(schema, name);
         } else {
             ObjectLookup.requireKind(existing, SchemaStatement.ObjectKind.VIEW);
@@ -50,6 +56,12 @@ final class ViewCreation {
                 columns,
                 query.qualified(),
                 parameters));
+        // Dependencies are found by binding, which a cycle of views would prevent.
+        if (existing != null
+                && StoredTexts.ifValid(() -> StoredSql.ofQuery(query.qualified(), edit.binding()))
+                        .isEmpty()) {
+            throw SqlException.unsupported("a view that depends on itself");
+        }
     }
 
     static List<String> supported(List<String> parameters) {

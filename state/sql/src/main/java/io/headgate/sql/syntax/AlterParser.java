@@ -15,7 +15,7 @@ import java.util.Set;
 final class AlterParser {
     /** The first words of PostgreSQL's other actions on relations. */
     private static final Set<String> UNSUPPORTED_ACTIONS = KeywordCategory.words("""
-            set enable disable force no not cluster inherit of owner replica options attach detach depends""");
+            set enable disable force no not cluster inherit of replica options attach detach depends""");
 
     private AlterParser() {}
 
@@ -30,8 +30,9 @@ final class AlterParser {
         }
         if (in.accept("owner", "to")) {
             String owner = SchemaParser.role(in);
-            in.reject("OWNER TO among other actions", ",");
-            return new SchemaStatement.SetOwner(kind, name, ifExists, owner);
+            return relation && in.accept(",")
+                    ? new SchemaStatement.AlterTable(kind, name, ifExists, in.list(AlterParser::action))
+                    : new SchemaStatement.SetOwner(kind, name, ifExists, owner);
         }
         if (kind == ObjectKind.SCHEMA) {
             throw in.syntaxError();
@@ -127,7 +128,13 @@ final class AlterParser {
             in.next();
             return new AlterAction.SetLogged(in.either("logged", "unlogged"));
         }
-        if (in.accept("set", "without", "oids")
+        if (in.accept("owner", "to")) {
+            return new AlterAction.SetOwner(SchemaParser.role(in));
+        }
+        if (in.accept("enable", "trigger", "all")
+                || in.accept("enable", "trigger", "user")
+                || in.accept("disable", "trigger", "user")
+                || in.accept("set", "without", "oids")
                 || in.accept("set", "without", "cluster")
                 || in.accept("replica", "identity", "default")
                 || in.accept("disable", "row", "level", "security")

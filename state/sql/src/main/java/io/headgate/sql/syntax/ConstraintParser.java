@@ -71,7 +71,7 @@ final class ConstraintParser {
             return constraint(name, check, Set.of(), position);
         }
         Rule rule = in.at("references") ? references(in, List.of(column)) : key(in, column);
-        Set<Attribute> attributes = attributes(in);
+        Set<Attribute> attributes = attributes(in, /* mayRepeat= */ false);
         if (attributes.contains(Attribute.NOT_VALID) || attributes.contains(Attribute.NO_INHERIT)) {
             throw in.error("NOT VALID and NO INHERIT cannot follow this column constraint");
         }
@@ -79,11 +79,17 @@ final class ConstraintParser {
     }
 
     static Set<Attribute> attributes(TokenCursor in) {
+        return attributes(in, /* mayRepeat= */ true);
+    }
+
+    private static Set<Attribute> attributes(TokenCursor in, boolean mayRepeat) {
         Set<Attribute> all = EnumSet.noneOf(Attribute.class);
         for (Attribute next = in.acceptOneOf(Attribute.values());
                 next != null;
                 next = in.acceptOneOf(Attribute.values())) {
-            all.add(next);
+            if (!all.add(next) && !mayRepeat) {
+                throw in.error("repeated constraint property");
+            }
         }
         if ((all.contains(Attribute.NOT_DEFERRABLE) && isDeferrable(all))
                 || (all.contains(Attribute.INITIALLY_DEFERRED) && all.contains(Attribute.INITIALLY_IMMEDIATE))) {

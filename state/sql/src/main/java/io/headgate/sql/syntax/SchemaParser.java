@@ -4,6 +4,7 @@ import io.headgate.sql.syntax.tree.IndexElement;
 import io.headgate.sql.syntax.tree.ParsedStatement;
 import io.headgate.sql.syntax.tree.QualifiedName;
 import io.headgate.sql.syntax.tree.SchemaStatement;
+import io.headgate.sql.syntax.tree.SchemaStatement.AbsentKind;
 import io.headgate.sql.syntax.tree.SchemaStatement.ObjectKind;
 import io.headgate.sql.syntax.tree.SchemaStatement.Persistence;
 import io.headgate.sql.syntax.tree.SourceExpression;
@@ -12,6 +13,7 @@ import io.headgate.sql.syntax.tree.SqlQuery;
 import io.headgate.sql.syntax.tree.StatementOption;
 import io.headgate.sql.syntax.tree.TypeName;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -31,7 +33,11 @@ final class SchemaParser {
             KeywordCategory.words("method trigger privileges conversion table data language object view search");
 
     private static final Set<String> VACUUM_OPTIONS = KeywordCategory.words("""
-            analyze verbose skip_locked freeze full disable_page_skipping index_cleanup process_toast truncate parallel""");
+            analyze verbose skip_locked freeze full disable_page_skipping index_cleanup process_toast truncate
+            parallel""");
+    private static final int MAX_VACUUM_WORKERS = 1024;
+
+    private static final Set<String> PARAMETER_MODES = KeywordCategory.words("in out inout variadic");
 
     private SchemaParser() {}
 
@@ -40,6 +46,9 @@ final class SchemaParser {
         Persistence persistence = TableParser.persistence(in);
         if (in.at("view") || in.at("recursive")) {
             return view(in, orReplace, persistence);
+        }
+        if (!orReplace && persistence == Persistence.PERMANENT && in.accept("extension", "if", "not", "exists")) {
+            return extension(in);
         }
         rejectUnsupportedObject(in, "CREATE");
         if (orReplace) {
@@ -59,11 +68,74 @@ final class SchemaParser {
         return in.accept("schema") ? schema(in) : in.accept("type") ? enumType(in) : index(in);
     }
 
+    /** Accepts the extension that every database of PostgreSQL has, which the schema files of Rails request. */
+    private static SchemaStatement extension(TokenCursor in) {
+        String name = in.name();
+        if (!name.equals("plpgsql")) {
+            throw in.unsupported("extension \"" + name + "\"");
+        }
+        in.accept("with");
+        if (in.accept("schema")) {
+            in.name();
+        }
+        in.reject("CREATE EXTENSION with VERSION", "version");
+        in.accept("cascade");
+        return new SchemaStatement.KeepExtension(name);
+    }
+
     static SchemaStatement drop(TokenCursor in) {
+        AbsentKind absent = in.acceptOneOf(AbsentKind.values());
+        if (absent != null) {
+            return dropAbsent(in, absent);
+        }
         ObjectKind kind = objectKind(in, "DROP");
         boolean concurrently = kind == ObjectKind.INDEX && in.accept("concurrently");
         boolean ifExists = in.accept("if", "exists");
         return new SchemaStatement.Drop(kind, in.list(_ -> objectName(in, kind)), ifExists, cascade(in), concurrently);
+    }
+
+    private static SchemaStatement dropAbsent(TokenCursor in, AbsentKind kind) {
+        if (!in.accept("if", "exists")) {
+            throw in.unsupported("DROP " + kind.sqlName());
+        }
+        List<QualifiedName> names = switch (kind) {
+            case TRIGGER, POLICY -> {
+                QualifiedName name = QualifiedName.of(in.name(), in.position());
+                in.expect("on");
+                in.qualifiedName();
+                yield List.of(name);
+            }
+            case FUNCTION, PROCEDURE -> in.list(SchemaParser::routine);
+            case EXTENSION -> in.list(_ -> QualifiedName.of(in.name(), in.position()));
+            case DOMAIN -> in.list(_ -> objectName(in, ObjectKind.TYPE));
+            case MATERIALIZED_VIEW -> in.list(TokenCursor::qualifiedName);
+        };
+        cascade(in);
+        return new SchemaStatement.DropAbsent(kind, names);
+    }
+
+    /** Consumes the signature of a function or procedure, and returns its name. */
+    private static QualifiedName routine(TokenCursor in) {
+        QualifiedName name = in.qualifiedName();
+        if (!in.accept("(", ")") && in.at("(")) {
+            in.parenthesizedList(SchemaParser::parameterType);
+        }
+        return name;
+    }
+
+    private static TypeName parameterType(TokenCursor in) {
+        if (PARAMETER_MODES.contains(in.word())) {
+            in.next();
+        }
+        // If another type follows, this is the parameter's name.
+        TypeName first = TypeParser.type(in);
+        if (in.at(",") || in.at(")")) {
+            return first;
+        }
+        if (PARAMETER_MODES.contains(in.word()) || in.at("%")) {
+            throw in.unsupported("%TYPE, or a parameter's mode after its name");
+        }
+        return TypeParser.type(in);
     }
 
     static SchemaStatement truncate(TokenCursor in) {
@@ -97,15 +169,7 @@ final class SchemaParser {
     static SchemaStatement analyze(TokenCursor in, boolean vacuum) {
         boolean analyze = !vacuum;
         if (in.at("(")) {
-            for (StatementOption option : OptionParser.utilityOptions(in)) {
-                String name = option.name();
-                if (!(vacuum ? VACUUM_OPTIONS : Set.of("verbose", "skip_locked")).contains(name)) {
-                    throw TokenCursor.error("unrecognized option \"" + name + "\"", option.position());
-                }
-                if (name.equals("analyze")) {
-                    analyze = isOn(option);
-                }
-            }
+            analyze |= analyzeOptions(in, vacuum).contains("analyze");
         } else if (vacuum) {
             in.accept("full");
             in.accept("freeze");
@@ -122,11 +186,48 @@ final class SchemaParser {
                         : in.list(_ -> new SchemaStatement.AnalyzedTable(in.qualifiedName(), in.optionalNames())));
     }
 
+    /** Validates the options of {@code VACUUM} or {@code ANALYZE}, and returns the names of those that are on. */
+    private static Set<String> analyzeOptions(TokenCursor in, boolean vacuum) {
+        var enabled = new HashSet<>(Set.of("process_toast"));
+        for (StatementOption option : OptionParser.utilityOptions(in)) {
+            String name = option.name();
+            if (!(vacuum ? VACUUM_OPTIONS : Set.of("verbose", "skip_locked")).contains(name)) {
+                throw TokenCursor.error("unrecognized option \"" + name + "\"", option.position());
+            }
+            boolean isOn = switch (name) {
+                case "parallel" -> workers(option) > 0;
+                case "index_cleanup" -> "auto".equalsIgnoreCase(option.value()) || isOn(option);
+                default -> isOn(option);
+            };
+            if (isOn) {
+                enabled.add(name);
+            } else {
+                enabled.remove(name);
+            }
+        }
+        if (enabled.contains("full")
+                && (enabled.contains("parallel")
+                        || enabled.contains("disable_page_skipping")
+                        || !enabled.contains("process_toast"))) {
+            throw in.unsupported("VACUUM FULL with PARALLEL, DISABLE_PAGE_SKIPPING or PROCESS_TOAST off");
+        }
+        return enabled;
+    }
+
+    private static int workers(StatementOption option) {
+        String value = option.value();
+        if (value == null || !value.matches("\\d{1,4}") || Integer.parseInt(value) > MAX_VACUUM_WORKERS) {
+            throw TokenCursor.error(
+                    "invalid value for PARALLEL (expected: 0.." + MAX_VACUUM_WORKERS + ")", option.position());
+        }
+        return Integer.parseInt(value);
+    }
+
     static SchemaStatement reindex(TokenCursor in) {
         boolean concurrently = false;
         for (StatementOption option : in.at("(") ? OptionParser.utilityOptions(in) : List.<StatementOption>of()) {
             switch (option.name()) {
-                case "verbose" -> {}
+                case "verbose" -> isOn(option);
                 case "concurrently" -> concurrently = isOn(option);
                 case "tablespace" -> throw in.unsupported("TABLESPACE");
                 default -> throw TokenCursor.error("unrecognized option \"" + option.name() + "\"", option.position());
@@ -145,7 +246,11 @@ final class SchemaParser {
     }
 
     private static boolean isOn(StatementOption option) {
-        return option.value() == null || !Set.of("false", "off", "0").contains(Identifiers.fold(option.value()));
+        return switch (option.value() == null ? "true" : Identifiers.fold(option.value())) {
+            case "true", "on", "1" -> true;
+            case "false", "off", "0" -> false;
+            default -> throw TokenCursor.error(option.name() + " requires a Boolean value", option.position());
+        };
     }
 
     static IndexElement indexElement(TokenCursor in) {

@@ -84,7 +84,7 @@ create index on scores ((random()));
 create index on scores using nothing (word);
 create index scores on scores (word);
 -- unsupported
-create index on scores using brin (points);
+create index on scores using gist (points);
 select indexname from pg_indexes where tablename = 'scores' order by 1;
 select id from scores order by points desc nulls last, word nulls first;
 select id from scores where word > 'c' order by word;

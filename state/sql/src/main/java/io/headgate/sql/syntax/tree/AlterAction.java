@@ -50,7 +50,10 @@ public sealed interface AlterAction {
     /** {@code SET COMPRESSION} of a column. */
     record SetCompression(String column, String method) implements AlterAction {}
 
-    /** Turns off what no table has, as {@code SET WITHOUT OIDS} or {@code DISABLE ROW LEVEL SECURITY} does. */
+    /** {@code OWNER TO} among other actions. The owner is null for the current user. */
+    record SetOwner(@Nullable String owner) implements AlterAction {}
+
+    /** An action whose result holds for every table, such as {@code SET WITHOUT OIDS} or {@code ENABLE TRIGGER ALL}. */
     record NoChange() implements AlterAction {}
 
     /** {@code SET LOGGED} or {@code SET UNLOGGED}. */

@@ -15,6 +15,21 @@ public sealed interface SchemaStatement extends ParsedStatement {
         TYPE
     }
 
+    /** The kinds of objects that cannot be created, but that migrations drop as a precaution. */
+    enum AbsentKind {
+        FUNCTION,
+        PROCEDURE,
+        TRIGGER,
+        POLICY,
+        MATERIALIZED_VIEW,
+        DOMAIN,
+        EXTENSION;
+
+        public String sqlName() {
+            return name().replace('_', ' ');
+        }
+    }
+
     enum Persistence {
         PERMANENT,
         UNLOGGED,
@@ -118,6 +133,12 @@ public sealed interface SchemaStatement extends ParsedStatement {
 
     record Drop(ObjectKind kind, List<QualifiedName> names, boolean ifExists, boolean cascade, boolean concurrently)
             implements SchemaStatement {}
+
+    /** {@code DROP ... IF EXISTS} of objects that cannot be created. */
+    record DropAbsent(AbsentKind kind, List<QualifiedName> names) implements SchemaStatement {}
+
+    /** {@code CREATE EXTENSION IF NOT EXISTS} of an extension that PostgreSQL installs by default. */
+    record KeepExtension(String name) implements SchemaStatement {}
 
     record Truncate(List<QualifiedName> tables, boolean restartIdentity, boolean cascade) implements SchemaStatement {}
 
