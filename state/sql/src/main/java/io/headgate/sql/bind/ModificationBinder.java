@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.bind.algebra.PlanSteps;
 import io.headgate.sql.catalog.TableDefinition;
 import io.headgate.sql.error.SqlException;
@@ -12,8 +13,11 @@ import io.headgate.sql.logical.RowChange;
 import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlExpression;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -35,9 +39,7 @@ final class ModificationBinder {
             throw e.at(written.name().position());
         }
         table = target.table();
-        if (target.hasSubquery()) {
-            throw SqlException.unsupported("writing to a view with a subquery among its columns");
-        }
+
         level.statement().markWriting();
     }
 
@@ -117,11 +119,27 @@ final class ModificationBinder {
     record Returning(WriteTarget target, List<PlanVariable> stored, List<BoundQuery.Output> columns) {
         BoundQuery above(LogicalPlan input, RowChange change) {
             LogicalPlan plan = new LogicalPlan.Modify(input, target.table(), change, stored);
-
-            return BoundQuery.project(
+            if (!(change instanceof RowChange.Delete)) {
+                for (Expr check : target.checks(stored)) {
+                    plan = new LogicalPlan.Filter(plan, check);
+                }
+            }
+            BoundQuery query = BoundQuery.project(
                     plan,
                     columns.stream().map(BoundQuery.Output::name).toList(),
                     columns.stream().map(BoundQuery.Output::value).toList());
+            if (target.hasSubquery()) {
+                rejectRepeatedSubquery(query.plan());
+            }
+            return query;
+        }
+    }
+
+    /** Each use of a view's column repeats its expression, but a subquery's variables must be defined only once. */
+    private static void rejectRepeatedSubquery(LogicalPlan plan) {
+        Set<LogicalPlan> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        if (ExprSearch.anywhere(plan, part -> part instanceof Expr.Subquery subquery && !seen.add(subquery.plan()))) {
+            throw SqlException.unsupported("using a column with a subquery twice in a change to its view");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.BoundQuery;
+import io.headgate.sql.bind.algebra.CheckOption;
 import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.ColumnDefinition;
@@ -14,6 +15,7 @@ import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.tree.FromItem;
 import io.headgate.sql.syntax.tree.SqlQuery;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -26,8 +28,9 @@ final class WriteTarget {
      * The relation's columns, and the condition for its rows, in terms of a row of the table.
      *
      * @param hasSubquery whether a column of this view or of one beneath it contains a subquery
+     * @param checks the tests of {@code WITH CHECK OPTION}, from the innermost view outwards
      */
-    record Projection(List<Expr> columns, Expr condition, boolean hasSubquery) {}
+    record Projection(List<Expr> columns, Expr condition, boolean hasSubquery, List<Expr> checks) {}
 
     private final QueryLevel level;
     private final CatalogRelation relation;
@@ -94,8 +97,8 @@ final class WriteTarget {
 
     private static SqlException notUpdatable(CatalogRelation view) {
         return new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "cannot change view \"" + view.name() + "\"")
-                .withDetail(
-                        "An updatable view selects columns of one table or view, without WITH, DISTINCT, LIMIT, grouping or window functions.");
+                .withDetail("An updatable view selects columns of one table or view, without WITH, DISTINCT, LIMIT,"
+                        + " grouping or window functions.");
     }
 
     CatalogRelation relation() {
@@ -146,18 +149,25 @@ final class WriteTarget {
     }
 
     Projection project(List<PlanVariable> row) {
-        return project(relation, row);
+        return project(relation, row, /* isChecked= */ false);
     }
 
-    private Projection project(CatalogRelation named, List<PlanVariable> row) {
+    /** Returns the tests that a new row must pass. */
+    List<Expr> checks(List<PlanVariable> row) {
+        return isView() ? project(row).checks() : List.of();
+    }
+
+    /** Projects a relation, which {@code isChecked} if a view above it has a cascaded check option. */
+    private Projection project(CatalogRelation named, List<PlanVariable> row, boolean isChecked) {
         return named instanceof ViewDefinition view
-                ? level.statement().expand(view, query -> project(view, (SqlQuery.Select) query, row))
-                : new Projection(List.copyOf(row), Expr.Constant.TRUE, /* hasSubquery= */ false);
+                ? level.statement().expand(view, query -> project(view, (SqlQuery.Select) query, row, isChecked))
+                : new Projection(List.copyOf(row), Expr.Constant.TRUE, /* hasSubquery= */ false, List.of());
     }
 
-    private Projection project(ViewDefinition view, SqlQuery.Select select, List<PlanVariable> row) {
+    private Projection project(ViewDefinition view, SqlQuery.Select select, List<PlanVariable> row, boolean isChecked) {
+        boolean cascades = isChecked || hasCheckOption(view, "cascaded");
         CatalogRelation source = relationIn(select);
-        Projection below = project(source, row);
+        Projection below = project(source, row, cascades);
         QueryLevel inner = level.isolatedChild();
         FromItem.Alias alias = ((FromItem.Table) select.from().getFirst()).alias();
         FromEntry entry = FromEntry.ofRelation(inner, source, alias, below.columns());
@@ -178,10 +188,19 @@ final class WriteTarget {
         if (source instanceof ViewDefinition) {
             columns.forEach(WriteTarget::checkSize);
         }
+        var checks = new ArrayList<>(below.checks());
+        if (cascades || hasCheckOption(view, "local")) {
+            checks.add(CheckOption.require(where, view.name()));
+        }
         return new Projection(
                 columns,
                 below.condition().equals(Expr.Constant.TRUE) ? where : new Expr.And(List.of(below.condition(), where)),
-                below.hasSubquery() || columns.stream().anyMatch(ExprSearch::hasSubquery));
+                below.hasSubquery() || columns.stream().anyMatch(ExprSearch::hasSubquery),
+                checks);
+    }
+
+    private static boolean hasCheckOption(ViewDefinition view, String scope) {
+        return view.parameters().stream().anyMatch(("check_option=" + scope)::equalsIgnoreCase);
     }
 
     /** Each view repeats the expressions of the one beneath it, so a stack of views can multiply their size. */

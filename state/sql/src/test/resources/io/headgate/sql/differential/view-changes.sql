@@ -15,3 +15,9 @@ update cheap set (holder, price) = (default, 11) where seat = 1 returning *;
 select * from seats order by id;
 create view sorted as select id, holder collate "C" as holder from seats;
 update sorted set holder = 'eve';
+create view ranked as select id, price, (select count(*) from seats s where s.price > seats.price) as dearer from seats;
+update ranked set price = price + 100 where dearer = 1 returning *;
+insert into ranked (id, price) values (4, 1) returning dearer;
+insert into ranked (id, price) values (4, 2) on conflict (id) do update set price = excluded.dearer returning price;
+delete from ranked where dearer > 0 and dearer < 2; -- unsupported
+delete from ranked where dearer > 2 returning id;

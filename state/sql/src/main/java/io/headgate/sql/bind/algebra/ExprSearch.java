@@ -21,7 +21,7 @@ public final class ExprSearch {
                 part -> test.test(part) || (part instanceof Expr.Subquery subquery && anywhere(subquery.plan(), test)));
     }
 
-    private static boolean anywhere(LogicalPlan plan, Predicate<Expr> test) {
+    public static boolean anywhere(LogicalPlan plan, Predicate<Expr> test) {
         for (Expr expr : Plans.expressions(plan)) {
             if (anywhere(expr, test)) {
                 return true;
