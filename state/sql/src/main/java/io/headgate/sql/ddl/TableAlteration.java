@@ -213,13 +213,14 @@ final class TableAlteration {
                                 change))));
             case ViewDefinition view
             when action instanceof AlterAction.SetOptions change ->
-                edit.put(new ViewDefinition(
-                        view.oid(),
-                        view.schema(),
-                        view.name(),
-                        view.columns(),
-                        view.querySql(),
-                        ViewCreation.supported(changed(StorageParameters.VIEW, view.parameters(), change))));
+                new ViewCreation(edit)
+                        .put(new ViewDefinition(
+                                view.oid(),
+                                view.schema(),
+                                view.name(),
+                                view.columns(),
+                                view.querySql(),
+                                changed(StorageParameters.VIEW, view.parameters(), change)));
             case ViewDefinition _
             when action instanceof AlterAction.SetDefault -> throw SqlException.unsupported("a default on a view");
             case SequenceDefinition _

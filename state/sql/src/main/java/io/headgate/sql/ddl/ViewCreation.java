@@ -27,7 +27,7 @@ final class ViewCreation {
         // The parsed form comes first, because its errors have positions in the statement.
         Binder.statement(create.query(), edit.binding());
         StoredSql query = StoredSql.ofQuery(create.queryText(), edit.binding());
-        List<String> parameters = supported(StorageParameters.VIEW.set(List.of(), create.options()));
+        List<String> parameters = StorageParameters.VIEW.set(List.of(), create.options());
         List<ColumnDefinition> columns = columns(query, create.columns());
         String name = create.name().name();
         boolean usesTemporary = SchemaEdit.usesTemporary(query);
@@ -49,7 +49,7 @@ final class ViewCreation {
             ObjectLookup.requireKind(existing, SchemaStatement.ObjectKind.VIEW);
             requireExtension(existing.columns(), columns);
         }
-        edit.put(new ViewDefinition(
+        put(new ViewDefinition(
                 existing == null ? ObjectIds.of(edit.newId(schema)) : existing.oid(),
                 schema,
                 name,
@@ -64,11 +64,13 @@ final class ViewCreation {
         }
     }
 
-    static List<String> supported(List<String> parameters) {
-        if (parameters.stream().anyMatch(parameter -> parameter.startsWith("check_option="))) {
-            throw SqlException.unsupported("WITH CHECK OPTION");
+    /** Adds or replaces a view. As in PostgreSQL, only an updatable one can have a check option. */
+    void put(ViewDefinition view) {
+        edit.put(view);
+        if (view.parameters().stream().anyMatch(parameter -> parameter.startsWith("check_option="))
+                && Binder.updatableColumns(view, edit.binding()).isEmpty()) {
+            throw SqlException.unsupported("WITH CHECK OPTION on a view that is not automatically updatable");
         }
-        return parameters;
     }
 
     /** Returns the columns of a view, of which the first have the given names. */
