@@ -32,3 +32,10 @@ SELECT timestamp '2024-01-01' AT TIME ZONE 'right/Europe/Oslo'; -- unsupported
 SELECT timestamp '2024-01-01' AT TIME ZONE 'posix/Nowhere';
 SELECT 'z' ~ '()$|^\1'; -- unsupported
 SELECT 'xyy' ~ '(.)\1$', '' ~ '()\1$';
+
+-- Numbers in a JSON path and in a setting.
+SELECT j #> E'{"\t1"}', j #> E'{"\x1f1"}', j #> '{+1}' FROM CAST('[4, 5]' AS jsonb) j;
+SET extra_float_digits = '-.2e1';
+SET extra_float_digits = '.2e1';
+SHOW extra_float_digits;
+SET extra_float_digits = '-011'; -- unsupported

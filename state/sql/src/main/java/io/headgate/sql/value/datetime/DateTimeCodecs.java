@@ -19,17 +19,6 @@ public final class DateTimeCodecs {
 
     private DateTimeCodecs() {}
 
-    /** Returns a buffer after checking that it holds exactly a binary value's bytes. */
-    static ByteBuffer exactly(int bytes, ByteBuffer in) {
-        if (in.remaining() < bytes) {
-            throw new SqlException(SqlState.PROTOCOL_VIOLATION, "insufficient data left in message");
-        }
-        if (in.remaining() > bytes) {
-            throw new SqlException(SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
-        }
-        return in;
-    }
-
     /** Validates the digits of fractional seconds in a type's name. More than the maximum mean the maximum. */
     static int precision(List<Integer> numbers) {
         if (numbers.size() != 1) {
@@ -73,7 +62,7 @@ public final class DateTimeCodecs {
 
         @Override
         public Integer receive(ByteBuffer in, ValueContext context) {
-            int date = exactly(Integer.BYTES, in).getInt();
+            int date = in.getInt();
             return Dates.isFinite(date) ? Dates.checked(date) : date;
         }
 
@@ -108,7 +97,7 @@ public final class DateTimeCodecs {
 
         @Override
         public Long receive(ByteBuffer in, ValueContext context) {
-            return checked(exactly(Long.BYTES, in).getLong());
+            return checked(in.getLong());
         }
 
         @Override
@@ -138,7 +127,7 @@ public final class DateTimeCodecs {
 
         @Override
         public ZonedTimeValue receive(ByteBuffer in, ValueContext context) {
-            long time = TimeCodec.checked(exactly(BYTES, in).getLong());
+            long time = TimeCodec.checked(in.getLong());
             int west = in.getInt();
             if (Math.abs(west / 3_600) > FieldScanner.MAX_OFFSET_HOURS) {
                 throw new SqlException(
@@ -177,7 +166,7 @@ public final class DateTimeCodecs {
 
         @Override
         public Long receive(ByteBuffer in, ValueContext context) {
-            long timestamp = exactly(Long.BYTES, in).getLong();
+            long timestamp = in.getLong();
             return Timestamps.isFinite(timestamp) ? Timestamps.checked(timestamp) : timestamp;
         }
 

@@ -33,7 +33,7 @@ final class IntervalCodec implements ValueCodec<IntervalValue> {
 
     @Override
     public IntervalValue receive(ByteBuffer in, ValueContext context) {
-        long micros = DateTimeCodecs.exactly(BYTES, in).getLong();
+        long micros = in.getLong();
         int days = in.getInt();
         return new IntervalValue(in.getInt(), days, micros);
     }

@@ -18,21 +18,11 @@ abstract class FixedWidthCodec<T> implements ValueCodec<T> {
 
     abstract long toBits(T value);
 
-    /** Rejects a binary value that does not have exactly the remaining length. */
-    static void expectRemaining(ByteBuffer in, int bytes) {
-        if (in.remaining() < bytes) {
-            throw new SqlException(SqlState.PROTOCOL_VIOLATION, "insufficient data left in message");
-        }
-        if (in.remaining() > bytes) {
-            throw new SqlException(SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
-        }
-    }
-
     @Override
     public final T receive(ByteBuffer in, ValueContext context) {
-        expectRemaining(in, bytes);
+        
         long bits = 0;
-        while (in.hasRemaining()) {
+        for (int i = 0; i < bytes; i++) {
             bits = bits << Byte.SIZE | Byte.toUnsignedLong(in.get());
         }
         return fromBits(bits);

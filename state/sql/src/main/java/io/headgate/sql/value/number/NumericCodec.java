@@ -51,10 +51,8 @@ final class NumericCodec implements ValueCodec<NumericValue> {
 
     @Override
     public NumericValue receive(ByteBuffer in, ValueContext context) {
-        int count = in.remaining() < HEADER_BYTES ? 0 : in.getChar(in.position());
-        FixedWidthCodec.expectRemaining(in, HEADER_BYTES + count * Short.BYTES);
-        in.getChar();
-        int weight = in.getShort();
+        int count = in.getChar();
+int weight = in.getShort();
         int sign = in.getChar();
         int scale = in.getChar();
         if (scale > NumericValue.MAX_SCALE) {
