@@ -26,9 +26,9 @@ public interface ValueCodec<T> {
     String format(T value, ValueContext context);
 
     /**
- * Parses the binary format, which is all that remains of the buffer. The caller rejects a value that is too long,
- * which leaves bytes unread, and one that is too short, for which this may throw {@code BufferUnderflowException}.
- */
+     * Parses the binary format, which is all that remains of the buffer. The caller rejects a value that is too long,
+     * which leaves bytes unread, and one that is too short, for which this may throw {@code BufferUnderflowException}.
+     */
     T receive(ByteBuffer in, ValueContext context);
 
     /** Returns the binary format. */

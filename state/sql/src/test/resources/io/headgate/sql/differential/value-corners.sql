@@ -39,3 +39,6 @@ SET extra_float_digits = '-.2e1';
 SET extra_float_digits = '.2e1';
 SHOW extra_float_digits;
 SET extra_float_digits = '-011'; -- unsupported
+
+-- Series with thousands of digits, and with arguments close to their trivial ones.
+SELECT md5((0.35 ^ -5000.25)::text), md5(exp(5999.5)::text), exp(-1e-300), exp(0.0), ln(1 - 1e-300), ln(1.0), 6.25 ^ 0.5;

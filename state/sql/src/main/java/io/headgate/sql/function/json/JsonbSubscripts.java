@@ -74,8 +74,8 @@ public final class JsonbSubscripts {
     private static @Nullable Integer parseIndex(String step) {
         try {
             // Java also accepts other digits and white space than C does.
-boolean isPlain = step.chars().allMatch(c -> c < 0x80 && (c >= ' ' || c <= '\r'));
-return isPlain ? Integer.valueOf(step.stripLeading()) : null;
+            boolean isPlain = step.chars().allMatch(c -> c < 0x80 && (c >= ' ' || c <= '\r'));
+            return isPlain ? Integer.valueOf(step.stripLeading()) : null;
         } catch (NumberFormatException e) {
             return null;
         }

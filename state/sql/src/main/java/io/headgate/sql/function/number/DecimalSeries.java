@@ -2,6 +2,7 @@ package io.headgate.sql.function.number;
 
 import io.headgate.sql.value.ValueContext;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
@@ -29,13 +30,16 @@ final class DecimalSeries {
         for (; reduced.abs().compareTo(SMALL) > 0; halvings++) {
             reduced = reduced.multiply(HALF);
         }
-        BigDecimal sum = BigDecimal.ONE;
-        BigDecimal term = reduced;
-        for (int n = 2; matters(term, sum, precision); n++) {
+        var fixed = new FixedPoint(precision);
+        BigInteger argument = fixed.of(reduced);
+        BigInteger series = BigInteger.ZERO;
+        BigInteger term = fixed.one();
+        for (int n = 1; term.signum() != 0; n++) {
             context.checkCancelled();
-            sum = sum.add(term, precision);
-            term = term.multiply(reduced, precision).divide(BigDecimal.valueOf(n), precision);
+            series = series.add(term);
+            term = fixed.multiply(term, argument).divide(BigInteger.valueOf(n));
         }
+        BigDecimal sum = fixed.toDecimal(series);
         for (int i = 0; i < halvings; i++) {
             sum = sum.multiply(sum, precision);
         }
@@ -53,18 +57,19 @@ final class DecimalSeries {
         return estimate.add(lnNearOne(rest, precision, context), precision);
     }
 
-    /** Sums {@code 2 * (z + z^3/3 + z^5/5 + ...)} for {@code z = (x - 1) / (x + 1)}. */
+    /** Sums {@code 2z * (1 + z^2/3 + z^4/5 + ...)} for {@code z = (x - 1) / (x + 1)}. */
     private static BigDecimal lnNearOne(BigDecimal x, MathContext precision, ValueContext context) {
         BigDecimal z = x.subtract(BigDecimal.ONE).divide(x.add(BigDecimal.ONE), precision);
-        BigDecimal square = z.multiply(z, precision);
-        BigDecimal sum = z;
-        BigDecimal power = z.multiply(square, precision);
-        for (int n = 3; matters(power, sum, precision); n += 2) {
+        var fixed = new FixedPoint(precision);
+        BigInteger square = fixed.of(z.multiply(z));
+        BigInteger series = BigInteger.ZERO;
+        BigInteger power = fixed.one();
+        for (int n = 1; power.signum() != 0; n += 2) {
             context.checkCancelled();
-            sum = sum.add(power.divide(BigDecimal.valueOf(n), precision), precision);
-            power = power.multiply(square, precision);
+            series = series.add(power.divide(BigInteger.valueOf(n)));
+            power = fixed.multiply(power, square);
         }
-        return sum.add(sum);
+        return z.add(z).multiply(fixed.toDecimal(series), precision);
     }
 
     /** Returns the logarithm of a positive number of any size, with a small absolute error. */
@@ -98,8 +103,27 @@ final class DecimalSeries {
                 result, precision.getPrecision() + NumericArithmetic.exponent(result), RoundingMode.HALF_UP);
     }
 
-    private static boolean matters(BigDecimal term, BigDecimal sum, MathContext precision) {
-        return term.signum() != 0
-                && NumericArithmetic.exponent(sum) - NumericArithmetic.exponent(term) <= precision.getPrecision();
+    /** Binary fixed-point arithmetic for a sum near 1. It rounds with a shift, where a decimal needs a division. */
+    private record FixedPoint(MathContext precision) {
+        private int bits() {
+            return precision.getPrecision() * 10 / 3;
+        }
+
+        BigInteger one() {
+            return BigInteger.ONE.shiftLeft(bits());
+        }
+
+        BigInteger of(BigDecimal value) {
+            return value.multiply(new BigDecimal(one())).toBigInteger();
+        }
+
+        BigInteger multiply(BigInteger a, BigInteger b) {
+            return a.multiply(b).shiftRight(bits());
+        }
+
+        BigDecimal toDecimal(BigInteger value) {
+            int scale = precision.getPrecision();
+            return new BigDecimal(multiply(value, BigInteger.TEN.pow(scale)), scale);
+        }
     }
 }

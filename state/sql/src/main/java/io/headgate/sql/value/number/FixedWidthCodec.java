@@ -1,7 +1,5 @@
 package io.headgate.sql.value.number;
 
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlState;
 import io.headgate.sql.value.ValueCodec;
 import io.headgate.sql.value.ValueContext;
 import java.nio.ByteBuffer;
@@ -20,7 +18,7 @@ abstract class FixedWidthCodec<T> implements ValueCodec<T> {
 
     @Override
     public final T receive(ByteBuffer in, ValueContext context) {
-        
+
         long bits = 0;
         for (int i = 0; i < bytes; i++) {
             bits = bits << Byte.SIZE | Byte.toUnsignedLong(in.get());

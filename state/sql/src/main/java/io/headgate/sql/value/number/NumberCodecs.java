@@ -37,9 +37,11 @@ public final class NumberCodecs {
 
     private static int parseExtraDigits(String text) {
         String number = NumberText.trim(text);
-if (number.matches("[+-]?0[0-9xX].*")) { throw SqlException.unsupported("an octal or hexadecimal value of extra_float_digits"); }
-if (number.matches("([+-]?\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?")) {
-double digits = Math.rint(Double.parseDouble(number));
+        if (number.matches("[+-]?0[0-9xX].*")) {
+            throw SqlException.unsupported("an octal or hexadecimal value of extra_float_digits");
+        }
+        if (number.matches("([+-]?\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?")) {
+            double digits = Math.rint(Double.parseDouble(number));
             if (digits >= -15 && digits <= 3) {
                 return (int) digits;
             }

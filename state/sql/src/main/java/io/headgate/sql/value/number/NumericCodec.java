@@ -52,7 +52,7 @@ final class NumericCodec implements ValueCodec<NumericValue> {
     @Override
     public NumericValue receive(ByteBuffer in, ValueContext context) {
         int count = in.getChar();
-int weight = in.getShort();
+        int weight = in.getShort();
         int sign = in.getChar();
         int scale = in.getChar();
         if (scale > NumericValue.MAX_SCALE) {
