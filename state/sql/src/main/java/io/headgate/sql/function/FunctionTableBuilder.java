@@ -68,7 +68,10 @@ public final class FunctionTableBuilder {
         throw new IllegalArgumentException("PostgreSQL has no operator " + name + wanted);
     }
 
-    /** Selects the function of a cast. It gets only the value: the target's codec applies a modifier afterwards. */
+    /**
+     * Selects the function of a cast. It gets only the value, and the target's codec applies a modifier afterwards. A
+     * cast to {@code bit} also gets the length.
+     */
     public Slot cast(DataType source, DataType target) {
         return new Slot(signatures
                 .cast(source, target)

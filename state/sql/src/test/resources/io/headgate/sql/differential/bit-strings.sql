@@ -35,3 +35,14 @@ SELECT set_bit(bit '100', 0, 2);
 SELECT substring(bit '100' FROM 1 FOR -1);
 SELECT b, count(*) FROM unnest('{1,01,10,0,00,1,""}'::varbit[]) b GROUP BY b ORDER BY b;
 SELECT pg_typeof('1'::bit(2) || '0'), pg_typeof(coalesce('1'::bit, '1'::varbit)), '1'::bit = '1'::varbit;
+
+-- Literals, and casts from integers, which keep the rightmost bits.
+SELECT B'0110', x'1F', b'', X'ff'::int, B'101'::bit(2), B'10' || X'a', B'1' = '1', pg_typeof(B'1');
+SELECT B'12';
+SELECT X'1g';
+SELECT n::bit(4), n::bit(70), n::bigint::bit(64), n::bit, n::"bit", n::bit(8)::bit(4), "bit"(n, 3), ARRAY[n]::bit(5)[]
+    FROM words;
+SELECT 1::varbit;
+CREATE VIEW masks AS SELECT n::bit(6) & B'000111' AS low, X'0F' AS nibble, 5::bit(3) AS five FROM words;
+SELECT * FROM masks;
+SELECT pg_get_viewdef('masks');

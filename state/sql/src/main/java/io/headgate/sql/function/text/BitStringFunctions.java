@@ -17,6 +17,8 @@ final class BitStringFunctions {
     private BitStringFunctions() {}
 
     static void register(FunctionTableBuilder table) {
+        table.cast(INT4, BIT).binary(BitStringFunctions::ofInteger);
+        table.cast(INT8, BIT).binary(BitStringFunctions::ofInteger);
         table.cast(BIT, INT4).unary((String bits) -> toInteger(bits, IntegerWidth.INT4, Integer.SIZE));
         table.cast(BIT, INT8).unary((String bits) -> toInteger(bits, IntegerWidth.INT8, Long.SIZE));
         table.operator("||", VARBIT, VARBIT).binary(TextLimit::concat);
@@ -38,6 +40,16 @@ final class BitStringFunctions {
         // Unlike an empty text, an empty bit string does not contain itself.
         table.function("position", BIT, BIT)
                 .binary((String bits, String part) -> bits.isEmpty() ? 0 : SubstringFunctions.position(bits, part));
+    }
+
+    /** Returns the rightmost bits of an integer, whose sign extends to any length. No length means one bit. */
+    private static String ofInteger(Number number, Integer length) {
+        TextLimit.check(length);
+        var bits = new StringBuilder();
+        for (int place = Math.max(length, 1) - 1; place >= 0; place--) {
+            bits.append((number.longValue() >> Math.min(place, Long.SIZE - 1)) & 1);
+        }
+        return bits.toString();
     }
 
     private static Number toInteger(String bits, IntegerWidth width, int maxLength) {

@@ -9,6 +9,8 @@ import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
+import io.headgate.sql.session.copy.BinaryInput;
+import io.headgate.sql.type.Types;
 import io.headgate.sql.value.TestValueContext;
 import io.headgate.sql.value.ValueCodec;
 import io.headgate.sql.value.ValueContext;
@@ -59,7 +61,7 @@ class NumberCodecsTest {
         bytes[tc.draw(integers(0, bytes.length - 1))] =
                 tc.draw(integers(-128, 127)).byteValue();
         try {
-            assertThat(NumberCodecs.NUMERIC.receive(ByteBuffer.wrap(bytes), CONTEXT))
+            assertThat(BinaryInput.receive(Types.NUMERIC, ValueCodec.NO_MODIFIER, ByteBuffer.wrap(bytes), CONTEXT))
                     .isNotNull();
         } catch (SqlException e) {
             assertThat(e.state()).isIn(SqlState.INVALID_BINARY_REPRESENTATION, SqlState.PROTOCOL_VIOLATION);
