@@ -24,11 +24,16 @@ import io.headgate.etcd.EtcdProto.RangeResponse;
 import io.headgate.etcd.EtcdProto.ResponseHeader;
 import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.etcd.EtcdProto.TxnResponse;
+import io.headgate.etcd.TransactionsProto.BeginRequest;
+import io.headgate.etcd.TransactionsProto.CommitResponse;
+import io.headgate.store.Command;
+import io.headgate.store.CommitOutcome;
 import io.headgate.store.RenewedLease;
 import io.headgate.store.Unavailable;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes blocking calls to an etcd cluster. Writes are repeated only after a rejected token, because otherwise only the
@@ -51,6 +56,9 @@ final class EtcdCalls implements RenewedLease.Grantor {
 
     /** The newest revision any answer has told. Only grows. */
     private final AtomicLong newest = new AtomicLong(1);
+
+    /** Null until {@link #hasTransactionsService} has had a response. */
+    private volatile @Nullable Boolean hasTransactionsService;
 
     /** @param timeout how long one call may take; after it nobody knows whether it was done */
     EtcdCalls(AuthenticatedChannel channel, Duration timeout) {
@@ -84,12 +92,50 @@ final class EtcdCalls implements RenewedLease.Grantor {
      * @throws Unavailable definite: whatever it was asked for has not written anything
      */
     RangeResponse range(RangeRequest request) {
+        RangeResponse response = read(EtcdMethods.RANGE, request);
+        saw(response.getHeader());
+        return response;
+    }
+
+    /**
+     * Returns whether the cluster is Headgate's store, which has {@code headgate.v1.Transactions}.
+     *
+     * @throws Unavailable definite, if no member has responded yet
+     */
+    boolean hasTransactionsService() {
+        Boolean known = hasTransactionsService;
+        if (known == null) {
+            known = probeTransactionsService();
+            hasTransactionsService = known;
+        }
+        return known;
+    }
+
+    private boolean probeTransactionsService() {
+        try {
+            read(EtcdMethods.BEGIN, BeginRequest.getDefaultInstance());
+            return true;
+        } catch (IllegalStateException unexpected) {
+            if (Status.fromThrowable(unexpected).getCode() != Status.Code.UNIMPLEMENTED) {
+                throw unexpected;
+            }
+            return false;
+        }
+    }
+
+    /** Commits through {@code headgate.v1.Transactions}. */
+    CommitOutcome commit(Command.Commit commit) {
+        CommitResponse response = call(EtcdMethods.COMMIT, CommitMessages.encode(commit));
+        saw(Math.max(
+                response.getCommitted().getRevision(), response.getConflict().getModifiedAt()));
+        return CommitMessages.decode(response, commit);
+    }
+
+    private <Q extends Message, R extends Message> R read(MethodDescriptor<Q, R> method, Q request) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
-                RangeResponse answer = call(EtcdMethods.RANGE, request, deadlineNanos - System.nanoTime());
-                saw(answer.getHeader());
-                return answer;
+                return call(method, request, deadlineNanos - System.nanoTime());
             } catch (Unavailable failed) {
                 if (failed.reason() == Unavailable.Reason.DENIED) {
                     throw failed;
@@ -164,7 +210,11 @@ final class EtcdCalls implements RenewedLease.Grantor {
     }
 
     private void saw(ResponseHeader header) {
-        newest.accumulateAndGet(header.getRevision(), Math::max);
+        saw(header.getRevision());
+    }
+
+    private void saw(long revision) {
+        newest.accumulateAndGet(revision, Math::max);
     }
 
     private <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {

@@ -1,6 +1,7 @@
 package io.headgate.etcd;
 
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.headgate.etcd.EtcdProto.AlarmRequest;
@@ -45,6 +46,10 @@ import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.etcd.EtcdProto.TxnResponse;
 import io.headgate.etcd.EtcdProto.WatchRequest;
 import io.headgate.etcd.EtcdProto.WatchResponse;
+import io.headgate.etcd.TransactionsProto.BeginRequest;
+import io.headgate.etcd.TransactionsProto.BeginResponse;
+import io.headgate.etcd.TransactionsProto.CommitRequest;
+import io.headgate.etcd.TransactionsProto.CommitResponse;
 
 /** The gRPC method descriptors of the etcd v3 API, for calls through an {@link EtcdConnection}. */
 public final class EtcdMethods {
@@ -152,6 +157,17 @@ public final class EtcdMethods {
             "MoveLeader",
             MoveLeaderRequest.getDefaultInstance(),
             MoveLeaderResponse.getDefaultInstance());
+
+    private static final ServiceDescriptor TRANSACTIONS =
+            TransactionsProto.getDescriptor().findServiceByName("Transactions");
+
+    /** Returns the revision for a transaction's reads. Only Headgate's store has this method. */
+    static final MethodDescriptor<BeginRequest, BeginResponse> BEGIN = GrpcServiceBuilder.describe(
+            TRANSACTIONS, "Begin", BeginRequest.getDefaultInstance(), BeginResponse.getDefaultInstance());
+
+    /** Commits a transaction's writes. Only Headgate's store has this method. */
+    static final MethodDescriptor<CommitRequest, CommitResponse> COMMIT = GrpcServiceBuilder.describe(
+            TRANSACTIONS, "Commit", CommitRequest.getDefaultInstance(), CommitResponse.getDefaultInstance());
 
     private EtcdMethods() {}
 

@@ -25,6 +25,7 @@ import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.LeaseHold;
+import io.headgate.store.Limits;
 import io.headgate.store.RenewedLease;
 import io.headgate.store.Response;
 import io.headgate.store.Retries;
@@ -64,7 +65,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>more than 128 compares, one for each key read, one more for each range, or 127 writes: {@link
- *       io.headgate.store.Refusal.TooLarge}, at commit;
+ *       io.headgate.store.Refusal.TooLarge}, at commit. Headgate's store accepts such a commit, through its own
+ *       service {@code headgate.v1.Transactions};
  *   <li>keys that begin with a zero byte and {@code headgate/}, where this class keeps its own: {@link
  *       IllegalArgumentException}.
  * </ul>
@@ -388,10 +390,10 @@ public final class EtcdStore implements Store {
         return hold;
     }
 
-    /** One operation of etcd's transaction writes the commit's marker. */
+    /** {@inheritDoc} On etcd, one operation of the Txn writes the commit's marker. */
     @Override
     public int maxCommitWrites() {
-        return EtcdLimits.TXN_OPERATIONS - 1;
+        return calls.hasTransactionsService() ? Limits.MAX_COMMIT_WRITES : EtcdLimits.TXN_OPERATIONS - 1;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.headgate.store.Command;
 import io.headgate.store.CommitOutcome;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
-import io.headgate.store.Limits;
 import io.headgate.store.Refusal;
 import io.headgate.store.RefusedException;
 import io.headgate.store.TransactionBackend;
@@ -18,10 +17,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The etcd backend of one transaction. It records the revisions of the keys read, which the commit compares. Confined
+ * The etcd backend of one transaction. It records the revisions of the keys read, which the commit compares. A commit
+ * that exceeds etcd's limits uses {@code headgate.v1.Transactions} instead, if the cluster has that service. Confined
  * to the transaction's thread.
  */
 final class EtcdTransaction implements TransactionBackend {
@@ -38,6 +39,9 @@ final class EtcdTransaction implements TransactionBackend {
 
     /** Made by the first commit. */
     private @Nullable EtcdCommit plan;
+
+    /** Whether the first commit used {@code headgate.v1.Transactions}. Its retries must, to be applied only once. */
+    private boolean usesTransactionsService;
 
     /** Whether an attempt may have arrived whose answer did not. */
     private boolean isUncertain;
@@ -82,11 +86,17 @@ final class EtcdTransaction implements TransactionBackend {
     public CommitOutcome commit(Command.Commit commit) {
         EtcdCommit planned = plan;
         if (planned == null) {
+            if (usesTransactionsService || (hasTooManyKeys(commit) && calls.hasTransactionsService())) {
+                return commitThroughService(commit);
+            }
             try {
                 planned = plan(commit);
             } catch (RefusedException refused) {
                 if (refused.refusal() instanceof Refusal.Compacted compacted) {
                     return new CommitOutcome.TooOld(commit.startedAt(), compacted.compactedRevision());
+                }
+                if (refused.refusal() instanceof Refusal.TooLarge && calls.hasTransactionsService()) {
+                    return commitThroughService(commit);
                 }
                 throw refused;
             }
@@ -94,6 +104,24 @@ final class EtcdTransaction implements TransactionBackend {
         }
         markers.require(calls);
         return commit(commit, planned);
+    }
+
+    /** Recognizes most large commits without the reads that {@link #plan} needs. */
+    private static boolean hasTooManyKeys(Command.Commit commit) {
+        return Stream.of(commit.reads(), commit.promoted(), commit.writes())
+                .anyMatch(keys -> keys.size() >= EtcdLimits.TXN_OPERATIONS);
+    }
+
+    private CommitOutcome commitThroughService(Command.Commit commit) {
+        usesTransactionsService = true;
+        try {
+            return calls.commit(commit);
+        } catch (RefusedException refused) {
+            if (refused.refusal() instanceof Refusal.LeaseNotFound) {
+                requireLeases(commit);
+            }
+            throw refused;
+        }
     }
 
     /** Returns whether all keys of a range have been read. {@link #known} must be sorted. */
@@ -116,7 +144,7 @@ final class EtcdTransaction implements TransactionBackend {
         known.sort(Comparator.comparing(KeyRange::from));
         for (KeyRange range :
                 commit.reads().stream().filter(read -> !isKnown(read)).toList()) {
-            read(range, commit.startedAt(), Limits.MAX_COMMAND_OPERATIONS + 1);
+            read(range, commit.startedAt(), EtcdLimits.TXN_OPERATIONS);
         }
         for (Bytes key : CommitPreconditions.unread(commit)) {
             read(KeyRange.of(key), commit.startedAt(), 0);

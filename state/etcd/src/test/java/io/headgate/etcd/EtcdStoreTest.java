@@ -197,6 +197,7 @@ class EtcdStoreTest extends StoreContract {
 
     @Test
     void asManyComparesAndWritesAsEtcdTakesAreTakenAndNotOneMore() {
+        assertThat(store.maxCommitWrites()).isEqualTo(127);
         for (int reads : List.of(127, 128)) {
             Transaction reading = store.begin(SERIALIZABLE);
             for (int i = 0; i < reads; i++) {

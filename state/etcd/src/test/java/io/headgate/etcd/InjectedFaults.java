@@ -45,7 +45,7 @@ final class InjectedFaults implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel channel) {
         ClientCall<Q, R> call = channel.newCall(method, options);
-        if (!"Txn".equals(method.getBareMethodName())) {
+        if (!"Txn".equals(method.getBareMethodName()) && !"Commit".equals(method.getBareMethodName())) {
             return call;
         }
         return switch (next.poll()) {
