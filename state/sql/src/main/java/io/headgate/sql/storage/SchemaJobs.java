@@ -31,6 +31,9 @@ final class SchemaJobs {
     /** The keys of a step: a commit holds more, but each should be short. */
     private static final int STEP = 2_000;
 
+    /** On etcd, a row of a unique index takes two of a commit's comparisons, and the job itself some more. */
+    private static final int OPERATIONS_PER_ROW = 3;
+
     private static final int SHORTEST_STEP = 16;
 
     /** The bytes that a step reads, which are about as many as it writes. */
@@ -73,8 +76,8 @@ final class SchemaJobs {
      * @throws SqlException if a row cannot be indexed, which only a session is told; the index is dropped anyway
      */
     boolean finish(Bytes job, @Nullable IndexEntries compiled, Runnable beforeStep) {
-        int most = STEP;
-        int ceiling = STEP;
+        int ceiling = Math.min(STEP, store.maxCommitWrites() / OPERATIONS_PER_ROW);
+        int most = ceiling;
         Progress progress = Progress.MORE;
         while (!progress.isDone() && !progress.needsSession()) {
             beforeStep.run();

@@ -67,7 +67,7 @@ final class StoreSnapshot {
 
     int maxCommitWrites() {
         if (maxCommitWrites == 0) {
-            maxCommitWrites = store.maxCommitWrites();
+            maxCommitWrites = translating(store::maxCommitWrites);
         }
         return maxCommitWrites;
     }
