@@ -36,9 +36,7 @@ public final class TransactionKeys {
     private final TemporarySpace.Share temporarySpace;
     private final PendingWrites writes = new PendingWrites();
     private final PendingWrites temporary = new PendingWrites();
-
-    /** The rows that {@code FOR UPDATE} has read, with their stored values. */
-    private final TreeMap<Bytes, Bytes> locked = new TreeMap<>();
+    private final LockedRows locked = new LockedRows();
 
     private @Nullable StoreSnapshot snapshot;
 
@@ -222,9 +220,8 @@ public final class TransactionKeys {
                 && !snapshot().isPast()
                 && !writes.all().containsKey(key)) {
             Bytes value = get(key, LATEST);
-            // Beyond this many, the commit writes the catalog instead of the rows.
-            if (value != null && locked.size() <= Limits.MAX_COMMIT_WRITES) {
-                locked.put(key, value);
+            if (value != null) {
+                locked.add(key, value);
             }
         }
     }
@@ -356,26 +353,19 @@ public final class TransactionKeys {
     }
 
     /**
-     * Returns the locked rows, to be written back unchanged, because the store detects conflicts only with writes. If
-     * they would take too much of the commit, it returns the catalog, on which every transaction depends, and a key
-     * that tells this write from a change of other tables.
+     * Returns the writes that make row locks conflict. For too many rows, these are the catalog, on which every
+     * transaction depends, and a key that distinguishes this write from a change of other tables.
      */
     private Map<Bytes, Bytes> lockWrites() {
-        locked.keySet().removeIf(writes.all()::containsKey);
-        long bytes = writes.bytes();
-        for (Map.Entry<Bytes, Bytes> row : locked.entrySet()) {
-            bytes += PendingWrites.size(row.getKey(), row.getValue());
+        if (locked.isEmpty()) {
+            return Map.of();
         }
-        if (locked.isEmpty()
-                || (bytes <= Limits.MAX_REQUEST_BYTES / 2
-                        && writes.all().size() + locked.size() < snapshot().maxCommitWrites())) {
-            return locked;
-        }
-        return Map.of(
-                StoreKeys.LOCK_OF_ALL_ROWS,
-                Bytes.EMPTY,
-                StoreKeys.CATALOG,
-                Objects.requireNonNull(peek(StoreKeys.CATALOG)).value());
+        return locked.besides(writes, maxCommitWrites())
+                .orElseGet(() -> Map.of(
+                        StoreKeys.LOCK_OF_ALL_ROWS,
+                        Bytes.EMPTY,
+                        StoreKeys.CATALOG,
+                        Objects.requireNonNull(peek(StoreKeys.CATALOG)).value()));
     }
 
     /** Forgets the keys of a temporary storage between transactions. */
