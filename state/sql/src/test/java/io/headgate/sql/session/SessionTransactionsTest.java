@@ -7,6 +7,7 @@ import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
+import io.headgate.store.Limits;
 import io.headgate.store.MemberStore;
 import java.time.Duration;
 import java.util.List;
@@ -112,8 +113,7 @@ class SessionTransactionsTest {
     void locksOnMoreBytesThanACommitHoldsStillExcludeOthers() {
         client.run("create table jobs (id int primary key, payload text)");
         for (int id = 0; id < 4; id++) {
-            client.run(
-                    "insert into jobs values ($1, $2)", id, "x".repeat(io.headgate.store.Limits.MAX_REQUEST_BYTES / 3));
+            client.run("insert into jobs values ($1, $2)", id, "x".repeat(Limits.MAX_REQUEST_BYTES / 3));
         }
         TestDatabase.Client other = database.client();
         client.run("begin");
@@ -122,6 +122,35 @@ class SessionTransactionsTest {
         other.run("select id from jobs where id = 3 for update");
         client.run("commit");
         assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
+    }
+
+    @Test
+    void aLockBeyondTheSizeOfACommitHoldsAlthoughTheRowsBeforeItAreDeleted() {
+        client.run("create table jobs (id int primary key, payload text)");
+        for (int id = 0; id < 5; id++) {
+            client.run("insert into jobs values ($1, $2)", id, "x".repeat(Limits.MAX_REQUEST_BYTES / 3));
+        }
+        TestDatabase.Client other = database.client();
+        client.run("begin");
+        other.run("begin");
+        client.run("select id from jobs for update");
+        client.run("delete from jobs where id < 4");
+        other.run("select id from jobs where id = 4 for update");
+        client.run("commit");
+        assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first", "second"})
+    void aSchemaChangeOfEitherOfTwoScannedTablesIsAConflict(String changed) {
+        // Without indexes, the tables have consecutive storage ids, so their key ranges touch.
+        for (String table : List.of("first", "second", "log")) {
+            client.run("create table " + table + " (id int)");
+        }
+        client.run("begin");
+        client.run("insert into log select (select count(*) from first) + (select count(*) from second)");
+        database.client().run("alter table " + changed + " add note text");
+        assertFails(SqlState.SERIALIZATION_FAILURE, () -> client.run("commit"));
     }
 
     @Test

@@ -52,11 +52,15 @@ final class ReadRanges {
         boolean isPair = false;
         for (KeyRange next : ranges) {
             KeyRange last = joined.isEmpty() ? null : joined.getLast();
+            if (last != null && !StoreKeys.isSameStorage(last.from(), next.from())) {
+                // Consecutive storages touch, and the commit has to know each one that was read.
+                last = null;
+            }
             if (last != null && end(last).compareTo(next.from()) >= 0) {
                 joined.set(
                         joined.size() - 1,
                         end(last).compareTo(end(next)) >= 0 ? last : new KeyRange(last.from(), next.to()));
-            } else if (last != null && gapsLeft > 0 && !isPair && StoreKeys.isSameStorage(last.from(), next.from())) {
+            } else if (last != null && gapsLeft > 0 && !isPair) {
                 joined.set(joined.size() - 1, new KeyRange(last.from(), next.to()));
                 gapsLeft--;
                 isPair = true;
