@@ -3,6 +3,7 @@ package io.headgate.sql.storage;
 import io.headgate.sql.catalog.CatalogRelation;
 import io.headgate.sql.catalog.EnumTypes;
 import io.headgate.sql.catalog.ForeignKeyConstraint;
+import io.headgate.sql.catalog.ObjectIds;
 import io.headgate.sql.catalog.RelationIndex;
 import io.headgate.sql.catalog.SchemaCatalog;
 import io.headgate.sql.catalog.SequenceDefinition;
@@ -17,6 +18,7 @@ import io.headgate.sql.storage.format.StorageId;
 import io.headgate.sql.storage.transaction.TransactionKeys;
 import io.headgate.sql.syntax.tree.SchemaStatement;
 import io.headgate.store.Bytes;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -258,7 +260,7 @@ final class SessionCatalog {
     }
 
     private static StoredCatalog without(StoredCatalog catalog, Set<Integer> tables) {
-        return catalog.withRelations(catalog.relations().stream()
+        StoredCatalog rest = catalog.withRelations(catalog.relations().stream()
                 .filter(relation -> !tables.contains(
                         relation instanceof SequenceDefinition sequence ? sequence.ownerTable() : relation.oid()))
                 .map(relation -> relation instanceof TableDefinition table
@@ -267,6 +269,25 @@ final class SessionCatalog {
                                 .toList())
                         : relation)
                 .toList());
+        Set<Integer> gone = oidsOf(catalog);
+        gone.removeAll(oidsOf(rest));
+        var comments = new HashMap<>(catalog.comments());
+        comments.keySet().removeIf(target -> gone.contains(target.oid() - target.oid() % ObjectIds.BLOCK));
+        var statistics = new HashMap<>(catalog.statistics());
+        statistics.keySet().removeAll(tables);
+        return rest.withComments(comments).withStatistics(statistics);
+    }
+
+    /** Returns the oids of the relations, and of their indexes and constraints. */
+    private static Set<Integer> oidsOf(StoredCatalog catalog) {
+        var oids = new HashSet<Integer>();
+        catalog.relations().forEach(relation -> oids.add(relation.oid()));
+        for (TableDefinition table : catalog.all(TableDefinition.class)) {
+            table.indexes().forEach(index -> oids.add(index.oid()));
+            table.checks().forEach(check -> oids.add(check.oid()));
+            table.foreignKeys().forEach(key -> oids.add(key.oid()));
+        }
+        return oids;
     }
 
     void end() {
