@@ -151,6 +151,22 @@ final class QueryPlannerTest {
     }
 
     @Test
+    void aLongConditionIsNotCopiedIntoEveryBranchOfALongUnion() {
+        String union = String.join(" union all ", Collections.nCopies(8_000, "select 1 x"));
+        String condition = String.join(" or ", Collections.nCopies(8_000, "x > 0"));
+
+        assertThat(client.run("select count(*) from (" + union + ") s where " + condition))
+                .containsExactly("8000");
+    }
+
+    @Test
+    void manySubqueriesInOneConditionDoNotDeepenThePlan() {
+        String condition = " and exists (select where id = 7)".repeat(5_000);
+
+        assertThat(client.run("select id from c where id = 7" + condition)).containsExactly("7");
+    }
+
+    @Test
     void nestedSubqueriesThatBoundAnIndexAreCompiledOnce() {
         String query = "select 7";
         for (int i = 0; i < 50; i++) {

@@ -25,7 +25,14 @@ public final class PredicatePushdown {
     /** Nested views could otherwise double the size of a condition at every level. */
     private static final int MAX_SUBSTITUTED_NODES = 500;
 
+    /** The nodes that one statement may copy: a long condition on a long union would take the product of both. */
+    private static final int MAX_COPIED_NODES = 1 << 20;
+
+    /** Each subquery that becomes a join adds a level to the plan, and so stack frames. */
+    private static final int MAX_UNNESTED = 64;
+
     private final PlanFacts facts;
+    private long copiedNodes;
 
     public PredicatePushdown(PlanFacts facts) {
         this.facts = facts;
@@ -100,15 +107,21 @@ public final class PredicatePushdown {
         var moved = new ArrayList<Expr>();
         for (Expr conjunct :
                 onlyOn(pending, movable.stream().map(Assignment::variable).toList(), plan)) {
-            Expr substituted = substitution.apply(conjunct);
-            int growth = size(substituted) - size(conjunct);
-            if (growth == 0 || size(substituted) <= MAX_SUBSTITUTED_NODES) {
+            int size = size(conjunct);
+            Expr substituted = mayCopy(size) ? substitution.apply(conjunct) : null;
+            if (substituted != null && size(substituted) <= Math.max(size, MAX_SUBSTITUTED_NODES)) {
                 moved.addAll(Conjuncts.of(substituted));
             } else {
                 pending.add(conjunct);
             }
         }
         return moved;
+    }
+
+    private boolean mayCopy(long nodes) {
+        boolean fits = copiedNodes + nodes <= MAX_COPIED_NODES;
+        copiedNodes += fits ? nodes : 0;
+        return fits;
     }
 
     private static int size(Expr expr) {
@@ -130,7 +143,10 @@ public final class PredicatePushdown {
     }
 
     private LogicalPlan setOperation(LogicalPlan.SetOperation operation, List<Expr> pending) {
-        List<Expr> moved = Conjuncts.extract(pending, each -> !PlanFacts.hasSubquery(each));
+        List<Expr> moved = Conjuncts.extract(
+                pending,
+                each -> !PlanFacts.hasSubquery(each)
+                        && mayCopy((long) size(each) * operation.inputs().size()));
         return Plans.map(
                 operation,
                 input -> push(
@@ -190,8 +206,10 @@ public final class PredicatePushdown {
             return plan;
         }
         Set<PlanVariable> outputs = new HashSet<>(plan.outputs());
-        List<Expr> joined =
-                Conjuncts.extract(conjuncts, each -> unnestable(each) != null && facts.uses(each, outputs::contains));
+        Predicate<Expr> isJoin = each -> unnestable(each) != null && facts.uses(each, outputs::contains);
+        List<Expr> joined = conjuncts.stream().filter(isJoin).count() > MAX_UNNESTED
+                ? List.of()
+                : Conjuncts.extract(conjuncts, isJoin);
         LogicalPlan result = Conjuncts.filter(plan, conjuncts);
         for (Expr conjunct : joined) {
             result = unnest(result, conjunct, outputs);
