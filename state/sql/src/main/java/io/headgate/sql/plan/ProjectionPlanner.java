@@ -1,5 +1,6 @@
 package io.headgate.sql.plan;
 
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.execute.operator.BasicOperators;
 import io.headgate.sql.execute.operator.ProjectSetOperator;
 import io.headgate.sql.function.FunctionBody;
@@ -37,6 +38,12 @@ final class ProjectionPlanner {
                 .filter(each -> demand.needed().contains(each.variable())
                         || finder.facts().isVolatile(each.value()))
                 .toList();
+        for (Assignment each : used) {
+            SqlException failure = finder.facts().failure(each.variable());
+            if (failure != null) {
+                throw failure;
+            }
+        }
         List<Expr> values = used.stream().map(Assignment::value).toList();
         PathDemand ofInput = demand.only(finder.facts().variables(values));
         List<SortKey> order = orderOfInput(demand.order(), project);

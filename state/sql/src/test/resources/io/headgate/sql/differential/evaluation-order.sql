@@ -60,3 +60,16 @@ prepare listed(text, text) as select id from kv where v not in ($1, $2);
 execute listed('7', 'abc');
 execute listed('7', null);
 select id, (select count(*) from kv b where b.id = any(array(select generate_series(1, a.id)))) from kv a;
+
+-- An invalid constant fails if its column is used, even without rows.
+create table nothing (id int);
+select a from (select 1 a, 1/0 b) s;
+with w as (select id, 1/0 b from kv) select count(*) from w;
+select count(*) from (select 1/0 b from nothing) s where b > 0;
+select count(*) from (select 1/0 b from nothing order by 1) s;
+select count(*) from (select distinct 1/0 b from nothing) s;
+select (select 1/0) from nothing;
+select 1/0 from nothing group by id;
+insert into nothing select 1/0 from nothing;
+update nothing set id = 1/0;
+delete from nothing returning 1/0;

@@ -1,6 +1,8 @@
 package io.headgate.sql.plan.rewrite;
 
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.function.FunctionSignature;
+import io.headgate.sql.logical.Assignment;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.Exprs;
 import io.headgate.sql.logical.LogicalPlan;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * constant false.
  */
 public final class ConstantFolder {
+    private static final String DATA_EXCEPTION_CLASS = "22";
+
     private final PlanFacts facts;
     private final Function<Expr, @Nullable Object> evaluator;
 
@@ -33,7 +37,25 @@ public final class ConstantFolder {
     }
 
     public LogicalPlan fold(LogicalPlan plan) {
+        if (plan instanceof LogicalPlan.Project project) {
+            return new LogicalPlan.Project(
+                    fold(project.input()),
+                    project.assignments().stream().map(this::fold).toList());
+        }
         return Plans.map(plan, this::fold, this::fold);
+    }
+
+    /** Postpones an invalid value's error, because a column of a subquery or view that is not used raises none. */
+    private Assignment fold(Assignment column) {
+        try {
+            return new Assignment(column.variable(), fold(column.value()));
+        } catch (SqlException e) {
+            if (!e.state().code().startsWith(DATA_EXCEPTION_CLASS)) {
+                throw e;
+            }
+            facts.recordFailure(column.variable(), e);
+            return column;
+        }
     }
 
     public Expr fold(Expr expr) {

@@ -1,5 +1,6 @@
 package io.headgate.sql.plan.rewrite;
 
+import io.headgate.sql.error.SqlException;
 import io.headgate.sql.function.FunctionSignature;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.Exprs;
@@ -11,17 +12,30 @@ import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the free variables and the volatility of expressions and plans. It remembers results, for one planning run. */
 public final class PlanFacts {
     private final IdentityHashMap<Object, Set<PlanVariable>> free = new IdentityHashMap<>();
     private final IdentityHashMap<LogicalPlan, Boolean> volatilePlans = new IdentityHashMap<>();
+    private final Map<PlanVariable, SqlException> failures = new HashMap<>();
+
+    void recordFailure(PlanVariable column, SqlException failure) {
+        failures.put(column, failure);
+    }
+
+    /** Returns the error that evaluating the constant parts of a projection's column has raised, or null. */
+    public @Nullable SqlException failure(PlanVariable column) {
+        return failures.get(column);
+    }
 
     /** Returns the variables that an expression uses and does not bind itself, in a repeatable order. */
     public Set<PlanVariable> variables(Expr expr) {

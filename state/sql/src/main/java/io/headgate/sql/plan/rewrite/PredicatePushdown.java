@@ -101,7 +101,9 @@ public final class PredicatePushdown {
             return List.of();
         }
         List<Assignment> movable = assignments.stream()
-                .filter(each -> !PlanFacts.hasSubquery(each.value()) && !facts.isVolatile(each.value()))
+                .filter(each -> !PlanFacts.hasSubquery(each.value())
+                        && !facts.isVolatile(each.value())
+                        && facts.failure(each.variable()) == null)
                 .toList();
         var substitution = Substitution.of(movable);
         var moved = new ArrayList<Expr>();
