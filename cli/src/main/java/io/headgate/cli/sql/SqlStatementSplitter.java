@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
  */
 record SqlStatementSplitter(List<String> statements, String rest) {
     /** A part in which a semicolon ends nothing; it may lack its end. Two quotes end one and begin another. */
-    private static final Pattern CLOSED = Pattern.compile(
-            "(?<![\\w$])[eE]'(?:[^'\\\\]++|\\\\(?s:.)|'')*+(?:'|$)|'[^']*+(?:'|$)|\"[^\"]*+(?:\"|$)|--[^\\n]*(?:\\n|$)|/\\*(?s:.*?)(?:\\*/|$)"
+    private static final Pattern CLOSED =
+            Pattern.compile("(?<![\\w$])[eE]'(?:[^'\\\\]++|\\\\(?s:.)|'')*+(?:'|$)|'[^']*+(?:'|$)"
+                    + "|\"[^\"]*+(?:\"|$)|--[^\\n]*(?:\\n|$)|/\\*(?s:.*?)(?:\\*/|$)"
                     + "|(\\$(?:[A-Za-z_]\\w*)?\\$)(?s:.*?)(?:\\1|$)|;");
 
     SqlStatementSplitter {

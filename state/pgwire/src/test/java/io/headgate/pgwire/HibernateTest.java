@@ -137,16 +137,23 @@ final class HibernateTest {
                     select s.name, count(v), sum(v.miles), count(v) filter (where v.isCompleted)
                     from Vessel s left join s.voyages v group by s.name order by 2 desc"""))
                     .containsExactly("[Fjord, 3, 603.0, 2]", "[Ünion, 2, 301.5, 1]", "[Wren, 0, null, 0]");
-            assertThat(rows(session, """
-                    select upper(name), size(voyages), year(launched), launched + 2 month, format(launched as 'dd.MM.yyyy')
-                    from Vessel where name ilike 'f%' and 'Ada' member of owners and array_contains(callSigns, 'LA 1')""")).containsExactly("[FJORD, 3, 1999, 2000-02-29, 31.12.1999]");
-            assertThat(rows(session, """
-                    select v.vessel.name, rank() over (order by v.miles desc), (max(v.departure) over () - v.departure) by day
-                    from Voyage v where v.miles > all (select miles from Voyage where vessel.rig = SLOOP and isCompleted)
-                    order by 2, 1 limit 2 offset 1""")).containsExactly("[Fjord, 2, 29]", "[Ünion, 2, 29]");
-            assertThat(rows(session, """
+            String functions = """
+                    select upper(name), size(voyages), year(launched), launched + 2 month,
+                        format(launched as 'dd.MM.yyyy')
+                    from Vessel
+                    where name ilike 'f%' and 'Ada' member of owners and array_contains(callSigns, 'LA 1')""";
+            assertThat(rows(session, functions)).containsExactly("[FJORD, 3, 1999, 2000-02-29, 31.12.1999]");
+            String windows = """
+                    select v.vessel.name, rank() over (order by v.miles desc),
+                        (max(v.departure) over () - v.departure) by day
+                    from Voyage v
+                    where v.miles > all (select miles from Voyage where vessel.rig = SLOOP and isCompleted)
+                    order by 2, 1 limit 2 offset 1""";
+            assertThat(rows(session, windows)).containsExactly("[Fjord, 2, 29]", "[Ünion, 2, 29]");
+            String aggregates = """
                     with heavy as (select name as name, tons as tons from Vessel where tons > 0)
-                    select listagg(h.name, '+') within group (order by h.tons), avg(h.tons) from heavy h""")).containsExactly("[Ünion+Fjord, 25.625]");
+                    select listagg(h.name, '+') within group (order by h.tons), avg(h.tons) from heavy h""";
+            assertThat(rows(session, aggregates)).containsExactly("[Ünion+Fjord, 25.625]");
             assertThat(session.createSelectionQuery(
                                     "from Vessel s join fetch s.voyages where type(s) in (Ferry)", Vessel.class)
                             .getSingleResult()
@@ -169,8 +176,8 @@ final class HibernateTest {
                                 .executeUpdate())
                         .isEqualTo(2);
                 for (String name : List.of("Kim", "Lee")) {
-                    session.createMutationQuery(
-                                    "insert into Pilot (id, name) values (7, :name) on conflict (id) do update set name = excluded.name")
+                    session.createMutationQuery("insert into Pilot (id, name) values (7, :name)"
+                                    + " on conflict (id) do update set name = excluded.name")
                             .setParameter("name", name)
                             .executeUpdate();
                 }

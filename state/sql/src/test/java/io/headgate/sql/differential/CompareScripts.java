@@ -21,9 +21,9 @@ public final class CompareScripts {
 
     /** In the order of PostgreSQL's schedule. */
     private static final List<String> SUITES = List.of("""
-            boolean char varchar text int2 int4 int8 float4 float8 numeric strings uuid date time timestamp timestamptz \
-            interval case union select select_distinct select_distinct_on select_having limit aggregates subselect with \
-            window jsonb arrays insert_conflict returning""".split(" "));
+            boolean char varchar text int2 int4 int8 float4 float8 numeric strings uuid date time timestamp \
+            timestamptz interval case union select select_distinct select_distinct_on select_having limit aggregates \
+            subselect with window jsonb arrays insert_conflict returning""".split(" "));
 
     private final EnginePair pair;
     private final @Nullable RegressionScore score;

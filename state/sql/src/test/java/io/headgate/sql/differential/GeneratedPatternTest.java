@@ -39,9 +39,10 @@ class GeneratedPatternTest {
     }
 
     private static ScriptStep query(PatternGenerator.Example example) {
+        String arguments = "'%s', '%s', '%s'".formatted(example.text(), example.pattern(), example.flags());
         return new ScriptStep("""
                 select regexp_like(t, p, f), regexp_replace(t, p, '<\\&>', f || 'g'),
                     array(select regexp_matches(t, p, f || 'g')::text)
-                from (values ('%s', '%s', '%s')) v (t, p, f)""".formatted(example.text(), example.pattern(), example.flags()));
+                from (values (%s)) v (t, p, f)""".formatted(arguments));
     }
 }

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides whether Headgate's outcome is one that PostgreSQL could have given for a statement. */
 final class OutcomeMatcher {
-    private static final Pattern VOLATILE = Pattern.compile(
-            "(?i)\\b(random|gen_random_uuid|now|timeofday|version|pg_backend_pid|(clock|statement|transaction)_timestamp)\\s*\\("
+    private static final Pattern VOLATILE =
+            Pattern.compile("(?i)\\b(random|gen_random_uuid|now|timeofday|version|pg_backend_pid"
+                    + "|(clock|statement|transaction)_timestamp)\\s*\\("
                     + "|\\b(current_time|current_timestamp|localtime|localtimestamp)\\b|'now'");
 
     /** The aggregates whose last digits depend on the order of the rows if they add floats. */

@@ -14,9 +14,9 @@ final class PatternGenerator {
     private static final List<String> OPENERS = words("( ( ( ( (?: (?:");
     private static final List<String> LOOKAROUNDS = words("(?= (?! (?<= (?<!");
     private static final List<String> LEXEMES = words("""
-            a b A 1 2 , - - ( ) ( ) [ [ ] ] [^ { } {1 {1, * + ? | ^ $ . # \\ \\( \\) \\{ \\} \\1 \\2 \\10 \\0 \\141 \\x61
-            \\u0061 \\d \\D \\b \\B \\c \\< \\> \\y \\q (? (?: (?# (?i) (?b) (?e) (?q) (?x) (?n) (?= (?<! *** ***: ***=
-            [:alpha:] [:x:] [.a.] [.hyphen.] [=a=] [: :] [[:<:]] é""");
+            a b A 1 2 , - - ( ) ( ) [ [ ] ] [^ { } {1 {1, * + ? | ^ $ . # \\ \\( \\) \\{ \\} \\1 \\2 \\10 \\0 \\141
+            \\x61 \\u0061 \\d \\D \\b \\B \\c \\< \\> \\y \\q (? (?: (?# (?i) (?b) (?e) (?q) (?x) (?n) (?= (?<! ***
+            ***: ***= [:alpha:] [:x:] [.a.] [.hyphen.] [=a=] [: :] [[:<:]] é""");
     private static final List<String> CHARACTERS =
             List.of("a", "a", "a", "a", "b", "b", "b", "c", "A", " ", "\n", "é", "😀");
     private static final List<String> FLAGS = List.of("", "", "", "", "i", "n", "p", "w");

@@ -33,9 +33,9 @@ final class RegressionScore implements AutoCloseable {
             Pattern.compile("^create (?:or replace )?(?:rule .*? to|trigger .*? on) (\\w+)|\\binherits ?\\( ?(\\w+)");
 
     /** Words in the places of relations, functions and types, so that a column with the same name does not count. */
-    private static final Pattern REFERENCE = Pattern.compile(
-            "(?:\\b(?:from|join|into|update|table|view|index|on|only|copy|truncate|analyze|vacuum|exists) |::)(?=(\\w+))"
-                    + "|\\b(\\w+) ?\\(|\\b(\\w{5,})\\b");
+    private static final Pattern REFERENCE =
+            Pattern.compile("(?:\\b(?:from|join|into|update|table|view|index|on|only|copy|truncate|analyze|vacuum"
+                    + "|exists) |::)(?=(\\w+))" + "|\\b(\\w+) ?\\(|\\b(\\w{5,})\\b");
 
     private final PostgresDatabase unchanged = new PostgresDatabase();
     private final Set<String> excludedObjects = new HashSet<>();

@@ -48,9 +48,8 @@ final class StoredValueGenerator {
                     .formatted(table(type), sqlName(type)));
             statements.add("CREATE INDEX ON %s (up)".formatted(table(type)));
             statements.add("CREATE INDEX ON %s (down DESC, id)".formatted(table(type)));
-            statements.add(
-                    "INSERT INTO %s SELECT 2 * i + n, x, x, x FROM (VALUES (0, NULL)%s) v (i, x), generate_series(1, 2) n"
-                            .formatted(table(type), rows));
+            String source = "(VALUES (0, NULL)%s) v (i, x), generate_series(1, 2) n".formatted(rows);
+            statements.add("INSERT INTO %s SELECT 2 * i + n, x, x, x FROM %s".formatted(table(type), source));
         }
         return statements;
     }
