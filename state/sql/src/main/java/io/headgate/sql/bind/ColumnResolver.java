@@ -39,6 +39,7 @@ final class ColumnResolver {
             if (entry == null) {
                 throw new SqlException(SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
             }
+            level.statement().record(() -> new TextReference.WholeRow(reference.position(), name));
             return entry.wholeRow();
         }
         FromEntry entry = entry(parts.subList(0, parts.size() - 1));

@@ -68,7 +68,7 @@ final class ConstructorBinder {
             if (isStar(item)) {
                 expand(item).forEach(output -> values.add(output.value()));
             } else {
-                values.add(level.bind(item));
+                values.add(level.bindItem(item));
             }
             checkWidth(values.size(), item.position());
         }

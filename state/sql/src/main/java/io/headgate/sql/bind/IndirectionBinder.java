@@ -3,6 +3,7 @@ package io.headgate.sql.bind;
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.algebra.ExprSearch;
 import io.headgate.sql.bind.algebra.SharedOperands;
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.catalog.LegacyJson;
 import io.headgate.sql.error.SqlException;
@@ -79,6 +80,16 @@ final class IndirectionBinder {
 
     /** Returns a field that the statement selects. For printing, a {@code ROW} constructor stays around it. */
     private static Expr selected(Expr row, int index, StatementState statement) {
+        if (!row.type().isSame(Types.RECORD)) {
+            statement
+                    .catalog()
+                    .relation(row.type().definition().schema(), row.type().name())
+                    .ifPresent(relation -> {
+                        var column = new TextReference.StoredColumn(
+                                relation.oid(), relation.columns().get(index).number(), /* isAliased= */ false);
+                        statement.record(() -> new TextReference.IndirectColumn(column));
+                    });
+        }
         if (statement.isForPrinting() && !statement.origins().containsKey(row)) {
             DataType.Field field = row.type().fields().get(index);
             return new Expr.FieldOf(row, index, field.type(), field.modifier());

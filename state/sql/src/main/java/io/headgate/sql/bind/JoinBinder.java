@@ -163,7 +163,7 @@ final class JoinBinder {
         }
         TextReference.StoredColumn stored = columns.getFirst().stored();
         if (stored != null) {
-            statement.record(() -> new TextReference.JoinColumn(stored));
+            statement.record(() -> new TextReference.IndirectColumn(stored));
         }
         return columns.getFirst();
     }

@@ -1,6 +1,7 @@
 package io.headgate.sql.bind;
 
 import io.headgate.sql.bind.algebra.ExprSearch;
+import io.headgate.sql.bind.text.TextReference;
 import io.headgate.sql.bind.typing.CastBuilder;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
@@ -94,6 +95,14 @@ final class QueryLevel {
     /** Binds a part of the current clause. */
     Expr bind(SqlExpression expression) {
         return new ExpressionBinder(this).bind(expression);
+    }
+
+    /** Binds an item of a select list, a row constructor or {@code VALUES}. */
+    Expr bindItem(SqlExpression item) {
+        if (item instanceof SqlExpression.ColumnReference) {
+            statement.record(() -> new TextReference.ListItem(item.position()));
+        }
+        return bind(item);
     }
 
     Expr bind(SqlExpression expression, Clause place) {

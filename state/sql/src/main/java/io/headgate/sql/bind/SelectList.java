@@ -98,7 +98,7 @@ final class SelectList {
     }
 
     private BoundQuery.Output output(SqlQuery.Target target) {
-        Expr value = level.bind(target.expression());
+        Expr value = level.bindItem(target.expression());
         level.checkCollation(target.expression());
         if (target.alias() != null) {
             return new BoundQuery.Output(target.alias(), value);
@@ -146,6 +146,9 @@ final class SelectList {
             };
             if (column != null && clause == Clause.GROUP_BY) {
                 checkGroupable(column.value());
+                level.statement()
+                        .record(() ->
+                                new TextReference.GroupedResult(expression.position(), columns.indexOf(column) + 1));
             }
             Entry key = column == null ? key(level.bind(expression, clause), expression.position()) : asKey(column);
             level.note(expression, key.value());

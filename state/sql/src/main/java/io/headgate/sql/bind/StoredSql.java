@@ -110,7 +110,7 @@ public final class StoredSql {
     public Set<Integer> columnNumbers(int relationOid) {
         Stream<TextReference.StoredColumn> named =
                 columnReferences().map(TextReference.Column::stored).filter(Objects::nonNull);
-        return Stream.concat(named, all(TextReference.JoinColumn.class).map(TextReference.JoinColumn::stored))
+        return Stream.concat(named, all(TextReference.IndirectColumn.class).map(TextReference.IndirectColumn::stored))
                 .filter(column -> column.relation() == relationOid)
                 .map(TextReference.StoredColumn::number)
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -133,6 +133,9 @@ public final class StoredSql {
         var edits = new TextEdits(text);
         var hidden = new HashSet<Integer>();
         var underStar = new HashSet<Integer>();
+        Set<Integer> listItems = all(TextReference.ListItem.class)
+                .map(TextReference.ListItem::position)
+                .collect(Collectors.toSet());
         for (TextReference reference : references) {
             switch (reference) {
                 case TextReference.Relation(int position, CatalogRelation relation, boolean _) ->
@@ -144,9 +147,14 @@ public final class StoredSql {
                 case TextReference.Star star ->
                     Stream.concat(
                                     star.columns().stream().map(TextReference.Column::stored),
-                                    all(TextReference.JoinColumn.class).map(TextReference.JoinColumn::stored))
+                                    all(TextReference.IndirectColumn.class).map(TextReference.IndirectColumn::stored))
                             .filter(Objects::nonNull)
                             .forEach(column -> underStar.add(column.relation()));
+                case TextReference.WholeRow(int position, String name)
+                when isQuery && !listItems.contains(position) ->
+                    edits.replace(position, Identifiers.quote(name) + ".* ");
+                case TextReference.GroupedResult(int position, int number) ->
+                    edits.replace(position, Integer.toString(number));
                 case TextReference.AliasedJoin join -> hidden.addAll(join.tables());
                 case TextReference.NaturalJoin join -> fixColumns(join, edits);
                 case TextReference.Type(int position, DataType type)
@@ -215,7 +223,8 @@ public final class StoredSql {
         var edits = new TextEdits(text);
         Stream<TextReference.Column> unexpanded =
                 all(TextReference.Star.class).flatMap(star -> star.columns().stream());
-        if (all(TextReference.JoinColumn.class).anyMatch(each -> each.stored().equals(renamed))
+        if (all(TextReference.IndirectColumn.class)
+                        .anyMatch(each -> each.stored().equals(renamed))
                 || unexpanded.anyMatch(each -> renamed.equals(each.stored()))) {
             throw SqlException.unsupported("renaming a column that a view uses without naming it");
         }
@@ -319,6 +328,16 @@ public final class StoredSql {
     private Optional<String> portableText(TextReference.Literal literal) {
         DataType type = literal.value().type();
         Object value = Objects.requireNonNull(literal.value().value());
+        if (value instanceof ArrayValue array && type.element().category() == 'D') {
+            ArrayValue texts =
+                    array.map(element -> portableTime(type.element(), element).orElseThrow());
+            return Optional.of(Types.TEXT.array().codec().format(texts, context.values()));
+        }
+        return portableTime(type, value)
+                .or(() -> relation(literal).map(found -> qualifiedName(found.schema(), found.name())));
+    }
+
+    private Optional<String> portableTime(DataType type, Object value) {
         if (type == Types.DATE) {
             return Optional.of(IsoDateTimes.date((Integer) value));
         }
@@ -332,7 +351,7 @@ public final class StoredSql {
         if (type == Types.TIME || type == Types.TIMETZ) {
             return Optional.of(type.codec().format(value, context.values()));
         }
-        return relation(literal).map(found -> qualifiedName(found.schema(), found.name()));
+        return Optional.empty();
     }
 
     private Optional<CatalogRelation> relation(TextReference.Literal literal) {

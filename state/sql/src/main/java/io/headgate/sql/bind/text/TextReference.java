@@ -37,8 +37,17 @@ public sealed interface TextReference {
     /** {@code *} or {@code t.*}, where it stands for several columns. */
     record Star(int position, List<Column> columns) implements TextReference {}
 
-    /** A column that {@code USING} or {@code NATURAL} compares. */
-    record JoinColumn(StoredColumn stored) implements TextReference {}
+    /** A column that {@code USING} or {@code NATURAL} compares, or that is selected as a field of a row. */
+    record IndirectColumn(StoredColumn stored) implements TextReference {}
+
+    /** The bare name of a table as a value, which a later column of that name would capture. */
+    record WholeRow(int position, String name) implements TextReference {}
+
+    /** A name that is a whole item of a list, in which {@code t.*} would stand for several values. */
+    record ListItem(int position) implements TextReference {}
+
+    /** The name of a result column in {@code GROUP BY}, which a later input column of that name would capture. */
+    record GroupedResult(int position, int number) implements TextReference {}
 
     /** A join with an alias, with the positions of the tables whose names that hides. */
     record AliasedJoin(List<Integer> tables) implements TextReference {}
