@@ -21,3 +21,22 @@ insert into ranked (id, price) values (4, 1) returning dearer;
 insert into ranked (id, price) values (4, 2) on conflict (id) do update set price = excluded.dearer returning price;
 delete from ranked where dearer > 0 and dearer < 2; -- unsupported
 delete from ranked where dearer > 2 returning id;
+-- Check options with generated columns, subqueries and WITH.
+create table loans (id int primary key, amount int, fee int generated always as (amount / 10) stored);
+create table limits (most int);
+insert into limits values (500);
+create view positive as select * from loans where amount > 0;
+create view small as select * from positive where fee < 10 with local check option;
+create view strict as select * from positive where amount < (select most from limits) with check option;
+create view never as select * from loans where false with check option;
+insert into small values (1, 50), (2, -5) returning *;
+insert into small values (1, 100);
+insert into strict values (3, 500);
+insert into never values (5, 1);
+insert into never select 5, 1 where false;
+update small set amount = amount * 2;
+update strict set amount = amount + 1 returning fee;
+with unread as (insert into small values (6, 900) returning id) select 1;
+with unread as (insert into small values (6, 1), (7, 900) returning id) select * from unread limit 1;
+delete from strict where id = 4;
+select * from loans order by id;
