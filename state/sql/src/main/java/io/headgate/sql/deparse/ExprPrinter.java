@@ -277,6 +277,11 @@ public final class ExprPrinter {
                         " " + comparison.operator() + (test.isAll() ? " ALL (" : " ANY ("),
                         test,
                         true);
+                Expr array = comparison.arguments().getLast();
+                if (array instanceof Expr.Subquery subquery && subquery.kind() == Expr.Subquery.Kind.SCALAR) {
+                    // Without the cast, this would compare with the rows of the subquery.
+                    out.append("::").append(typeName(array));
+                }
                 out.append(')');
             }
             case Expr.RowComparison rows -> {

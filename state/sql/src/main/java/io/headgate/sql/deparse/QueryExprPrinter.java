@@ -30,6 +30,7 @@ final class QueryExprPrinter {
     private final ValueContext context;
     private final boolean isPretty;
     private final ExprPrinter plain;
+    private boolean hasUnqualifiedColumn;
 
     QueryExprPrinter(
             QueryPrinter queries,
@@ -45,6 +46,11 @@ final class QueryExprPrinter {
         this.isPretty = isPretty;
         out = text.out;
         plain = new ExprPrinter(context, isPretty, notes, text, this::writeIfSpecial);
+    }
+
+    /** Returns whether a column of {@code USING} was printed, which no name of a table can qualify. */
+    boolean hasUnqualifiedColumn() {
+        return hasUnqualifiedColumn;
     }
 
     /** Prints a condition, limit or offset. */
@@ -196,6 +202,7 @@ final class QueryExprPrinter {
         QueryNotes.Origin origin = notes.origins.get(value);
         switch (origin) {
             case QueryNotes.Column column -> {
+                hasUnqualifiedColumn |= column.source() == null;
                 out.append(column.source() == null ? "" : Identifiers.quote(names.of(column.source())) + ".");
                 out.append(column.isWholeRow() ? "*" : Identifiers.quote(column.name()));
             }

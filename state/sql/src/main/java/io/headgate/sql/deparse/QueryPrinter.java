@@ -4,6 +4,8 @@ import io.headgate.sql.bind.BindContext;
 import io.headgate.sql.bind.Binder;
 import io.headgate.sql.bind.algebra.BoundQuery;
 import io.headgate.sql.bind.text.QueryNotes;
+import io.headgate.sql.error.SqlException;
+import io.headgate.sql.error.SqlState;
 import io.headgate.sql.logical.Expr;
 import io.headgate.sql.logical.PlanVariable;
 import io.headgate.sql.syntax.Identifiers;
@@ -64,9 +66,24 @@ public final class QueryPrinter {
         var printer = new QueryPrinter(Binder.notes(query, context), context, isPretty);
         try {
             printer.query(query, new ResultNames(columns, /* areVisible= */ true));
-            return Optional.of(printer.out.toString());
+            String text = printer.out.toString();
+            return printer.exprs.hasUnqualifiedColumn() && isAmbiguous(text, context)
+                    ? Optional.empty()
+                    : Optional.of(text);
         } catch (Unprintable _) {
             return Optional.empty();
+        }
+    }
+
+    private static boolean isAmbiguous(String sql, BindContext context) {
+        try {
+            QueryNotes _ = Binder.notes(SqlParser.query(sql), context);
+            return false;
+        } catch (SqlException e) {
+            if (e.state() != SqlState.AMBIGUOUS_COLUMN) {
+                throw e;
+            }
+            return true;
         }
     }
 

@@ -41,9 +41,9 @@ final class StandardCallSyntax {
         };
     }
 
-    private static String substring(List<Expr> arguments) {
+    private static @Nullable String substring(List<Expr> arguments) {
         if (arguments.get(1).type() == Types.TEXT) {
-            return arguments.size() == 3 ? "SUBSTRING($0 SIMILAR $1 ESCAPE $2)" : "SUBSTRING($0 FROM $1)";
+            return arguments.size() == 3 ? "SUBSTRING($0 SIMILAR $1 ESCAPE $2)" : null;
         }
         return arguments.size() == 3 ? "SUBSTRING($0 FROM $1 FOR $2)" : "SUBSTRING($0 FROM $1)";
     }

@@ -92,8 +92,8 @@ final class ComputedRelation implements VirtualTable {
         return scan.rows().iterator();
     }
 
-    /** Returns whether PostgreSQL has this relation as a view. */
-    public boolean isView() {
+    @Override
+    public boolean isSystemView() {
         return isView;
     }
 

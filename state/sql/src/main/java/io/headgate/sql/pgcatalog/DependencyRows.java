@@ -13,6 +13,7 @@ import io.headgate.sql.catalog.ViewDefinition;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.type.Types;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -104,10 +105,14 @@ final class DependencyRows {
             case ListedConstraint.Key key ->
                 onColumns(self, table.oid(), key.index().columnNumbers(), AUTOMATIC);
             case ListedConstraint.Check check -> {
-                onColumns(self, table.oid(), scan.printer().checkedColumns(check), AUTOMATIC);
-                scan.printer()
-                        .analyze(check.check().sql(), table, TableExpressionKind.CHECK, Types.BOOL)
-                        .ifPresent(sql -> uses(self, sql, table));
+                Optional<StoredSql> sql =
+                        scan.printer().analyze(check.check().sql(), table, TableExpressionKind.CHECK, Types.BOOL);
+                onColumns(
+                        self,
+                        table.oid(),
+                        sql.isPresent() ? sql.get().columnNumbers(table.oid()) : Set.of(),
+                        AUTOMATIC);
+                sql.ifPresent(found -> uses(self, found, table));
             }
             case ListedConstraint.Foreign foreign -> {
                 onColumns(self, table.oid(), foreign.key().columns(), AUTOMATIC);

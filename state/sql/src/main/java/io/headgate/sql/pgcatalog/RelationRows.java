@@ -49,7 +49,7 @@ final class RelationRows {
             case ViewDefinition _ -> 'v';
             case IndexDefinition _ -> 'i';
             case SequenceDefinition _ -> 'S';
-            case VirtualTable table -> table instanceof ComputedRelation computed && computed.isView() ? 'v' : 'r';
+            case VirtualTable table -> table.isSystemView() ? 'v' : 'r';
         };
     }
 
@@ -360,7 +360,12 @@ final class RelationRows {
     }
 
     private static char persistence(CatalogRelation relation, SchemaCatalog catalog) {
-        CatalogRelation owner = relation instanceof IndexDefinition index ? catalog.table(index.table()) : relation;
+        CatalogRelation owner = switch (relation) {
+            case IndexDefinition index -> catalog.table(index.table());
+            case SequenceDefinition sequence ->
+                catalog.relation(sequence.ownerTable()).orElse(sequence);
+            default -> relation;
+        };
         return relation.isTemporary()
                 ? 't'
                 : owner instanceof TableDefinition table && table.options().isUnlogged() ? 'u' : 'p';

@@ -59,3 +59,11 @@ SELECT pg_relation_size('deep_docks'), pg_indexes_size('berths'), pg_relation_si
 SELECT pg_relation_size('docks', 'spare');
 SELECT pg_database_size('elsewhere');
 SELECT pg_tablespace_size('elsewhere');
+
+-- View definitions
+CREATE VIEW tagged AS
+SELECT 'a' = ANY ((SELECT tags FROM berths LIMIT 1)::text[]) AS has_tag, substring(name FROM '[a-z]+') AS word FROM docks;
+SELECT pg_get_viewdef('tagged'), pg_get_viewdef('tagged', true);
+
+CREATE UNLOGGED TABLE drafts (id serial);
+SELECT relname, relpersistence FROM pg_class WHERE relname LIKE 'drafts%' ORDER BY 1;
