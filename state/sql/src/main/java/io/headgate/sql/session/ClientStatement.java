@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A statement as the client sees it: a {@link ExecutableCommand} with its text. */
+/** A statement as the client sees it: an {@link ExecutableCommand} with its text. */
 final class ClientStatement implements SqlStatement {
     /** The ways in which a statement reaches the session. */
     enum Origin {

@@ -62,6 +62,9 @@ final class CopyLoad implements CopyFromClient {
         List<ColumnDefinition> copied = RelationNames.copiedColumns(table, statement.columns());
         options = CopyOptions.of(
                 statement.options(), /* isInput= */ true, RelationNames.names(copied), RelationNames.names(all));
+        if (options.isFreeze()) {
+            checkFreeze(table, context);
+        }
         targets = copied.stream().mapToInt(all::indexOf).toArray();
         defaults = new RowExpression[all.size()];
         for (int i = 0; i < defaults.length; i++) {
@@ -88,6 +91,15 @@ final class CopyLoad implements CopyFromClient {
             return table;
         }
         throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot copy to \"" + name.name() + "\"");
+    }
+
+    /** {@code FREEZE} has no effect, but is valid only for a table that no other transaction can have read. */
+    private static void checkFreeze(TableDefinition table, SessionContext context) {
+        if (!context.transaction().isNew(table)) {
+            throw new SqlException(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "COPY FREEZE requires a table that this transaction has created or truncated");
+        }
     }
 
     private static RowExpression compileFilter(SqlExpression where, TableDefinition table, SessionContext context) {

@@ -74,7 +74,7 @@ final class CopyToCommand implements ExecutableCommand {
     }
 
     private SqlQuery selectFrom(CatalogRelation table) {
-        if (!(table instanceof TableDefinition || table instanceof VirtualTable)) {
+        if (!(table instanceof TableDefinition || (table instanceof VirtualTable virtual && !virtual.isSystemView()))) {
             throw new SqlException(SqlState.WRONG_OBJECT_TYPE, "cannot copy from \"" + table.name() + "\"")
                     .withHint("Try the COPY (SELECT ...) TO variant.");
         }

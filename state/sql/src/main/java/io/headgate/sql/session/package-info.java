@@ -4,7 +4,7 @@
  *
  * <h2>The path of a statement</h2>
  *
- * <p>{@code ClientSession} parses the text, and {@code CommandFactory} turns each statement into a {@code
+ * <p>{@code ClientSession} parses the text, and {@code CommandFactory} turns each statement into an {@code
  * ExecutableCommand}. {@code StatementRunner} executes it: it starts the clock, takes a CPU turn, commits or rolls back
  * a statement outside a transaction block, and retries it after a conflict. A {@code QueryCommand} keeps its plan while
  * the catalog stays the same. Its rows are computed in chunks as the client reads them, and the turn is free in

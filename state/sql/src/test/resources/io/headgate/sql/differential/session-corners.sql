@@ -43,3 +43,19 @@ WHERE name IN ('IntervalStyle', 'bytea_output', 'extra_float_digits') ORDER BY 1
 EXPLAIN (TIMING) SELECT 1;
 EXPLAIN (ANALYZE, WAL, ANALYZE off) SELECT 1;
 COPY jobs TO STDOUT (FORMAT csv, FORCE_QUOTE (id, id));
+
+COPY jobs FROM STDIN (FREEZE);
+4
+\.
+BEGIN;
+TRUNCATE jobs;
+COPY jobs FROM STDIN (FREEZE);
+5
+\.
+CREATE TEMPORARY TABLE drafts (id int);
+COPY drafts FROM STDIN (FREEZE);
+6
+\.
+COMMIT;
+TABLE jobs;
+COPY pg_indexes TO STDOUT;

@@ -1,7 +1,5 @@
 package io.headgate.sql.session.copy;
 
-import io.headgate.sql.error.SqlException;
-import io.headgate.sql.error.SqlState;
 import io.headgate.sql.type.DataType;
 import io.headgate.sql.value.ValueContext;
 import java.nio.ByteBuffer;
@@ -56,7 +54,7 @@ final class BinaryDecoder implements CopyDecoder {
                     row[column++] = BinaryInput.receive(field.type(), field.modifier(), bytes, context);
                     nextField();
                 }
-                case NOTHING -> throw malformed("received copy data after EOF marker");
+                case NOTHING -> throw FieldSplitter.malformed("received copy data after EOF marker");
             }
         }
     }
@@ -64,11 +62,11 @@ final class BinaryDecoder implements CopyDecoder {
     private void readHeader(ByteBuffer header) {
         int length = CopyEncoder.SIGNATURE.length;
         if (!header.slice(0, length).equals(ByteBuffer.wrap(CopyEncoder.SIGNATURE))) {
-            throw malformed("COPY file signature not recognized");
+            throw FieldSplitter.malformed("COPY file signature not recognized");
         }
         int extensionBytes = header.getInt(length + Integer.BYTES);
         if (header.getInt(length) >>> 16 != 0 || extensionBytes < 0) {
-            throw malformed("invalid COPY file header");
+            throw FieldSplitter.malformed("invalid COPY file header");
         }
         expect(Part.EXTENSION, extensionBytes);
     }
@@ -80,7 +78,7 @@ final class BinaryDecoder implements CopyDecoder {
             return;
         }
         if (fieldCount != columns.size()) {
-            throw malformed("row field count is " + fieldCount + ", expected " + columns.size());
+            throw FieldSplitter.malformed("row field count is " + fieldCount + ", expected " + columns.size());
         }
         row = new Object[fieldCount];
         column = 0;
@@ -90,7 +88,7 @@ final class BinaryDecoder implements CopyDecoder {
 
     private void beginField(int length) {
         if (length < -1) {
-            throw malformed("invalid field size");
+            throw FieldSplitter.malformed("invalid field size");
         }
         if (length == -1) {
             column++;
@@ -119,7 +117,7 @@ final class BinaryDecoder implements CopyDecoder {
     @Override
     public void end() {
         if (part != Part.NOTHING && part != Part.FIELD_COUNT) {
-            throw malformed("unexpected EOF in COPY data");
+            throw FieldSplitter.malformed("unexpected EOF in COPY data");
         }
     }
 
@@ -127,9 +125,5 @@ final class BinaryDecoder implements CopyDecoder {
     public String location() {
         return "line " + rowNumber
                 + (column < row.length ? ", column " + columns.get(column).name() : "");
-    }
-
-    private static SqlException malformed(String message) {
-        return new SqlException(SqlState.BAD_COPY_FILE_FORMAT, message);
     }
 }
