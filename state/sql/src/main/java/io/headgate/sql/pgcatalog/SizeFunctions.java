@@ -11,6 +11,7 @@ import io.headgate.sql.storage.QueryContext;
 import io.headgate.sql.storage.StorageSizes;
 import io.headgate.sql.storage.format.StorageId;
 import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The functions that return sizes: the bytes of the keys and values in the store, without their history. Only tables
@@ -26,7 +27,13 @@ final class SizeFunctions {
                 table,
                 "pg_total_relation_size",
                 (arguments, relation) -> own(arguments, relation) + indexes(arguments, relation));
-        ofRelation(table, "pg_relation_size", SizeFunctions::fork);
+        CatalogFunctions.define(table, "pg_relation_size", arguments -> {
+            // Oid 0 is every table's reltoastrelid, where PostgreSQL would have a relation with a size.
+            if (arguments.int8(0) == 0) {
+                throw SqlException.unsupported("the size of a TOAST table");
+            }
+            return size(arguments, SizeFunctions::fork);
+        });
         CatalogFunctions.define(table, "pg_database_size", arguments -> {
             Object database = arguments.value(0);
             if (PgCatalog.DATABASE.equals(database)
@@ -48,13 +55,16 @@ final class SizeFunctions {
 
     private static void ofRelation(
             FunctionTableBuilder table, String name, ToLongBiFunction<FunctionArguments, CatalogRelation> size) {
-        CatalogFunctions.define(
-                table,
-                name,
-                arguments -> CatalogSnapshot.of(arguments.context())
-                        .relation(arguments.int8(0))
-                        .map(relation -> size.applyAsLong(arguments, relation))
-                        .orElse(null));
+        CatalogFunctions.define(table, name, arguments -> size(arguments, size));
+    }
+
+    /** Returns null if the first argument is the oid of no relation. */
+    private static @Nullable Long size(
+            FunctionArguments arguments, ToLongBiFunction<FunctionArguments, CatalogRelation> size) {
+        return CatalogSnapshot.of(arguments.context())
+                .relation(arguments.int8(0))
+                .map(relation -> size.applyAsLong(arguments, relation))
+                .orElse(null);
     }
 
     private static long fork(FunctionArguments arguments, CatalogRelation relation) {

@@ -55,7 +55,8 @@ SELECT relname FROM pg_stat_user_tables WHERE last_analyze IS NULL;
 
 -- Sizes
 SELECT pg_relation_size('deep_docks'), pg_indexes_size('berths'), pg_relation_size('docks', 'init'), pg_table_size(1),
-    pg_relation_size(0), pg_tablespace_size(1);
+    pg_relation_size(1), pg_tablespace_size(1);
+select pg_relation_size(reltoastrelid) from pg_class where relname = 'pg_class'; -- unsupported
 SELECT pg_relation_size('docks', 'spare');
 SELECT pg_database_size('elsewhere');
 SELECT pg_tablespace_size('elsewhere');
