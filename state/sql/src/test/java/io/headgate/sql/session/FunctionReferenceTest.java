@@ -58,8 +58,8 @@ final class FunctionReferenceTest {
 
     /** The names of functions that exist for PostgreSQL's own use, and that its manual does not describe. */
     private static final String SUPPORT_FUNCTIONS = "_pg_.*|.*(send|cmp|_statefunc|larger|smaller)|in_range"
-            + "|numeric_.*|int[48](inc|dec)|d(exp|log10?|round|trunc)|(not)?like|like_escape|textlen|nameconcatoid"
-            + "|pg_stat_get_.*";
+            + "|numeric_.*|int[48](inc|dec)|d(exp|log10?|round|trunc)|(not)?like|like_escape|textlen"
+            + "|nameconcatoid|pg_stat_get_.*";
 
     private final FunctionTable table = BuiltInFunctions.TABLE;
 
