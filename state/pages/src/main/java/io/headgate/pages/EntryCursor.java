@@ -43,9 +43,11 @@ public final class EntryCursor {
 
     /** Points a view to the next entry, or returns false at the end. */
     public boolean next(EntryView view) {
-        buffered = buffered != null ? buffered : buffer.next();
+        if (buffered == null && !buffer.isAtEnd()) {
+            buffered = buffer.next();
+        }
         if (stored == null && pages.next(view)) {
-            if (buffered == null || isBefore(view, buffered.key())) {
+            if (buffered == null || direction * Integer.signum(view.compareKey(buffered.key())) < 0) {
                 return true;
             }
             stored = view.toEntry();
@@ -55,10 +57,5 @@ public final class EntryCursor {
             view.set(entry);
         }
         return entry != null;
-    }
-
-    private boolean isBefore(EntryView view, byte[] key) {
-        return direction * Integer.signum(Arrays.compareUnsigned(view.key(), 0, view.keyLength(), key, 0, key.length))
-                < 0;
     }
 }

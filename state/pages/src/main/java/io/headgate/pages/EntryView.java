@@ -2,22 +2,28 @@ package io.headgate.pages;
 
 import java.util.Arrays;
 
-/** A reusable {@link TreeEntry}, with which a scan allocates nothing for each entry. Confined to one thread. */
+/**
+ * A reusable {@link TreeEntry}, with which a scan neither allocates nor copies anything for an entry. It points into
+ * immutable arrays, which must not be changed. As on a page, the key has two parts: a prefix and a rest. Confined to
+ * one thread.
+ */
 public final class EntryView {
-    private byte[] key = new byte[64];
-    private int keyLength;
-    private byte[] data = key;
+    private byte[] keyData = {};
+    private int prefixFrom;
+    private int prefixLength;
+    private int restFrom;
+    private int restLength;
+    private byte[] data = keyData;
     private int from;
     private int to;
     private long tag;
 
-    /** Sets the key's length, and returns the array to which the caller copies the key. */
-    byte[] resizeKey(int length) {
-        if (length > key.length) {
-            key = new byte[Math.max(length, 2 * key.length)];
-        }
-        keyLength = length;
-        return key;
+    void setKey(byte[] array, int prefixFrom, int prefixLength, int restFrom, int restLength) {
+        keyData = array;
+        this.prefixFrom = prefixFrom;
+        this.prefixLength = prefixLength;
+        this.restFrom = restFrom;
+        this.restLength = restLength;
     }
 
     void setValue(byte[] array, int start, int end, long stampAndFlag) {
@@ -28,20 +34,32 @@ public final class EntryView {
     }
 
     void set(TreeEntry entry) {
-        System.arraycopy(entry.key(), 0, resizeKey(entry.key().length), 0, entry.key().length);
+        setKey(entry.key(), /* prefixFrom= */ 0, /* prefixLength= */ 0, /* restFrom= */ 0, entry.key().length);
         setValue(entry.data(), entry.from(), entry.to(), entry.tag());
     }
 
-    /** Returns the array that starts with the key. The next entry overwrites it. */
-    public byte[] key() {
-        return key;
+    /** Returns the array that contains both parts of the key. */
+    public byte[] keyData() {
+        return keyData;
     }
 
-    public int keyLength() {
-        return keyLength;
+    public int prefixFrom() {
+        return prefixFrom;
     }
 
-    /** Returns the array that contains the value, from {@link #from} on. It must not be changed. */
+    public int prefixLength() {
+        return prefixLength;
+    }
+
+    public int restFrom() {
+        return restFrom;
+    }
+
+    public int restLength() {
+        return restLength;
+    }
+
+    /** Returns the array that contains the value, from {@link #from} on. */
     public byte[] data() {
         return data;
     }
@@ -58,8 +76,20 @@ public final class EntryView {
         return (tag & 1) != 0;
     }
 
+    /** Compares this entry's key with another, by unsigned bytes. */
+    int compareKey(byte[] other) {
+        int byPrefix = Arrays.compareUnsigned(
+                keyData, prefixFrom, prefixFrom + prefixLength, other, 0, Math.min(other.length, prefixLength));
+        return byPrefix != 0
+                ? byPrefix
+                : Arrays.compareUnsigned(keyData, restFrom, restFrom + restLength, other, prefixLength, other.length);
+    }
+
     /** Returns the current entry as an object that stays valid. */
     public TreeEntry toEntry() {
-        return new TreeEntry(Arrays.copyOf(key, keyLength), data, from, to, stamp(), isCounted(), 0);
+        byte[] key = new byte[prefixLength + restLength];
+        System.arraycopy(keyData, prefixFrom, key, 0, prefixLength);
+        System.arraycopy(keyData, restFrom, key, prefixLength, restLength);
+        return new TreeEntry(key, data, from, to, stamp(), isCounted(), 0);
     }
 }

@@ -8,12 +8,17 @@ final class NodeCursor {
     private static final class Frame {
         final TreeNode node;
         final @Nullable Frame parent;
+
+        /** The node if it is a leaf on a page and the scan accepts all its entries, as is usual; otherwise null. */
+        final @Nullable PageNode wholeLeaf;
+
         int start;
         int end;
 
         Frame(TreeNode node, @Nullable Frame parent, TreeScan scan) {
             this.node = node;
             this.parent = parent;
+            wholeLeaf = node instanceof PageNode page && page.isLeaf() && scan.acceptsAll() ? page : null;
             start = node.startIndex(scan.from);
             end = node.endIndex(scan.to);
         }
@@ -41,6 +46,21 @@ final class NodeCursor {
 
     /** Points a view to the next entry, or returns false at the end. */
     boolean next(EntryView view) {
+        Frame frame = top;
+        if (frame != null && frame.wholeLeaf != null && frame.start < frame.end) {
+            frame.wholeLeaf.read(scan.isDescending ? --frame.end : frame.start++, view);
+            return true;
+        }
+        return nextInOtherLeaf(view);
+    }
+
+    /** Returns whether a call of {@code next} has found the end. */
+    boolean isAtEnd() {
+        return top == null;
+    }
+
+    /** A separate method, so that the compiler can inline the rest of {@link #next(EntryView)} into a scan's loop. */
+    private boolean nextInOtherLeaf(EntryView view) {
         TreeNode leaf = advance();
         if (leaf != null) {
             leaf.read(current, view);

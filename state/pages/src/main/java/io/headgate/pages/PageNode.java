@@ -187,11 +187,10 @@ final class PageNode implements TreeNode {
     public void read(int index, EntryView view) {
         int cell = offset(index);
         int rest = (int) Varints.at(bytes, cell);
-        int from = Varints.end(bytes, cell);
-        byte[] key = view.resizeKey(prefixLength + rest);
-        System.arraycopy(bytes, prefixFrom, key, 0, prefixLength);
-        System.arraycopy(bytes, from, key, prefixLength, rest);
-        view.setValue(bytes, Varints.end(bytes, from + rest), end(index), Varints.at(bytes, from + rest));
+        int from = cell + Varints.size(rest);
+        long tag = Varints.at(bytes, from + rest);
+        view.setKey(bytes, prefixFrom, prefixLength, from, rest);
+        view.setValue(bytes, from + rest + Varints.size(tag), end(index), tag);
     }
 
     ChildPointer pointer(int index) {

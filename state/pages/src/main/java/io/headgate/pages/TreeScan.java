@@ -35,7 +35,11 @@ public final class TreeScan {
         return new TreeScan(from, to, isDescending, stamp);
     }
 
+    boolean acceptsAll() {
+        return afterStamp == ANY_STAMP;
+    }
+
     boolean accepts(TreeNode node, int index) {
-        return afterStamp == ANY_STAMP || node.stamp(index) > afterStamp;
+        return acceptsAll() || node.stamp(index) > afterStamp;
     }
 }

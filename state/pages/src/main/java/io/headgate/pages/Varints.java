@@ -9,7 +9,7 @@ final class Varints {
     private Varints() {}
 
     static int size(long value) {
-        return Math.max(1, Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(value), 7));
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
     static void put(ByteBuffer into, long value) {
@@ -23,13 +23,13 @@ final class Varints {
 
     /** Reads the number at an offset. It takes {@link #size} bytes. */
     static long at(byte[] bytes, int offset) {
-        long value = 0;
-        for (int shift = 0, at = offset; ; shift += 7, at++) {
-            value |= (bytes[at] & 0x7fL) << shift;
-            if (bytes[at] >= 0) {
-                return value;
-            }
+        byte next = bytes[offset];
+        long value = next & 0x7f;
+        for (int shift = 7, at = offset + 1; next < 0; shift += 7, at++) {
+            next = bytes[at];
+            value |= (next & 0x7fL) << shift;
         }
+        return value;
     }
 
     /** Reads a number from a buffer that is backed by an array. */

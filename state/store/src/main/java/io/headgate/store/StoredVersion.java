@@ -94,7 +94,7 @@ final class StoredVersion {
      * Adds the key and value of a live entry of {@link StoreTrees#KEYS} to a batch, without decoding its other
      * fields. Returns false if the value is not inline.
      */
-    static boolean copyInline(EntryView entry, KeyValueBatch batch) {
+    static boolean addInline(EntryView entry, KeyValueBatch batch) {
         byte[] data = entry.data();
         int at = entry.from();
         for (int skipped = 0; skipped < FIELDS_BEFORE_SIZE; at++) {
@@ -106,7 +106,7 @@ final class StoredVersion {
             size |= (data[at++] & 0xff) << 7;
         }
         if (size <= MAX_INLINE_BYTES) {
-            batch.add(entry.key(), entry.keyLength(), data, at, size);
+            batch.add(entry, data, at, size);
         }
         return size <= MAX_INLINE_BYTES;
     }

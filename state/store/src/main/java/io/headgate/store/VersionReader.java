@@ -144,11 +144,11 @@ final class VersionReader {
                 batch.markComplete();
                 return;
             }
-            if (entry.stamp() > revision || (entry.isCounted() && !StoredVersion.copyInline(entry, batch))) {
+            if (entry.stamp() > revision || (entry.isCounted() && !StoredVersion.addInline(entry, batch))) {
                 StoredVersion version = liveAt(entry.toEntry(), revision);
                 if (version != null) {
                     Bytes value = value(version);
-                    batch.add(entry.key(), entry.keyLength(), value.array(), 0, value.size());
+                    batch.add(entry, value.array(), 0, value.size());
                 }
             }
         }

@@ -140,7 +140,7 @@ public final class KeyScan {
     /** Points a source to the current row. */
     public void readValue(EncodedRow row) {
         if (value == null) {
-            row.reset(batch.array(), batch.valueOffset(position - 1), batch.valueLength(position - 1));
+            row.reset(batch.valueArray(position - 1), batch.valueOffset(position - 1), batch.valueLength(position - 1));
         } else {
             row.reset(value);
         }
