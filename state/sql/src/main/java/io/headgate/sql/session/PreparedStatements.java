@@ -15,15 +15,17 @@ final class PreparedStatements {
     /** A rough ratio of the heap for a statement's syntax tree and plan to the length of its text. */
     private static final int BYTES_PER_CHARACTER = 32;
 
-    /** Statements up to this length are not counted against the node's memory: their number bounds them. */
-    private static final int UNCOUNTED_LENGTH = 1_024;
+    /** The part of a session's statements that does not count against the node's memory, so that a few always fit. */
+    private static final long UNCOUNTED_BYTES = 256 << 10;
 
     /** A statement with the facts that {@code pg_prepared_statements} shows. */
     record Entry(String name, ClientStatement statement, long preparedMicros, boolean isFromSql, long heapBytes) {}
 
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-    /** Null until a long statement is prepared. */
+    private long heapBytes;
+
+    /** Null until the statements exceed {@link #UNCOUNTED_BYTES}. */
     private @Nullable StatementMemory memory;
 
     /**
@@ -42,14 +44,19 @@ final class PreparedStatements {
                             "more than " + SqlLimits.MAX_PREPARED_STATEMENTS + " prepared statements")
                     .withHint("Free some with DEALLOCATE, or reduce the driver's statement cache.");
         }
-        int textLength = statement.text().length();
-        long heapBytes = textLength > UNCOUNTED_LENGTH ? textLength + (long) length * BYTES_PER_CHARACTER : 0;
-        if (heapBytes > 0) {
+        long bytes = statement.text().length() + (long) length * BYTES_PER_CHARACTER;
+        long more = counted(heapBytes + bytes) - counted(heapBytes);
+        if (more > 0) {
             memory =
                     memory != null ? memory : new StatementMemory(context.node().memory());
-            memory.reserve(heapBytes);
+            memory.reserve(more);
         }
-        entries.put(name, new Entry(name, statement, context.clockMicros(), isFromSql, heapBytes));
+        heapBytes += bytes;
+        entries.put(name, new Entry(name, statement, context.clockMicros(), isFromSql, bytes));
+    }
+
+    private static long counted(long bytes) {
+        return Math.max(0, bytes - UNCOUNTED_BYTES);
     }
 
     Optional<ClientStatement> find(String name) {
@@ -72,14 +79,19 @@ final class PreparedStatements {
     /** Returns false if there is no such statement. */
     boolean remove(String name) {
         Entry entry = entries.remove(name);
-        if (entry != null && memory != null) {
-            memory.release(entry.heapBytes());
+        if (entry == null) {
+            return false;
         }
-        return entry != null;
+        if (memory != null) {
+            memory.release(counted(heapBytes) - counted(heapBytes - entry.heapBytes()));
+        }
+        heapBytes -= entry.heapBytes();
+        return true;
     }
 
     void clear() {
         entries.clear();
+        heapBytes = 0;
         if (memory != null) {
             memory.releaseAll();
         }

@@ -50,6 +50,25 @@ class SessionLimitsTest {
     }
 
     @Test
+    void manyShortPreparedStatementsCountAgainstTheNodesMemory() {
+        String query = " as select 1" + ", 1".repeat(100);
+        client.run("prepare first" + query);
+        assertThat(database.engine().reservedBytes()).isZero();
+
+        for (int i = 0; i < 200; i++) {
+            client.run("prepare p" + i + query);
+        }
+        assertThat(database.engine().reservedBytes()).isGreaterThan(1 << 20);
+
+        for (int i = 0; i < 200; i++) {
+            client.run("deallocate p" + i);
+        }
+        assertThat(database.engine().reservedBytes()).isLessThanOrEqualTo(64 << 10);
+        client.run("deallocate all");
+        assertThat(database.engine().reservedBytes()).isZero();
+    }
+
+    @Test
     void nestingIsBounded() {
         assertThat(client.failure("select " + "(".repeat(100_000) + "1" + ")".repeat(100_000)))
                 .isEqualTo(SqlState.STATEMENT_TOO_COMPLEX);
