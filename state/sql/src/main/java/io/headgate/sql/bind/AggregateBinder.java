@@ -42,7 +42,6 @@ final class AggregateBinder {
         var order = new ArrayList<SortKey>();
         Expr.Call call;
         if (written.withinGroup()) {
-
             call = orderedSet(resolved, items, order);
         } else {
             if (written.distinct()) {

@@ -61,7 +61,6 @@ final class SequenceChanges {
     }
 
     private SequenceDefinition define(String schema, String name, DataType defaultType, List<SequenceOption> given) {
-
         SequenceDefinition.Options options = options(null, defaultType, given);
         long first = find(given, SequenceOption.Restart.class)
                 .map(SequenceOption.Restart::value)

@@ -50,7 +50,6 @@ final class ClientSession implements SqlSession {
         return runner.inspect(() -> {
             var statements = new ArrayList<SqlStatement>();
             for (ScriptStatement each : SqlParser.statements(text)) {
-
                 ExecutableCommand command = commands.of(each.statement(), text, /* parameterTypes= */ null);
                 statements.add(new ClientStatement(runner, command, each.statement(), text, Origin.SCRIPT));
             }

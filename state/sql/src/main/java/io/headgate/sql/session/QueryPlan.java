@@ -32,7 +32,6 @@ record QueryPlan(
         Set<String> systemTables,
 
         boolean changesStoredTables) {
-
     static QueryPlan of(BoundStatement bound, BindContext context) {
         var relations = new ArrayList<CatalogRelation>();
         boolean changesStoredTables = false;

@@ -18,7 +18,6 @@ final class SchemaCommand implements ExecutableCommand {
     private List<DataType> parameters = List.of();
 
     SchemaCommand(SessionContext context, SchemaStatement statement, @Nullable List<@Nullable DataType> declaredTypes) {
-
         this.context = context;
         this.statement = statement;
 

@@ -38,7 +38,6 @@ public final class SqlEngine implements AutoCloseable {
             Supplier<List<SystemTable>> tables,
             SqlEnvironment environment,
             BooleanSupplier isFleetUpgraded) {
-
         resources = new NodeResources(
                 store,
                 new SqlStorage(store, environment, isFleetUpgraded),

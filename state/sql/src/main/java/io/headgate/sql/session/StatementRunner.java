@@ -132,7 +132,6 @@ final class StatementRunner {
     void finish() {
         transactions.endCommand(context);
         if (!transactions.isInBlock() && transactions.isActive()) {
-
             transactions.commit(context);
         }
         guard.stop();

@@ -16,7 +16,6 @@ import java.util.Optional;
  */
 public record Overload(
         FunctionSignature function, List<DataType> parameters, List<Integer> positions, boolean isExpanded) {
-
     /**
      * Fits a function to the number and the names of a call's arguments.
      *

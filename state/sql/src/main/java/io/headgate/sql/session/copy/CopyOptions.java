@@ -19,7 +19,6 @@ public record CopyOptions(
         List<Boolean> forceQuote,
         List<Boolean> forceNotNull,
         List<Boolean> forceNull) {
-
     /** The values of {@code FORMAT}. */
     public enum Format {
         TEXT,

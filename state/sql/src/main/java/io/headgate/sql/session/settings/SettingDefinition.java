@@ -17,7 +17,6 @@ public record SettingDefinition(
         String minimum,
         String maximum,
         List<String> choices) {
-
     /** The ways in which Headgate handles a parameter of PostgreSQL. */
     public enum Handling {
         /** The value takes effect. */

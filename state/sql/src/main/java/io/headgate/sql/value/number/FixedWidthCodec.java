@@ -18,7 +18,6 @@ abstract class FixedWidthCodec<T> implements ValueCodec<T> {
 
     @Override
     public final T receive(ByteBuffer in, ValueContext context) {
-
         long bits = 0;
         for (int i = 0; i < bytes; i++) {
             bits = bits << Byte.SIZE | Byte.toUnsignedLong(in.get());

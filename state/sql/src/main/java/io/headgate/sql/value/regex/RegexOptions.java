@@ -11,7 +11,6 @@ import java.util.Optional;
  */
 public record RegexOptions(
         Flavor flavor, boolean ignoresCase, boolean isExpanded, boolean stopsAtNewline, boolean anchorsAtNewline) {
-
     public static final RegexOptions DEFAULT = new RegexOptions(Flavor.ADVANCED, false, false, false, false);
     public static final RegexOptions IGNORE_CASE = new RegexOptions(Flavor.ADVANCED, true, false, false, false);
 
