@@ -2,6 +2,7 @@ package io.headgate.server.torture;
 
 import io.headgate.server.Main;
 import io.headgate.server.testing.RunningStore;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -76,6 +77,11 @@ final class SqlTorture implements Callable<Integer> {
             for (StoreMemberProcess node : nodes) {
                 node.start();
             }
+            // A refused connection fails apply at once, whatever its timeout.
+            Await.until(
+                    PATIENCE,
+                    () -> "the first member listens",
+                    () -> nodes.getFirst().lastWords().contains("serves the store's clients"));
             configure(folder, ports);
             var lists = new SqlLists(urls(ports), tally);
             lists.make(PATIENCE);
