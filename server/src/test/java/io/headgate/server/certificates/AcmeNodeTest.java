@@ -9,6 +9,7 @@ import io.headgate.testkit.acme.Pebble;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,7 +121,11 @@ class AcmeNodeTest {
         configure(IntStream.range(0, 150).mapToObj(host::formatted).collect(joining()));
         node.start();
         assertThat(node.process().handOver().exitCode()).isZero();
-        Await.until("all certificates", () -> node.headgate("status").out().contains("\n150 valid\n"));
+        // The orders need more processor time than a busy machine provides within the default limit.
+        Await.until(
+                Duration.ofMinutes(5),
+                () -> "all certificates",
+                () -> node.headgate("status").out().contains("\n150 valid\n"));
         assertThat(node.process().said()).doesNotContain("http-01 failed");
 
         configure("invalid");

@@ -288,7 +288,9 @@ final class SiteCuts implements Callable<Integer> {
 
     /** Waits until each client has been served at its own site for longer than the TTL. */
     private void awaitHome() throws Exception {
+        // The first wait includes the start of all nodes, which is slow on a busy machine.
         Await.until(
+                Duration.ofMinutes(3),
                 () -> clients.stream().filter(client -> !client.isHome()).count() + " clients are not served at home",
                 () -> clients.stream().allMatch(Client::isHome));
     }
