@@ -128,9 +128,13 @@ final class SchemaParser {
             in.next();
         }
         // If another type follows, this is the parameter's name.
+        int nameEnd = in.atTypeOrFunctionName() ? in.peek().end() : -1;
         TypeName first = TypeParser.type(in);
         if (in.at(",") || in.at(")")) {
             return first;
+        }
+        if (in.consumedEnd() != nameEnd && !in.at("%")) {
+            throw in.syntaxError();
         }
         if (PARAMETER_MODES.contains(in.word()) || in.at("%")) {
             throw in.unsupported("%TYPE, or a parameter's mode after its name");

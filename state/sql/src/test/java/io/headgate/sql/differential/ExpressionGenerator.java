@@ -38,12 +38,14 @@ import java.util.stream.Stream;
  * leaves are {@link EdgeCases}.
  */
 final class ExpressionGenerator {
-    /** Functions whose results depend on the server, its catalog or the time. */
+    /** Functions whose results depend on the server, its catalog, the time, or an array's physical form. */
     private static final Pattern NOT_COMPARABLE =
-            Pattern.compile("pg_(?!size_).*|now|(statement|transaction)_timestamp|current_.*|getdatabaseencoding");
+            Pattern.compile("pg_(?!size_).*|now|(statement|transaction)_timestamp|current_.*|getdatabaseencoding"
+                    + "|(any|anycompatible)?array_send|record_send");
 
     /** Functions that take a size, and so get only literals: a computed one can be valid, and cost a gigabyte. */
-    private static final Pattern SIZED = Pattern.compile("repeat|[lr]pad|array_fill|format|factorial|generate_series");
+    private static final Pattern SIZED =
+            Pattern.compile("repeat|[lr]pad|array_fill|format|factorial|generate_series|bit");
 
     private static final List<DataType> POLYMORPHIC =
             List.of(ANY, ANYELEMENT, Types.ANYNONARRAY, Types.ANYCOMPATIBLE, Types.ANYCOMPATIBLENONARRAY);

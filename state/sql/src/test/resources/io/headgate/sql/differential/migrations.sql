@@ -101,3 +101,7 @@ create temporary table staging (id integer) on commit drop;
 -- unsupported
 create view staged as select id from staging;
 rollback;
+
+-- A parameter's name is one word, and not a keyword that starts a type.
+drop function if exists touch(character varying_name);
+drop function if exists touch(a.b text);

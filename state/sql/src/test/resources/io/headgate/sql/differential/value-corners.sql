@@ -42,3 +42,14 @@ SET extra_float_digits = '-011'; -- unsupported
 
 -- Series with thousands of digits, and with arguments close to their trivial ones.
 SELECT md5((0.35 ^ -5000.25)::text), md5(exp(5999.5)::text), exp(-1e-300), exp(0.0), ln(1 - 1e-300), ln(1.0), 6.25 ^ 0.5;
+
+-- The magnitude of PostgreSQL's result is that of the C library's memcmp.
+select jsonb_cmp('{"a": 1}', '{"0": 0}'); -- unsupported
+
+-- Arguments at the end of the range of integer.
+select interval '1 mon' * 2147483647.5, "bit"(1, 2147483647), "bit"(1, 0);
+select interval '1 mon' * 2147483648;
+
+select array_fill(1, '{{1},{2}}', null);
+select "numeric"(1.5, 0); -- unsupported
+select 1.55::numeric(2, 1), n::numeric(3, 1) from (values (2.25)) v (n);

@@ -91,8 +91,12 @@ final class ArrayConstruction {
     }
 
     private static ArrayValue fill(FunctionArguments call) {
-        List<Integer> lengths = integers(call.value(1));
-        List<Integer> lowerBounds = call.size() > 2 ? integers(call.value(2)) : Collections.nCopies(lengths.size(), 1);
+        if (call.isNull(1) || (call.size() > 2 && call.isNull(2))) {
+            throw nullDimension();
+        }
+        List<Integer> lengths = integers(call.get(1, ArrayValue.class));
+        List<Integer> lowerBounds =
+                call.size() > 2 ? integers(call.get(2, ArrayValue.class)) : Collections.nCopies(lengths.size(), 1);
         ArrayValue.checkRank(lengths.size());
         if (lowerBounds.size() != lengths.size()) {
             throw subscriptError("wrong number of array subscripts");
@@ -106,14 +110,18 @@ final class ArrayConstruction {
         return ArrayValue.of(shape, elements);
     }
 
-    private static List<Integer> integers(@Nullable Object value) {
-        if (value instanceof ArrayValue array && array.dimensions().size() > 1) {
+    private static List<Integer> integers(ArrayValue array) {
+        if (array.dimensions().size() > 1) {
             throw subscriptError("wrong number of array subscripts");
         }
-        if (!(value instanceof ArrayValue array) || array.elements().contains(null)) {
-            throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "dimensions and lower bounds cannot be null");
+        if (array.elements().contains(null)) {
+            throw nullDimension();
         }
         return array.elements().stream().map(Integer.class::cast).toList();
+    }
+
+    private static SqlException nullDimension() {
+        return new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "dimensions and lower bounds cannot be null");
     }
 
     private static ArrayValue trim(ArrayValue array, Integer count) {

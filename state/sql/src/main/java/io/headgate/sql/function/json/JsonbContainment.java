@@ -27,8 +27,6 @@ final class JsonbContainment {
                 .general(call -> eachExists(call).anyMatch(exists -> exists));
         table.operator("?&", JSONB, TEXT.array())
                 .general(call -> eachExists(call).allMatch(exists -> exists));
-        table.function("jsonb_cmp", JSONB, JSONB)
-                .binary((left, right) -> Integer.signum(JSONB.codec().compare(left, right)));
     }
 
     private static boolean exists(JsonbValue value, String key) {

@@ -39,9 +39,6 @@ final class NumberCasts {
         table.cast(NUMERIC, INT8).unary(NumericValue::toInt8);
         table.cast(NUMERIC, FLOAT4).unary(NumericValue::toFloat4);
         table.cast(NUMERIC, FLOAT8).unary(NumericValue::toFloat8);
-        table.function("numeric", NUMERIC, INT4)
-                .binary((Object value, Integer modifier) ->
-                        NUMERIC.codec().applyModifier(value, modifier, /* isExplicit= */ true));
         table.cast(INT4, BOOL).unary((Integer value) -> value != 0);
         table.cast(BOOL, INT4).unary((Boolean value) -> value ? 1 : 0);
         table.cast(BOOL, TEXT).unary((Boolean value) -> value.toString());

@@ -42,11 +42,12 @@ final class BitStringFunctions {
                 .binary((String bits, String part) -> bits.isEmpty() ? 0 : SubstringFunctions.position(bits, part));
     }
 
-    /** Returns the rightmost bits of an integer, whose sign extends to any length. No length means one bit. */
-    private static String ofInteger(Number number, Integer length) {
+    /** Returns the rightmost bits of an integer, whose sign extends to any length. An invalid length means one bit. */
+    private static String ofInteger(Number number, Integer modifier) {
+        int length = modifier < 1 || modifier > Integer.MAX_VALUE - (Byte.SIZE - 1) ? 1 : modifier;
         TextLimit.check(length);
         var bits = new StringBuilder();
-        for (int place = Math.max(length, 1) - 1; place >= 0; place--) {
+        for (int place = length - 1; place >= 0; place--) {
             bits.append((number.longValue() >> Math.min(place, Long.SIZE - 1)) & 1);
         }
         return bits.toString();

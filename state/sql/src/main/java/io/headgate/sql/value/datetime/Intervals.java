@@ -69,7 +69,7 @@ public final class Intervals {
     }
 
     private static boolean fitsInt(double value) {
-        return value >= Integer.MIN_VALUE && value <= Integer.MAX_VALUE;
+        return value >= Integer.MIN_VALUE && value < 0x1p31;
     }
 
     /** Removes the error of binary fractions, so that a third of three days is a day. */
