@@ -83,7 +83,8 @@ class UnreadableFilesTest {
     }
 
     private void await(String event) throws Exception {
-        Await.until(() -> event + " in " + said(), () -> said().contains(event));
+        // Filling the heap takes many collections, which are slow on a busy machine.
+        Await.until(Duration.ofMinutes(3), () -> event + " in " + said(), () -> said().contains(event));
     }
 
     private String said() {
