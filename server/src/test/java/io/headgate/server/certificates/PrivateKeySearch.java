@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Searches text for a fleet's private keys and its sealing key, as raw bytes and in the usual encodings. Immutable. */
 final class PrivateKeySearch {
-    private final List<String> encodings = new ArrayList<>(List.of("PRIVATE KEY"));
+    private static final int START_LENGTH = 4;
+
+    /** The encodings by their starts. A fleet has thousands, too many to search its files for each in turn. */
+    private final Map<String, List<String>> encodings = new HashMap<>();
 
     /**
      * Unseals the keys as a fourth node would.
@@ -52,13 +56,14 @@ final class PrivateKeySearch {
                         () -> secrets.keySet().stream().anyMatch(key -> key.startsWith(prefix)));
             }
         }
+        addEncoding("PRIVATE KEY");
         for (Secret secret : secrets.values()) {
             add(secret);
         }
         for (String line : Files.readAllLines(fleet.sealingKeys())) {
             String key = line.replaceFirst("#.*", "").strip();
             if (!key.isEmpty()) {
-                encodings.addAll(encodingsOf(Base64.getDecoder().decode(key)));
+                encodingsOf(Base64.getDecoder().decode(key)).forEach(this::addEncoding);
             }
         }
     }
@@ -67,10 +72,29 @@ final class PrivateKeySearch {
     private void add(Secret secret) throws IOException {
         var key = (ECPrivateKey) new PemFile(Path.of("key"), secret.pem()).privateKey();
         byte[] signed = key.getS().toByteArray();
-        List<String> own = encodingsOf(Arrays.copyOfRange(signed, 1, signed.length));
-        assertThat(own).as("the search finds a key in its PEM form").anyMatch(unwrap(secret.pem())::contains);
-        encodings.addAll(own);
-        encodings.add(key.getS().toString());
+        encodingsOf(Arrays.copyOfRange(signed, 1, signed.length)).forEach(this::addEncoding);
+        addEncoding(key.getS().toString());
+        assertThat(isFoundIn(secret.pem().replace("PRIVATE KEY", "")))
+                .as("the search finds a key in its PEM form")
+                .isTrue();
+    }
+
+    private void addEncoding(String encoding) {
+        encodings
+                .computeIfAbsent(encoding.substring(0, START_LENGTH), _ -> new ArrayList<>())
+                .add(encoding);
+    }
+
+    private boolean isFoundIn(String wrapped) {
+        String text = unwrap(wrapped);
+        for (int at = 0; at + START_LENGTH <= text.length(); at++) {
+            for (String encoding : encodings.getOrDefault(text.substring(at, at + START_LENGTH), List.of())) {
+                if (text.startsWith(encoding, at)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static List<String> encodingsOf(byte[] secret) {
@@ -93,8 +117,6 @@ final class PrivateKeySearch {
     }
 
     void assertAbsentFrom(String place, String text) {
-        assertThat(encodings.stream().anyMatch(unwrap(text)::contains))
-                .as("a private key is in " + place)
-                .isFalse();
+        assertThat(isFoundIn(text)).as("a private key is in " + place).isFalse();
     }
 }
