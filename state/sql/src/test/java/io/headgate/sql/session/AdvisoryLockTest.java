@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.spi.SqlEnvironment;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -12,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -34,22 +32,12 @@ class AdvisoryLockTest {
     private final TestDatabase.Client other = database.client(secondNode, USER);
 
     /** The real environment, with a clock that only pauses advance, so that nothing but a lock causes one. */
-    private final class Observed implements SqlEnvironment {
+    private final class Observed extends ForwardingEnvironment {
         private final AtomicLong nanos = new AtomicLong();
 
         @Override
         public long nanoTime() {
             return nanos.get();
-        }
-
-        @Override
-        public long wallMillis() {
-            return REAL.wallMillis();
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return REAL.random();
         }
 
         @Override
@@ -59,11 +47,6 @@ class AdvisoryLockTest {
             }
             nanos.addAndGet(duration);
             REAL.pause(duration);
-        }
-
-        @Override
-        public Thread background(String name, Runnable task) {
-            return REAL.background(name, task);
         }
     }
 

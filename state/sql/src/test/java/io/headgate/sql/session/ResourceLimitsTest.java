@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,35 +42,10 @@ final class ResourceLimitsTest {
     private final SqlEngine engine = new SqlEngine(database.store(), List::of, new SmallHeap(), () -> true);
 
     /** The real environment, but with a heap that statements fill quickly. */
-    private static final class SmallHeap implements SqlEnvironment {
+    private static final class SmallHeap extends ForwardingEnvironment {
         @Override
         public long heapBytes() {
             return 256 << 20;
-        }
-
-        @Override
-        public long nanoTime() {
-            return REAL.nanoTime();
-        }
-
-        @Override
-        public long wallMillis() {
-            return REAL.wallMillis();
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return REAL.random();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            REAL.pause(nanos);
-        }
-
-        @Override
-        public Thread background(String name, Runnable task) {
-            return REAL.background(name, task);
         }
     }
 
@@ -204,6 +178,7 @@ final class ResourceLimitsTest {
                 "SELECT array_fill(0, ARRAY[1000, 1000, 100])",
                 "SELECT array_to_string(array_fill(repeat('a', 100000), ARRAY[100000]), '')",
                 "SELECT array_fill(repeat('a', 100000), ARRAY[100000])",
+                "SELECT cardinality(array_fill(1e100000, ARRAY[100000])::text[])",
                 "SELECT to_jsonb(array_fill(repeat('a', 100000), ARRAY[100000]))",
                 "SELECT 'a' ~ '((a{200}){200}){200}'",
                 "WITH RECURSIVE t (v) AS (SELECT 'a' UNION ALL SELECT v || v FROM t) SELECT count(*) FROM t",

@@ -109,23 +109,9 @@ class SessionTransactionsTest {
         client.run("commit");
     }
 
-    @Test
-    void locksOnMoreBytesThanACommitHoldsStillExcludeOthers() {
-        client.run("create table jobs (id int primary key, payload text)");
-        for (int id = 0; id < 4; id++) {
-            client.run("insert into jobs values ($1, $2)", id, "x".repeat(Limits.MAX_REQUEST_BYTES / 3));
-        }
-        TestDatabase.Client other = database.client();
-        client.run("begin");
-        other.run("begin");
-        client.run("select id from jobs for update");
-        other.run("select id from jobs where id = 3 for update");
-        client.run("commit");
-        assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
-    }
-
-    @Test
-    void aLockBeyondTheSizeOfACommitHoldsAlthoughTheRowsBeforeItAreDeleted() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void locksOnMoreBytesThanACommitHoldsStillExcludeOthers(int deletedRows) {
         client.run("create table jobs (id int primary key, payload text)");
         for (int id = 0; id < 5; id++) {
             client.run("insert into jobs values ($1, $2)", id, "x".repeat(Limits.MAX_REQUEST_BYTES / 3));
@@ -134,8 +120,23 @@ class SessionTransactionsTest {
         client.run("begin");
         other.run("begin");
         client.run("select id from jobs for update");
-        client.run("delete from jobs where id < 4");
+        client.run("delete from jobs where id < " + deletedRows);
         other.run("select id from jobs where id = 4 for update");
+        client.run("commit");
+        assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
+    }
+
+    @Test
+    void rollingBackToASavepointKeepsRowLocks() {
+        client.run("create table jobs (id int primary key)");
+        client.run("insert into jobs values (1)");
+        TestDatabase.Client other = database.client();
+        client.run("begin");
+        client.run("savepoint unlocked");
+        client.run("select id from jobs for update");
+        client.run("rollback to unlocked");
+        other.run("begin");
+        other.run("select id from jobs for update");
         client.run("commit");
         assertFails(SqlState.SERIALIZATION_FAILURE, () -> other.run("commit"));
     }

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.sql.error.SqlLimits;
 import io.headgate.sql.error.SqlState;
-import io.headgate.sql.spi.SqlEnvironment;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,30 +25,10 @@ class StatementRetryTest {
             new SessionClient(1, /* address= */ null, _ -> interfere(), () -> {})));
     private int attempts;
 
-    private final class SkippingClock implements SqlEnvironment {
+    private final class SkippingClock extends ForwardingEnvironment {
         @Override
         public long nanoTime() {
             return REAL.nanoTime() + skippedNanos.get();
-        }
-
-        @Override
-        public long wallMillis() {
-            return REAL.wallMillis();
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return REAL.random();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            REAL.pause(nanos);
-        }
-
-        @Override
-        public Thread background(String name, Runnable task) {
-            return REAL.background(name, task);
         }
     }
 
