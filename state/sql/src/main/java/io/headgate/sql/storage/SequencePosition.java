@@ -39,18 +39,17 @@ record SequencePosition(long last, boolean isCalled) {
         return Bytes.of(BigInteger.valueOf(last).add(BigInteger.valueOf(step)).toString());
     }
 
-    /** Returns whether another value follows without cycling. */
-    boolean hasNext(SequenceDefinition.Options options) {
-        // The distance to the bound may exceed Long.MAX_VALUE.
+    /** Returns how many values follow {@code last} without cycling, as an unsigned number. */
+    long remaining(SequenceDefinition.Options options) {
         long room = options.increment() > 0 ? options.max() - last : last - options.min();
         boolean isWithinBound = options.increment() > 0 ? last <= options.max() : last >= options.min();
-        return !isCalled || (isWithinBound && Long.compareUnsigned(room, Math.abs(options.increment())) >= 0);
+        return isWithinBound ? Long.divideUnsigned(room, Math.abs(options.increment())) : 0;
     }
 
     /** Returns the position after {@code nextval}. */
     SequencePosition next(SequenceDefinition sequence) {
         SequenceDefinition.Options options = sequence.options();
-        if (hasNext(options)) {
+        if (!isCalled || remaining(options) != 0) {
             return new SequencePosition(isCalled ? last + options.increment() : last, true);
         }
         boolean isAscending = options.increment() > 0;

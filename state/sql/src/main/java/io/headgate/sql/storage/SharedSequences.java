@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class SharedSequences {
     private static final int BLOCK = 100;
 
+    /** A block takes at most one in so many remaining values, so that restarts do not exhaust a short sequence. */
+    private static final int REMAINING_PER_RESERVED = 1_000;
+
     private final Store store;
 
     /** By storage id. Guarded by this. */
@@ -91,8 +94,9 @@ final class SharedSequences {
                             currentEpoch)
                     .next(sequence);
             SequencePosition end = first;
-            int left = 0;
-            for (; left < BLOCK - 1 && end.hasNext(sequence.options()); left++) {
+            int left = (int) Math.min(
+                    BLOCK - 1, Long.divideUnsigned(first.remaining(sequence.options()), REMAINING_PER_RESERVED));
+            for (int i = 0; i < left; i++) {
                 end = end.next(sequence);
             }
             transaction.put(key, end.encode(sequence));

@@ -3,6 +3,7 @@ package io.headgate.sql.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.sql.session.TestDatabase;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,5 +59,14 @@ class SharedSequencesTest {
         first.run("commit");
 
         assertThat(second.run("select max(id) from t")).containsExactly("1200");
+    }
+
+    @Test
+    void nodesShareAShortSequenceWithoutGaps() {
+        first.run("create sequence short_one maxvalue 3 cycle");
+
+        assertThat(Stream.of(first, second, first, second)
+                        .flatMap(node -> node.run("select nextval('short_one')").stream()))
+                .containsExactly("1", "2", "3", "1");
     }
 }
