@@ -219,9 +219,7 @@ public final class TableWriter implements AutoCloseable {
         if (staged != null) {
             isTaken = staged.hasKey(key);
         } else {
-            isTaken = index.layout().isExact()
-                    ? keys.get(key, TransactionKeys.LATEST) != null
-                    : owner(index, values) != null;
+            isTaken = index.layout().isExact() ? !keys.isUnused(key) : owner(index, values) != null;
         }
         if (isTaken) {
             throw ConstraintErrors.duplicateKey(context, table, index.index(), values);

@@ -60,6 +60,11 @@ public final class StoreKeys {
         return a.at(PREFIX_BYTES.length) == b.at(PREFIX_BYTES.length) && storageNumber(a) == storageNumber(b);
     }
 
+    /** Returns all keys of the table or index that a key belongs to. */
+    public static KeyRange storageOf(Bytes key) {
+        return KeyRange.prefix(Bytes.wrap(key.toArray(0, HEAD_LENGTH)));
+    }
+
     /** Returns the part of a row's or entry's key after the head. */
     public static byte[] suffix(Bytes key) {
         return key.toArray(HEAD_LENGTH, key.size());

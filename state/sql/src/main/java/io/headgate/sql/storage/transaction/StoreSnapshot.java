@@ -15,6 +15,7 @@ import io.headgate.store.Store;
 import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,9 @@ final class StoreSnapshot {
 
     /** Kept apart from the ranges, because the store checks many more single keys exactly. */
     private final TreeSet<Bytes> points = new TreeSet<>();
+
+    /** By storage number, for the current revision. */
+    private final Map<Integer, UnusedKeys> unused = new HashMap<>();
 
     StoreSnapshot(Store store, Transaction transaction, IsolationLevel level) {
         this.store = store;
@@ -79,6 +83,13 @@ final class StoreSnapshot {
     /** Reads keys at this or a later revision, without depending on them. */
     List<KeyValue> read(long at, KeyRange range, int limit) {
         return translating(() -> store.rangeAt(at, range, limit));
+    }
+
+    /** Returns whether a key of a table or index is absent at this revision, without depending on that. */
+    boolean isUnused(Bytes key) {
+        return unused.computeIfAbsent(
+                        StoreKeys.storageNumber(key), _ -> new UnusedKeys(range -> read(revision, range, 1)))
+                .isUnused(key);
     }
 
     /** Like {@link #read}, into a batch. */
@@ -141,6 +152,7 @@ final class StoreSnapshot {
         }
         transaction = next;
         revision = next.startedAt();
+        unused.clear();
         return true;
     }
 

@@ -196,8 +196,22 @@ public final class TransactionKeys {
      * commits fails. The ranges of consecutive row numbers touch, and so count as one.
      */
     public boolean reserve(KeyRange range) {
-        return !pending(range.from()).all().containsKey(range.from())
-                && readStored(range).isEmpty();
+        return !pending(range.from()).all().containsKey(range.from()) && isUnusedInStore(range);
+    }
+
+    /** Returns whether a key has no value after all writes so far. Cheap for ascending keys that have none. */
+    public boolean isUnused(Bytes key) {
+        return pending(key).all().containsKey(key) ? get(key, LATEST) == null : isUnusedInStore(KeyRange.of(key));
+    }
+
+    /** Checks a range whose only possible key is its first. */
+    private boolean isUnusedInStore(KeyRange range) {
+        if (!isShared(range.from())) {
+            return readStored(range).isEmpty();
+        }
+        boolean isUnused = snapshot().isUnused(range.from());
+        recordRead(range);
+        return isUnused;
     }
 
     public boolean isWrittenByThisCommand(Bytes key) {
