@@ -21,7 +21,7 @@ final class CatalogNames {
 
     static CatalogRelation relation(QualifiedName name, SchemaCatalog catalog) {
         checkDatabase(name);
-        return catalog.relation(name.schema(), name.name())
+        return catalog.queriedRelation(name.schema(), name.name())
                 .orElseThrow(
                         () -> new SqlException(SqlState.UNDEFINED_TABLE, "relation \"" + name + "\" does not exist")
                                 .at(name.position()));

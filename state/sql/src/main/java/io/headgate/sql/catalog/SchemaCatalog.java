@@ -22,7 +22,7 @@ public final class SchemaCatalog {
     public static final String PUBLIC = "public";
     public static final String SYSTEM = "pg_catalog";
 
-    /** The schema of the system tables, which are found after everything in the search path. */
+    /** The schema of the system tables. It is not in the search path, but see {@link #queriedRelation}. */
     public static final String HEADGATE = "headgate";
 
     /** The name of the only database. */
@@ -71,7 +71,6 @@ public final class SchemaCatalog {
                 .filter(schema -> !searchPath.contains(schema))
                 .forEach(order::add);
         order.addAll(searchPath);
-        order.add(HEADGATE);
         lookupOrder = List.copyOf(order);
     }
 
@@ -116,6 +115,18 @@ public final class SchemaCatalog {
 
     /** Finds a relation in a schema, or else in the search path. */
     public Optional<CatalogRelation> relation(@Nullable String schema, String name) {
+        return find(schema, name, /* fallback= */ null);
+    }
+
+    /**
+     * Finds a relation for a query, which may also name a system table without its schema. Nothing else may, because an
+     * application would then take a system table such as {@code events} for its own, and not create that.
+     */
+    public Optional<CatalogRelation> queriedRelation(@Nullable String schema, String name) {
+        return find(schema, name, schema == null ? virtual.find(HEADGATE, name) : null);
+    }
+
+    private Optional<CatalogRelation> find(@Nullable String schema, String name, @Nullable CatalogRelation fallback) {
         for (String candidate : schema == null ? lookupOrder : List.of(schema)) {
             CatalogRelation found = virtual.find(candidate, name);
             if (found == null) {
@@ -127,11 +138,12 @@ public final class SchemaCatalog {
                 return Optional.of(found);
             }
         }
-        if (storeFailure != null
+        if (fallback == null
+                && storeFailure != null
                 && (schema == null || BUILT_IN.stream().noneMatch(s -> s.name().equals(schema)))) {
             throw storeFailure.get();
         }
-        return Optional.empty();
+        return Optional.ofNullable(fallback);
     }
 
     public Optional<CatalogRelation> relation(int oid) {
@@ -152,9 +164,16 @@ public final class SchemaCatalog {
 
     /** Returns whether the search path finds a relation by its name alone. */
     public boolean isVisible(CatalogRelation relation) {
-        return relation(null, relation.name())
-                .filter(found -> found.oid() == relation.oid())
-                .isPresent();
+        return is(relation(null, relation.name()), relation);
+    }
+
+    /** Returns whether a query finds a relation by its name alone. */
+    public boolean isVisibleToQueries(CatalogRelation relation) {
+        return is(queriedRelation(null, relation.name()), relation);
+    }
+
+    private static boolean is(Optional<CatalogRelation> found, CatalogRelation relation) {
+        return found.isPresent() && found.get().oid() == relation.oid();
     }
 
     /** Returns the name in SQL syntax, qualified if the search path does not find it. */

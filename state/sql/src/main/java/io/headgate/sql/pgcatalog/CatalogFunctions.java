@@ -139,10 +139,6 @@ public final class CatalogFunctions {
                 table,
                 "pg_get_userbyid",
                 (snapshot, oid) -> snapshot.roleName(oid).or(() -> Optional.of("unknown (OID=" + oid + ")")));
-        byOid(
-                table,
-                "pg_table_is_visible",
-                (snapshot, oid) -> snapshot.relation(oid).map(snapshot.catalog()::isVisible));
         byOid(table, "pg_type_is_visible", (snapshot, oid) -> snapshot.type(oid).map(snapshot::isVisible));
         byOid(
                 table,

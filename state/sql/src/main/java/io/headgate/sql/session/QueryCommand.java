@@ -56,7 +56,7 @@ final class QueryCommand implements ExecutableCommand {
                 && select.from().getFirst() instanceof FromItem.Table(var name, var _)) {
             return context.catalogs()
                             .builtIn()
-                            .relation(name.schema(), name.name())
+                            .queriedRelation(name.schema(), name.name())
                             .orElse(null)
                     instanceof SystemTableAdapter;
         }

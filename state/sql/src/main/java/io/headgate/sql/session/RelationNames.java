@@ -21,7 +21,7 @@ final class RelationNames {
         }
         SchemaCatalog catalog = context.catalog();
         String schema = name.schema();
-        return catalog.relation(schema, name.name())
+        return catalog.queriedRelation(schema, name.name())
                 .orElseThrow(() -> schema != null && catalog.schema(schema).isEmpty()
                         ? new SqlException(SqlState.INVALID_SCHEMA_NAME, "schema \"" + schema + "\" does not exist")
                         : new SqlException(SqlState.UNDEFINED_TABLE, "relation \"" + name + "\" does not exist"));

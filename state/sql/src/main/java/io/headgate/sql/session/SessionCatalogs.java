@@ -35,6 +35,9 @@ final class SessionCatalogs {
     /** The catalog that a transaction saw last. */
     private @Nullable SchemaCatalog latest;
 
+    /** The catalog that is being upgraded. Its texts name objects by its search path, not by the session's. */
+    private @Nullable SchemaCatalog upgrading;
+
     private @Nullable CatalogSnapshot names;
     private @Nullable SchemaCatalog compiledFor;
     private @Nullable StoredExpressions expressions;
@@ -43,8 +46,17 @@ final class SessionCatalogs {
         this.context = context;
         this.node = node;
         virtualTables = node.virtualTables().index();
-        upgrade = catalog -> DdlExecutor.upgrade(catalog, BuiltInFunctions.TABLE, context);
+        upgrade = this::upgrade;
         builtIn = new SchemaCatalog(StoredCatalog.EMPTY, StoredCatalog.EMPTY, virtualTables, searchPath, null);
+    }
+
+    private SchemaCatalog upgrade(SchemaCatalog catalog) {
+        upgrading = catalog;
+        try {
+            return DdlExecutor.upgrade(catalog, BuiltInFunctions.TABLE, context);
+        } finally {
+            upgrading = null;
+        }
     }
 
     /** Returns the catalog of an open transaction. */
@@ -90,16 +102,17 @@ final class SessionCatalogs {
             transaction.beginAt(context.guard()
                     .withoutTurn(() -> store.begin(IsolationLevel.SERIALIZABLE))
                     .startedAt());
-            return systemTables.stream().allMatch(of(transaction)::isVisible);
+            return systemTables.stream().allMatch(of(transaction)::isVisibleToQueries);
         } catch (Unavailable | SqlException _) {
             context.guard().takeTurn();
-            return systemTables.stream().allMatch(latest()::isVisible);
+            return systemTables.stream().allMatch(latest()::isVisibleToQueries);
         } finally {
             transaction.rollback();
         }
     }
 
-    ObjectNames objectNames(SchemaCatalog catalog) {
+    ObjectNames objectNames(SchemaCatalog current) {
+        SchemaCatalog catalog = upgrading != null ? upgrading : current;
         if (names == null || names.catalog() != catalog) {
             SqlUser user = context.user();
             names = new CatalogSnapshot(catalog, BuiltInFunctions.TABLE, user.name(), user.mayWrite());

@@ -3,6 +3,7 @@ package io.headgate.sql.session;
 import static io.headgate.sql.type.Types.BOOL;
 import static io.headgate.sql.type.Types.FLOAT8;
 import static io.headgate.sql.type.Types.INTERVAL;
+import static io.headgate.sql.type.Types.OID;
 import static io.headgate.sql.type.Types.TIMESTAMPTZ;
 
 import io.headgate.sql.catalog.SchemaCatalog;
@@ -47,6 +48,8 @@ final class SessionFunctions {
         define(table, "pg_conf_load_time", session -> session.node().startMicros());
         table.function("current_schemas", BOOL)
                 .general(arguments -> schemas(SessionContext.of(arguments).catalog(), arguments.bool(0)));
+        table.function("pg_table_is_visible", OID)
+                .general(arguments -> isVisible(SessionContext.of(arguments), (int) arguments.int8(0)));
         table.function("pg_listening_channels").setReturning(_ -> Collections.emptyIterator());
         table.function("pg_prepared_statement").setReturning(SessionFunctions::preparedStatements);
         table.function("pg_cursor").setReturning(SessionFunctions::cursors);
@@ -64,6 +67,18 @@ final class SessionFunctions {
     private static void define(
             FunctionTableBuilder table, String name, Function<SessionContext, @Nullable Object> body) {
         table.function(name).general(arguments -> body.apply(SessionContext.of(arguments)));
+    }
+
+    /**
+     * ORMs ask this to learn whether they have created a table, so the system tables are not visible to them. In psql
+     * they are, so that its commands list and complete every name that a query accepts.
+     */
+    private static @Nullable Boolean isVisible(SessionContext session, int oid) {
+        SchemaCatalog catalog = session.catalog();
+        boolean isPsql = session.setting(SettingTable.APPLICATION_NAME).equals("psql");
+        return catalog.relation(oid)
+                .map(relation -> isPsql ? catalog.isVisibleToQueries(relation) : catalog.isVisible(relation))
+                .orElse(null);
     }
 
     private static ArrayValue schemas(SchemaCatalog catalog, boolean includesImplicit) {

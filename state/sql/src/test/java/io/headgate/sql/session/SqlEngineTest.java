@@ -90,6 +90,22 @@ class SqlEngineTest {
     }
 
     @Test
+    void anApplicationDoesNotTakeASystemTableForItsOwn() {
+        String isVisible = "select pg_table_is_visible(oid) from pg_class where relname = 'nodes'";
+
+        assertThat(client.run(isVisible)).containsExactly("f");
+        assertThat(client.run("select to_regclass('nodes'), to_regclass('headgate.nodes')"))
+                .containsExactly("null|headgate.nodes");
+        client.run("drop table if exists nodes");
+        client.run("drop view if exists nodes");
+        client.run("alter table if exists nodes rename to old_nodes");
+        assertThat(client.failure("drop table headgate.nodes")).isEqualTo(SqlState.INSUFFICIENT_PRIVILEGE);
+
+        client.run("set application_name = psql");
+        assertThat(client.run(isVisible)).containsExactly("t");
+    }
+
+    @Test
     void systemTablesAreJoinedWithUserTablesAndHiddenByThem() {
         client.run("create table owners (node text primary key, mail text not null)");
         client.run("insert into owners values ('east-1', 'a@example.com')");

@@ -78,6 +78,23 @@ class FormatUpgradeTest {
     }
 
     @Test
+    void aDefaultNamesItsSequenceWhateverTheSearchPathIs() {
+        client.run("create table drawn (id int default nextval('tickets'), note text)");
+        // Format 1 has the name as it was written. The padding keeps the text's length.
+        String catalog =
+                new String(store.get(StoreKeys.CATALOG).orElseThrow().value().toArray(), StandardCharsets.ISO_8859_1);
+        assertThat(catalog).contains("'public.tickets'");
+        store.put(
+                StoreKeys.CATALOG,
+                Bytes.wrap(
+                        catalog.replace("'public.tickets'", "'tickets'       ").getBytes(StandardCharsets.ISO_8859_1)));
+        client.run("set search_path = ''");
+
+        assertThat(client.run("insert into public.drawn (note) values ('a') returning id"))
+                .containsExactly("510");
+    }
+
+    @Test
     void keysAreWrittenAsTheyWere() {
         List<Bytes> before = keys();
 
