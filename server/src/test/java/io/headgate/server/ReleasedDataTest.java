@@ -33,6 +33,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -117,6 +118,18 @@ class ReleasedDataTest {
         try (RunningStore again = RunningStore.in(folder.resolve("member"))) {
             hasWhatWasWritten(again);
             assertThat(again.ok("get", "greeting", "--value-only")).isEqualTo("from today\n");
+        }
+    }
+
+    @Test
+    void aLogSegmentThatACrashLeftUnusedIsNoProblem() throws Exception {
+        unpack("ff8c6e3.tar.gz");
+        Path member = folder.resolve("member");
+        Files.write(member.resolve("log-0000000002"), new byte[8_192], StandardOpenOption.CREATE_NEW);
+
+        try (RunningStore store = RunningStore.in(member)) {
+            hasWhatWasWritten(store);
+            assertThat(store.member.problems()).isEmpty();
         }
     }
 

@@ -333,7 +333,11 @@ final class ReplicaLoader {
         long incarnation = nextIncarnation(MemberStorage.number(recovery, MemberStorage.INCARNATION), state);
         log.keep(MemberStorage.INCARNATION, ByteBuffer.allocate(Long.BYTES).putLong(0, incarnation));
         for (LogProblem finding : recovery.findings()) {
-            errors.add(finding.toString());
+            if (finding.severity() == LogProblem.Severity.HARMLESS) {
+                environment.log(finding.toString());
+            } else {
+                errors.add(finding.toString());
+            }
         }
         durably(
                 log,
