@@ -36,6 +36,7 @@
     <module>state/log</module>
     <module>state/pages</module>
     <module>state/store</module>
+    <module>state/events</module>
     <module>state/replica</module>
     <module>state/grpc-json</module>
     <module>state/bbolt</module>
@@ -58,6 +59,7 @@
     <module>operations/systables</module>
     <module>operations/certificates</module>
     <module>operations/auth</module>
+    <module>operations/delivery</module>
     <module>operations/kubernetes</module>
     <module>operations/importer</module>
     <module>recovery/failover</module>
@@ -166,6 +168,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-pages</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-events</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-grpc-json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-bbolt</artifactId><version>${project.version}</version></dependency>
@@ -183,6 +186,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-ratelimit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-delivery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId><version>${project.version}</version></dependency>

@@ -1,0 +1,27 @@
+package io.headgate.configuration.delivery;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Kafka topic that holds a topic's events.
+ *
+ * @param brokers each as {@code host:port}
+ * @param tls null for plain text
+ * @param sasl null for no login
+ */
+public record KafkaTopicConfig(
+        List<String> brokers,
+        String topic,
+        @Nullable Tls tls,
+        @Nullable Sasl sasl) {
+    /** PEM files. Without {@code trust}, the system's CAs apply. */
+    public record Tls(
+            @Nullable Path trust,
+            @Nullable Path certificate,
+            @Nullable Path key) {}
+
+    /** A login by {@code PLAIN}, {@code SCRAM-SHA-256} or {@code SCRAM-SHA-512}. */
+    public record Sasl(String mechanism, String user, Path passwordFile) {}
+}

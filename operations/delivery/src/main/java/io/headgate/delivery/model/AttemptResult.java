@@ -1,0 +1,14 @@
+package io.headgate.delivery.model;
+
+/**
+ * The result of one attempt.
+ *
+ * @param status the response's status; 0 if there was none
+ * @param retryAfterMillis the response's {@code Retry-After}, unbounded; 0 for none
+ * @param detail the start of a failure's response body, or why there was no response; printable, but untrusted
+ */
+public record AttemptResult(int status, long retryAfterMillis, String detail) {
+    public boolean isSuccess() {
+        return status >= 200 && status < 300;
+    }
+}

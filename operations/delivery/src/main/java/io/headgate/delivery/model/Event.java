@@ -1,0 +1,18 @@
+package io.headgate.delivery.model;
+
+import io.headgate.store.Bytes;
+import java.util.List;
+
+/**
+ * An event as it was published. All text is valid in an HTTP header.
+ *
+ * @param id the {@code webhook-id} if it is not derived from the event's position; otherwise empty
+ * @param type empty for none
+ * @param key the ordering key; empty for none
+ * @param contentType empty for none
+ * @param headers those that filters see and subscribers receive, with lower-case names
+ */
+public record Event(String id, String type, String key, String contentType, List<Header> headers, Bytes body) {
+    /** One header of an event. */
+    public record Header(String name, String value) {}
+}

@@ -1,0 +1,26 @@
+package io.headgate.delivery.model;
+
+import io.headgate.events.EventPage;
+import io.headgate.events.EventStore;
+import io.headgate.events.PublicationOutcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The events of one topic, in the store or in Kafka. Thread-safe, and never blocks. Futures complete within a timeout,
+ * on a thread that must not be blocked, and fail as those of {@link EventStore} do. Events are encoded by {@link
+ * EventCodec}.
+ */
+public interface TopicLog extends AutoCloseable {
+    /** Appends the events of one request, and completes when they are durable. */
+    CompletableFuture<PublicationOutcome> append(List<PublishedEvent> events);
+
+    /** Reads from an offset on. The page is empty at the end of the partition. */
+    CompletableFuture<EventPage> read(int partition, long from, int maxEvents, int maxBytes);
+
+    /** Returns, for each partition, the first retained offset at or after a time, or the end. */
+    CompletableFuture<List<Long>> offsetsAt(long timeMillis);
+
+    @Override
+    void close();
+}

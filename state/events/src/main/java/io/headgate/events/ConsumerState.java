@@ -1,0 +1,11 @@
+package io.headgate.events;
+
+/**
+ * The stored progress of a consumer.
+ *
+ * @param generation rises when an operator moves the cursor; commits of an earlier generation are rejected
+ * @param cursor every event before this offset is delivered, filtered out, waiting or dead. No waiting or dead delivery
+ *     is at or after it
+ * @param waiting the number of waiting deliveries
+ */
+public record ConsumerState(int partition, long generation, long cursor, long waiting) {}

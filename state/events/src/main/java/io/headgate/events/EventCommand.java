@@ -1,0 +1,99 @@
+package io.headgate.events;
+
+import io.headgate.store.Bytes;
+import java.util.List;
+
+/**
+ * A change of the event store. Each is atomic, does a bounded amount of work, and depends only on the earlier commands
+ * and the time of its log entry.
+ *
+ * @param <R> the result
+ */
+public sealed interface EventCommand<R> {
+    /**
+     * Makes the topics, and the subscriptions of {@link SubscriptionEntry.Origin#CONFIGURATION}, match a configuration.
+     * One that is no longer listed is deleted if it has no backlog, and otherwise kept as an orphan until it is listed
+     * again or removed by force. So is a subscription that has moved to another topic, and a topic that subscriptions
+     * still use. Subscriptions of the API are never changed. Returns what could not be applied, for operators.
+     *
+     * @param revision the command is ignored if that of an earlier one was higher
+     */
+    record Configure(
+            long revision, long quotaBytes, List<TopicDefinition> topics, List<SubscriptionDefinition> subscriptions)
+            implements EventCommand<List<String>> {}
+
+    /** Appends the publications in order, each completely or not at all, and returns an outcome for each. */
+    record Append(List<Publication> publications) implements EventCommand<List<PublicationOutcome>> {}
+
+    /**
+     * Records the end offsets of an external topic's partitions. New subscriptions start there. Those that were created
+     * before the first report start at that report, and all start at 0 in a partition that is added later.
+     */
+    record ReportEnds(long topic, List<Long> ends) implements EventCommand<TopicEntry> {}
+
+    /** Creates a subscription of {@link SubscriptionEntry.Origin#API}, which starts at the end of its topic. */
+    record CreateSubscription(SubscriptionDefinition definition, Bytes settings)
+            implements EventCommand<SubscriptionEntry> {}
+
+    /** Replaces a subscription's settings and pauses or resumes it, if it still has {@code version}. */
+    record UpdateSubscription(long subscription, long version, Bytes settings, boolean isPaused)
+            implements EventCommand<SubscriptionEntry> {}
+
+    /** Removes a subscription of the API or an orphan, and returns the number of undelivered events that it had. */
+    record RemoveSubscription(long subscription, boolean isForced) implements EventCommand<Long> {}
+
+    /** Removes an orphaned topic without subscriptions, and returns the number of events that it retained. */
+    record RemoveTopic(long topic) implements EventCommand<Long> {}
+
+    /**
+     * Moves a subscription's cursors back to an offset for each partition, or to the oldest retained event. Waiting and
+     * dead deliveries from there on are dropped, because their events will be read again. It works in steps, each of
+     * which starts a new {@link ConsumerState#generation}: the caller repeats it until it is complete.
+     */
+    record Rewind(long subscription, List<Long> offsets) implements EventCommand<StepResult> {}
+
+    /**
+     * Makes the dead letters from {@code first} through {@code last} due, without an ordering key and with a new retry
+     * schedule, and gives the subscription a new version. Works in steps.
+     */
+    record RetryDeadLetters(long subscription, EventPosition first, EventPosition last)
+            implements EventCommand<StepResult> {}
+
+    /** Deletes the dead letters from {@code first} through {@code last}. Works in steps. */
+    record DiscardDeadLetters(long subscription, EventPosition first, EventPosition last)
+            implements EventCommand<StepResult> {}
+
+    /**
+     * Registers a sender, and returns its id. Ids ascend and are never reused.
+     *
+     * @param token random; a repeated command returns the same id while that sender is registered
+     */
+    record Join(String node, long token) implements EventCommand<Long> {}
+
+    /**
+     * Renews a sender's lease and applies, in this order, its commits, the expiry of other senders, and its claims. The
+     * quota never rejects it. A sender has one in flight, and repeats it unchanged until it gets a result.
+     *
+     * @param sequence 1 for a sender's first, then one more each time. A repetition only renews the lease, and gets a
+     *     result from the current state; an older one is rejected
+     * @param expired senders that the caller has seen unchanged for a whole lease. Each is removed, which frees its
+     *     consumers and shares, unless it has renewed since
+     */
+    record Sync(
+            long sender,
+            long sequence,
+            List<ConsumerCommit> commits,
+            List<SenderEntry> expired,
+            List<SubscriptionClaim> claims)
+            implements EventCommand<SyncResult> {}
+
+    /** Removes a sender that has stopped sending, and returns whether it was registered. */
+    record Leave(long sender) implements EventCommand<Boolean> {}
+
+    /**
+     * Frees some of what is no longer needed: delivered events and their attempts after the topic's retention, or
+     * earlier if the quota is nearly full; expired idempotency keys and dead letters; the data of removed objects. It
+     * never frees an event that a subscription has still to deliver. The caller repeats it until it is complete.
+     */
+    record Reclaim() implements EventCommand<StepResult> {}
+}

@@ -1,0 +1,10 @@
+/**
+ * The durable state of event delivery: topics, subscriptions, their progress, and the leases of the processes that send
+ * for them. It is a deterministic state machine on a store member's page file, beside the etcd keyspace but without
+ * revisions, history or watches. It holds mechanisms only: events and subscription settings are opaque bytes, and all
+ * policy is in {@code operations/delivery}.
+ */
+@NullMarked
+package io.headgate.events;
+
+import org.jspecify.annotations.NullMarked;
