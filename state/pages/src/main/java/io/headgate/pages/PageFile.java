@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PageFile implements AutoCloseable {
     /** The number of trees in a file. An empty tree takes no page. */
-    public static final int TREES = 8;
+    public static final int TREES = 32;
 
     /** The result of making a commit durable. */
     public enum CommitResult {
