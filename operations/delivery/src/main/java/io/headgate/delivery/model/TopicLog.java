@@ -15,7 +15,10 @@ public interface TopicLog extends AutoCloseable {
     /** Appends the events of one request, and completes when they are durable. */
     CompletableFuture<PublicationOutcome> append(List<PublishedEvent> events);
 
-    /** Reads from an offset on. The page is empty at the end of the partition. */
+    /**
+     * Reads from an offset on. The page is empty at the end of the partition. There, an external log first waits a few
+     * seconds for an event, without delaying reads at other offsets.
+     */
     CompletableFuture<EventPage> read(int partition, long from, int maxEvents, int maxBytes);
 
     /** Returns, for each partition, the first retained offset at or after a time, or the end. */
