@@ -22,6 +22,9 @@ final class LibraryLogger extends LegacyAbstractLogger {
     /** It looks for a network card to tell connections apart in logs, and warns when it draws a number instead. */
     private static final String NETWORK_CARDS = "io.netty.util.internal.MacAddressUtil";
 
+    /** The Kafka client logs every failed connection. A failure that matters reaches its caller, which reports it. */
+    private static final String KAFKA = "org.apache.kafka.";
+
     LibraryLogger(String name) {
         this.name = name;
     }
@@ -43,12 +46,12 @@ final class LibraryLogger extends LegacyAbstractLogger {
 
     @Override
     public boolean isWarnEnabled() {
-        return !name.equals(NETWORK_CARDS);
+        return isErrorEnabled() && !name.equals(NETWORK_CARDS);
     }
 
     @Override
     public boolean isErrorEnabled() {
-        return true;
+        return !name.startsWith(KAFKA);
     }
 
     @Override

@@ -1,0 +1,209 @@
+package io.headgate.delivery.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.headgate.delivery.model.Event;
+import io.headgate.delivery.model.EventCodec;
+import io.headgate.delivery.model.EventId;
+import io.headgate.delivery.model.PublishedEvent;
+import io.headgate.events.EventPosition;
+import io.headgate.events.StoredEvent;
+import io.headgate.store.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between events and the records of one topic. The record's key and value are the event's key and body, and
+ * CloudEvents attributes follow the CloudEvents Kafka binding. Every record becomes an event, whatever its producer has
+ * put into it, because one that could not would stop its partition.
+ */
+record KafkaRecords(long topicId, String topic, int maxEventBytes) {
+    /** Replaces a body that is too large, and has its size. */
+    static final String OMITTED = "headgate-omitted-bytes";
+
+    private static final String ID = "webhook-id";
+    private static final String TYPE = "event-type";
+    private static final String CONTENT_TYPE = "content-type";
+    private static final String HTTP_ATTRIBUTE = "ce-";
+    private static final String KAFKA_ATTRIBUTE = "ce_";
+
+    /** Common servers reject a request with more than 8 KiB of headers. */
+    private static final int MAX_HEADER_BYTES = 6 << 10;
+
+    private static final int MAX_HEADERS = 64;
+    private static final int MAX_KEY_BYTES = 256;
+    private static final int HASH_BYTES = 16;
+
+    /** A timestamp that is further ahead is not a time in milliseconds. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+
+    /** No dot, which separates the parts of what is signed. */
+    private static final Pattern VALID_ID = Pattern.compile("[\\w-]{1,128}");
+
+    private static final Pattern VALID_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
+    /** Headers that would change how a subscriber or a proxy frames, routes or authenticates the request. */
+    private static final Pattern RESERVED_NAME = Pattern.compile("host|connection|keep-alive|te|trailer|upgrade|expect"
+            + "|transfer-encoding|content-length|authorization|cookie|user-agent|via|forwarded|x-real-ip"
+            + "|(proxy|x-forwarded|webhook|headgate)-.*");
+
+    TopicPartition partition(int index) {
+        return new TopicPartition(topic, index);
+    }
+
+    ProducerRecord<byte[], byte[]> toRecord(PublishedEvent published) {
+        Event event = published.event();
+        var record = new ProducerRecord<byte[], byte[]>(
+                topic,
+                event.key().isEmpty() ? null : event.key().getBytes(UTF_8),
+                event.body().toArray());
+        boolean hasType = false;
+        for (Event.Header header : event.headers()) {
+            String name = header.name();
+            if (name.startsWith(HTTP_ATTRIBUTE)) {
+                record.headers().add(KAFKA_ATTRIBUTE + name.substring(HTTP_ATTRIBUTE.length()), decode(header.value()));
+            } else {
+                add(record, name, header.value());
+            }
+            hasType |= isType(name) && header.value().equals(event.type());
+        }
+        add(record, TYPE, hasType ? "" : event.type());
+        add(record, CONTENT_TYPE, event.contentType());
+        add(record, ID, event.id().isEmpty() ? idOf(published.idempotencyKey()) : event.id());
+        return record;
+    }
+
+    private static boolean isType(String name) {
+        return name.equals(TYPE) || name.equals(HTTP_ATTRIBUTE + "type");
+    }
+
+    private static void add(ProducerRecord<byte[], byte[]> record, String name, String value) {
+        if (!value.isEmpty()) {
+            record.headers().add(name, value.getBytes(UTF_8));
+        }
+    }
+
+    private String idOf(String idempotencyKey) {
+        return idempotencyKey.isEmpty() ? "" : "idem_" + hash((topic + "\n" + idempotencyKey).getBytes(UTF_8));
+    }
+
+    /** @param nowMillis the time of a record without a usable timestamp */
+    StoredEvent toEvent(ConsumerRecord<byte[], byte[]> record, long nowMillis) {
+        Map<String, String> headers = headers(record);
+        String id = Objects.requireNonNullElse(headers.remove(ID), "");
+        String contentType = Objects.requireNonNullElse(headers.remove(CONTENT_TYPE), "");
+        String type = headers.getOrDefault(TYPE, headers.getOrDefault(HTTP_ATTRIBUTE + "type", ""));
+        byte[] body = Objects.requireNonNullElse(record.value(), new byte[0]);
+        if (body.length > maxEventBytes) {
+            headers.put(OMITTED, Integer.toString(body.length));
+            body = new byte[0];
+        }
+        long timeMillis = record.timestamp();
+        if (timeMillis <= 0 || timeMillis > nowMillis + MAX_CLOCK_SKEW.toMillis()) {
+            timeMillis = nowMillis;
+            // An id derived from that time would change with each read.
+            var position = new EventPosition(record.partition(), record.offset());
+            id = id.isEmpty() ? new EventId(topicId, position, 0).toString() : id;
+        }
+        List<Event.Header> list = new ArrayList<>();
+        headers.forEach((name, value) -> list.add(new Event.Header(name, value)));
+        var event = new Event(id, type, key(record.key()), contentType, list, Bytes.wrap(body));
+        return new StoredEvent(record.offset(), timeMillis, EventCodec.encode(event));
+    }
+
+    /** Returns the headers that HTTP can carry. Of several with one name, the last counts, as is usual in Kafka. */
+    private static Map<String, String> headers(ConsumerRecord<byte[], byte[]> record) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        int bytes = 0;
+        for (Header header : record.headers()) {
+            String name = header.key().toLowerCase(Locale.ROOT);
+            byte[] raw = header.value();
+            if (raw == null
+                    || raw.length > MAX_HEADER_BYTES
+                    || !VALID_NAME.matcher(name).matches()) {
+                continue;
+            }
+            boolean isAttribute = name.startsWith(KAFKA_ATTRIBUTE);
+            String value = isAttribute || !isPrintable(raw) ? encode(raw) : new String(raw, UTF_8).strip();
+            boolean isOwn = name.equals(CONTENT_TYPE)
+                    || (name.equals(ID) && VALID_ID.matcher(value).matches());
+            boolean fits = headers.size() < MAX_HEADERS && bytes + name.length() + value.length() <= MAX_HEADER_BYTES;
+            if (isOwn || (fits && !RESERVED_NAME.matcher(name).matches())) {
+                headers.put(isAttribute ? HTTP_ATTRIBUTE + name.substring(KAFKA_ATTRIBUTE.length()) : name, value);
+                bytes += name.length() + value.length();
+            }
+        }
+        return headers;
+    }
+
+    /** A key only orders events, so a hash can stand for one that is binary or long. */
+    private static String key(byte @Nullable [] raw) {
+        if (raw == null) {
+            return "";
+        }
+        return raw.length <= MAX_KEY_BYTES && isPrintable(raw) ? new String(raw, UTF_8) : hash(raw);
+    }
+
+    private static boolean isPrintable(byte[] raw) {
+        for (byte octet : raw) {
+            if (octet < ' ' || octet > '~') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Percent-encodes as the CloudEvents HTTP binding does (section 3.1.3.2). */
+    private static String encode(byte[] raw) {
+        var text = new StringBuilder(raw.length);
+        for (byte octet : raw) {
+            if (octet <= ' ' || octet > '~' || octet == '"' || octet == '%') {
+                text.append('%').append(HexFormat.of().withUpperCase().toHexDigits(octet));
+            } else {
+                text.append((char) octet);
+            }
+        }
+        return text.toString();
+    }
+
+    /** Reverses {@link #encode}. A percent sign that starts no escape stands for itself. */
+    private static byte[] decode(String text) {
+        byte[] raw = text.getBytes(UTF_8);
+        var decoded = new ByteArrayOutputStream(raw.length);
+        for (int i = 0; i < raw.length; i++) {
+            if (raw[i] == '%'
+                    && i + 2 < raw.length
+                    && HexFormat.isHexDigit(raw[i + 1])
+                    && HexFormat.isHexDigit(raw[i + 2])) {
+                decoded.write(HexFormat.fromHexDigit(raw[i + 1]) << 4 | HexFormat.fromHexDigit(raw[i + 2]));
+                i += 2;
+            } else {
+                decoded.write(raw[i]);
+            }
+        }
+        return decoded.toByteArray();
+    }
+
+    private static String hash(byte[] raw) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(raw), 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException(missing);
+        }
+    }
+}
