@@ -16,6 +16,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pages</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-events</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>

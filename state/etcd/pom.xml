@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-events</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-grpc-json</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-bbolt</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>

@@ -1,8 +1,8 @@
 package io.headgate.cli.store;
 
+import io.grpc.MethodDescriptor;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.cli.StoreClientOptions;
-import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.SnapshotRequest;
 import io.headgate.etcd.EtcdProto.SnapshotResponse;
 import io.headgate.store.BackupScanner;
@@ -34,11 +34,18 @@ final class BackupInput extends InputStream {
         return new BackupInput(Files.newInputStream(file), bytes);
     }
 
+    static BackupInput of(InputStream download) {
+        return new BackupInput(download, UNKNOWN);
+    }
+
     /** @param timeout limits the wait for each message, not the whole download */
-    static BackupInput download(StoreClientOptions.Session session, Duration timeout) {
+    static BackupInput download(
+            StoreClientOptions.Session session,
+            MethodDescriptor<SnapshotRequest, SnapshotResponse> method,
+            Duration timeout) {
         Iterator<SnapshotResponse> messages =
-                session.connection().stream(EtcdMethods.SNAPSHOT, SnapshotRequest.getDefaultInstance(), timeout);
-        return new BackupInput(new MessageStream(messages), UNKNOWN);
+                session.connection().stream(method, SnapshotRequest.getDefaultInstance(), timeout);
+        return of(new MessageStream(messages));
     }
 
     /** Returns whether a file starts with the magic number of a backup. */

@@ -2,6 +2,9 @@ package io.headgate.cli.store;
 
 import io.headgate.cli.ProgressReporter;
 import io.headgate.cli.StoreClientOptions;
+import io.headgate.etcd.EtcdMethods;
+import io.headgate.member.PrivateMember;
+import io.headgate.member.PrivateMemberClient;
 import io.headgate.member.StoreText;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupScanner;
@@ -15,10 +18,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -40,26 +45,55 @@ final class StoreBackupCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup file to create; it must not exist.")
     private Path file = Path.of("");
 
+    @Option(
+            names = "--events",
+            description = "Include the stored events and the state of their delivery. Topics and subscriptions are"
+                    + " always included.")
+    private boolean includesEvents;
+
+    @Option(
+            names = "--node-data",
+            paramLabel = "DIR",
+            description = "Instead of a member, back up the event store of the running node that has this data"
+                    + " directory and no fleet.")
+    private @Nullable Path nodeData;
+
     @Override
     public Integer call() throws InterruptedException {
         PendingFile.requireAbsent(spec, file);
-        return client.run(session -> {
+        if (nodeData != null) {
+            return saveFromNode(nodeData.resolve(PrivateMember.DIRECTORY));
+        }
+        var method = includesEvents ? EtcdMethods.BACKUP_WITH_EVENTS : EtcdMethods.SNAPSHOT;
+        return client.run(session -> save(BackupInput.download(session, method, client.timeout())));
+    }
+
+    private int saveFromNode(Path directory) {
+        try (InputStream download = new PrivateMemberClient(directory, client.timeout()).backup(includesEvents)) {
+            return save(BackupInput.of(download));
+        } catch (IOException e) {
+            return client.failed("cannot reach the event store in " + directory + ": " + e.getMessage()
+                    + ". Check that the node is running, and run this command as its user.");
+        }
+    }
+
+    private int save(BackupInput download) {
+        try {
             BackupScanner.Summary backup;
             try (ProgressReporter work = ProgressReporter.on(spec);
                     var pending = new PendingFile(file)) {
-                BackupInput download = BackupInput.download(session, client.timeout());
                 work.isAt(() -> "writing " + file + ": " + download.progress());
                 write(download, pending.temporary());
                 backup = BackupInput.verify(pending.temporary(), file, work);
                 pending.commit();
-            } catch (BackupException e) {
-                return client.failed(file + ":" + e.offset() + ": " + e.getMessage() + "; no backup was made");
-            } catch (IOException e) {
-                return client.failed(file + ": " + PendingFile.reason(e) + "; no backup was made");
             }
             print(backup, Files.size(file));
             return CommandLine.ExitCode.OK;
-        });
+        } catch (BackupException e) {
+            return client.failed(file + ":" + e.offset() + ": " + e.getMessage() + "; no backup was made");
+        } catch (IOException e) {
+            return client.failed(file + ": " + PendingFile.reason(e) + "; no backup was made");
+        }
     }
 
     private static void write(InputStream download, Path target) throws IOException {

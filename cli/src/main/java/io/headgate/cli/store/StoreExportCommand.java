@@ -2,6 +2,7 @@ package io.headgate.cli.store;
 
 import io.headgate.cli.ProgressReporter;
 import io.headgate.cli.StoreClientOptions;
+import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.snapshot.EtcdExport;
 import io.headgate.etcd.snapshot.EtcdSnapshot;
 import io.headgate.store.BackupException;
@@ -54,8 +55,9 @@ final class StoreExportCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         PendingFile.requireAbsent(spec, file);
         if (backup == null) {
-            return client.run(session ->
-                    export(BackupInput.download(session, client.timeout()), "the backup of " + session.endpoint()));
+            return client.run(session -> export(
+                    BackupInput.download(session, EtcdMethods.SNAPSHOT, client.timeout()),
+                    "the backup of " + session.endpoint()));
         }
         check(backup);
         try (BackupInput input = BackupInput.open(backup)) {

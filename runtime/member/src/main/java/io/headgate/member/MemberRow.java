@@ -74,6 +74,11 @@ public record MemberRow(
                             row -> row.status.liveBytes(),
                             gauge("headgate_store_live_bytes")),
                     bytes(
+                            "eventBytes",
+                            "Size of the event store, which has its own quota.",
+                            row -> row.keyspace.extensionBytes(),
+                            gauge("headgate_store_event_bytes")),
+                    bytes(
                             "quotaBytes",
                             "Maximum size of the store.",
                             row -> row.status.quotaBytes(),

@@ -4,7 +4,11 @@ import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdStore;
+import io.headgate.etcd.RemoteEventStore;
 import io.headgate.fleet.StoreAddress;
+import io.headgate.pki.CertificateText;
+import io.headgate.pki.CertifiedKey;
+import io.headgate.store.auth.AuthPrincipal;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -69,6 +73,49 @@ public record StoreConnectionSettings(
                 .map(endpoint -> URI.create(scheme + endpoint))
                 .toList();
         return EtcdStore.connect(members, isTls && tls == null ? TRUSTING_THE_SYSTEM : tls, login, timeout);
+    }
+
+    /** Returns a client of the event store, which connects at its first request. */
+    public RemoteEventStore connectEvents(Duration timeout) {
+        return new RemoteEventStore(
+                endpoints.stream()
+                        .map(endpoint -> new EventEndpoint(this, endpoint))
+                        .toList(),
+                timeout);
+    }
+
+    private record EventEndpoint(StoreConnectionSettings settings, StoreEndpoint endpoint)
+            implements RemoteEventStore.Endpoint {
+        @Override
+        public EtcdConnection connect() throws IOException {
+            return settings.connection(new StoreEndpoint(endpoint.host(), endpoint.port(), settings.isTls()));
+        }
+
+        @Override
+        public String toString() {
+            return endpoint.toString();
+        }
+    }
+
+    /**
+     * Returns the client as a member in this process would identify it over the network. The password needs no check,
+     * because the process has the member's data anyway.
+     */
+    public AuthPrincipal localPrincipal() {
+        if (login != null) {
+            return new AuthPrincipal.CertificateHolder(login.user());
+        }
+        if (tls == null || tls.certificate() == null) {
+            return AuthPrincipal.ANONYMOUS;
+        }
+        try {
+            return new AuthPrincipal.CertificateHolder(new CertificateText(
+                            CertifiedKey.read(tls.certificate(), tls.key()).leaf())
+                    .commonName());
+        } catch (IOException _) {
+            // With authentication enabled, requests then use the network, which reports the file.
+            return AuthPrincipal.ANONYMOUS;
+        }
     }
 
     @Override

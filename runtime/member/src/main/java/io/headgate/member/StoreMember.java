@@ -249,7 +249,7 @@ public final class StoreMember implements AutoCloseable {
         end(group, loop, disk, peerTls);
     }
 
-    private static void end(
+    static void end(
             EventLoopGroup group, EventLoop loop, @Nullable FileDisk disk, @Nullable FileReloader<PeerTls> peerTls) {
         if (peerTls != null) {
             peerTls.close();

@@ -3,8 +3,6 @@ package io.headgate.etcd;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientStreamTracer;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -223,41 +221,18 @@ final class EtcdCalls implements RenewedLease.Grantor {
 
     private <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, long withinNanos) {
         EtcdFailure.requireSendable(request);
-        var departure = new Departure();
+        var departure = new CallDeparture();
         CallOptions options = options(withinNanos);
         CallOptions traced = options.withStreamTracerFactory(departure);
         try {
             return channel.call(
                     method, request, options, next -> ClientCalls.blockingUnaryCall(next, method, traced, request));
         } catch (StatusRuntimeException failed) {
-            throw EtcdFailure.of(failed, request, departure.hasLeft, newest());
+            throw EtcdFailure.of(failed, request, departure.hasLeft(), newest());
         }
     }
 
     private static CallOptions options(long withinNanos) {
         return CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(withinNanos, TimeUnit.NANOSECONDS);
-    }
-
-    /** Tracks whether a call may have been executed: it reached a connection, and authentication did not reject it. */
-    private static final class Departure extends ClientStreamTracer.Factory {
-        /** Written by the connection's thread before the call ends. */
-        private volatile boolean hasLeft;
-
-        @Override
-        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-            return new ClientStreamTracer() {
-                @Override
-                public void outboundHeaders() {
-                    hasLeft = true;
-                }
-
-                @Override
-                public void streamClosed(Status status) {
-                    if (AuthRejection.of(status.getDescription()) != null) {
-                        hasLeft = false;
-                    }
-                }
-            };
-        }
     }
 }

@@ -152,6 +152,15 @@ public final class EtcdConnection implements AutoCloseable {
         return authenticated.current().newCall(method, CallOptions.DEFAULT);
     }
 
+    AuthenticatedChannel authenticated() {
+        return authenticated;
+    }
+
+    /** Lets a failed connection try again now. gRPC's own backoff grows to two minutes. */
+    void resetBackoff() {
+        channel.resetConnectBackoff();
+    }
+
     /** Breaks off what is under way. */
     @Override
     public void close() {

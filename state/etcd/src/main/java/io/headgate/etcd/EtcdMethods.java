@@ -151,6 +151,11 @@ public final class EtcdMethods {
     public static final MethodDescriptor<SnapshotRequest, SnapshotResponse> SNAPSHOT = method(
             "Maintenance", "Snapshot", SnapshotRequest.getDefaultInstance(), SnapshotResponse.getDefaultInstance());
 
+    /** Like {@link #SNAPSHOT}, but the backup includes the events. Only Headgate's store has this method. */
+    public static final MethodDescriptor<SnapshotRequest, SnapshotResponse> BACKUP_WITH_EVENTS = SNAPSHOT.toBuilder()
+            .setFullMethodName(EventsService.NAME + "/Backup")
+            .build();
+
     /** Asked of the leader, makes another member the leader. */
     public static final MethodDescriptor<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER = method(
             "Maintenance",

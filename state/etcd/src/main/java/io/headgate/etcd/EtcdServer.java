@@ -13,6 +13,7 @@ import io.headgate.etcd.auth.PasswordLogin;
 import io.headgate.etcd.concurrency.WaitingCalls;
 import io.headgate.etcd.metrics.GrpcCallCounter;
 import io.headgate.etcd.metrics.GrpcMethodStats;
+import io.headgate.events.member.EventMember;
 import io.headgate.pki.FileReloader;
 import io.headgate.store.Member;
 import io.netty.channel.EventLoopGroup;
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a {@link Member} to etcd v3 clients over gRPC: KV, Watch, Lease, Cluster, Maintenance, Auth, Lock and
- * Election, health and reflection, and Headgate's own {@code headgate.v1.Transactions}. The same port serves the HTTP
- * paths of {@link EtcdHttpRouter}. Thread-safe.
+ * Election, health and reflection, and Headgate's own {@code headgate.v1.Transactions} and {@code
+ * headgate.v1.Events}. The same port serves the HTTP paths of {@link EtcdHttpRouter}. Thread-safe.
  *
  * <p>Handlers run on the event loops and block nowhere; what waits for the log goes on where the member ends its
  * futures.
@@ -162,7 +163,9 @@ public final class EtcdServer implements AutoCloseable {
                 new HealthStatusManager(),
                 new MetricsEndpoint());
         try {
-            List<ServerServiceDefinition> services = services(member, settings, parts);
+            var headers = new EtcdResponseHeaders(member);
+            var snapshots = new SnapshotHandler(member, headers, loops);
+            List<ServerServiceDefinition> services = services(member, settings, parts, headers, snapshots);
             boolean isLoopback = settings.listen().getAddress().isLoopbackAddress();
             var http = new EtcdHttpRouter(
                     List.of(new HealthAndVersionEndpoint(member), new HealthProbes(member), parts.metrics),
@@ -172,6 +175,10 @@ public final class EtcdServer implements AutoCloseable {
             NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.listen());
             limit(builder, settings.limits());
             GrpcWarningFilter.ofGrpc();
+            if (member instanceof EventMember events) {
+                builder.addService(parts.calls.count(
+                        ServerInterceptors.intercept(new EventsService(events).definition(snapshots), parts.auth)));
+            }
             Server server = builder.addServices(services)
                     .addService(ServerInterceptors.intercept(parts.health.getHealthService(), parts.auth))
                     .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), parts.auth))
@@ -214,8 +221,12 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /** What clients may call in JSON, too. */
-    private static List<ServerServiceDefinition> services(Member member, EtcdServerSettings settings, Parts parts) {
-        var headers = new EtcdResponseHeaders(member);
+    private static List<ServerServiceDefinition> services(
+            Member member,
+            EtcdServerSettings settings,
+            Parts parts,
+            EtcdResponseHeaders headers,
+            SnapshotHandler snapshots) {
         EtcdEventLoops loops = parts.loops;
         var concurrency = new ConcurrencyServices(member, headers, loops, settings.limits(), parts.waiting);
         return List.of(
@@ -227,11 +238,10 @@ public final class EtcdServer implements AutoCloseable {
                         new MaintenanceService(
                                         member,
                                         headers,
-                                        loops,
                                         () -> isOpenToAnybody(member, settings),
                                         parts.login::failures,
                                         () -> parts.problems(settings))
-                                .definition(),
+                                .definition(snapshots),
                         new AuthService(member, headers, parts.login, parts.hashing).definition(),
                         concurrency.lockDefinition(),
                         ServerInterceptors.intercept(concurrency.electionDefinition(), parts.answers),

@@ -39,7 +39,7 @@ final class MaintenanceService {
 
     private final Member member;
     private final EtcdResponseHeaders headers;
-    private final EtcdEventLoops loops;
+
     private final BooleanSupplier isOpenToAnybody;
     private final LongSupplier failedLogins;
     private final Supplier<Stream<String>> problems;
@@ -48,19 +48,18 @@ final class MaintenanceService {
     MaintenanceService(
             Member member,
             EtcdResponseHeaders headers,
-            EtcdEventLoops loops,
             BooleanSupplier isOpenToAnybody,
             LongSupplier failedLogins,
             Supplier<Stream<String>> problems) {
         this.member = member;
         this.headers = headers;
-        this.loops = loops;
+
         this.isOpenToAnybody = isOpenToAnybody;
         this.failedLogins = failedLogins;
         this.problems = problems;
     }
 
-    ServerServiceDefinition definition() {
+    ServerServiceDefinition definition(SnapshotHandler snapshots) {
         return new GrpcServiceBuilder(EtcdProto.getDescriptor().findServiceByName("Maintenance"))
                 .unary("Alarm", AlarmRequest.getDefaultInstance(), AlarmResponse.getDefaultInstance(), this::alarm)
                 .unary(
@@ -87,7 +86,7 @@ final class MaintenanceService {
                         "Snapshot",
                         SnapshotRequest.getDefaultInstance(),
                         SnapshotResponse.getDefaultInstance(),
-                        new SnapshotHandler(member, headers, loops))
+                        snapshots.of(member::backup))
                 .unary(
                         "MoveLeader",
                         MoveLeaderRequest.getDefaultInstance(),

@@ -47,6 +47,9 @@ final class RequiredAccess {
         if (method.getFullMethodName().startsWith("etcdserverpb.Lease/")) {
             return "access to all keys attached to the lease for " + name;
         }
+        if (method.equals(EventsService.CALL)) {
+            return "read and write access to the prefix \"/headgate/\" for event delivery";
+        }
         // Any user may call these two, so the caller is a certificate whose name is not a user.
         return switch (String.valueOf(name)) {
             case "MemberList" -> "to exist as a user for MemberList";

@@ -13,15 +13,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Streams a backup to a client in chunks, each after the client has read the previous ones, so a slow client holds only
  * one chunk in memory. The length is unknown in advance, so {@code remaining_bytes} stays 0.
  */
-final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, SnapshotResponse> {
+final class SnapshotHandler {
     /** The pieces that one task of a reader thread provides: 512 KiB. */
     private static final int PIECES_PER_READ = 16;
 
@@ -38,11 +40,12 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         this.headers = headers;
     }
 
-    @Override
-    public ServerCall.Listener<SnapshotRequest> startCall(
-            ServerCall<SnapshotRequest, SnapshotResponse> call, Metadata metadata) {
-        call.request(2); // one more than expected, so that a second one is seen
-        return new Download(call);
+    /** Returns the handler for one kind of backup. All kinds share the limit on concurrent downloads. */
+    ServerCallHandler<SnapshotRequest, SnapshotResponse> of(Supplier<CompletableFuture<BackupWriter>> backups) {
+        return (call, _) -> {
+            call.request(2); // one more than expected, so that a second one is seen
+            return new Download(call, backups);
+        };
     }
 
     private record Pieces(List<ByteString> blobs, boolean hasMore) {}
@@ -62,6 +65,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
     /** Guarded by itself: the member gives the backup on a thread of its own. */
     private final class Download extends ServerCall.Listener<SnapshotRequest> {
         private final ServerCall<SnapshotRequest, SnapshotResponse> call;
+        private final Supplier<CompletableFuture<BackupWriter>> backups;
         private final Executor loop = loops.current();
         private @Nullable BackupWriter backup;
         private boolean isOver;
@@ -69,8 +73,10 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
         /** Whether a reader thread is using the backup. */
         private boolean isReading;
 
-        Download(ServerCall<SnapshotRequest, SnapshotResponse> call) {
+        Download(
+                ServerCall<SnapshotRequest, SnapshotResponse> call, Supplier<CompletableFuture<BackupWriter>> backups) {
             this.call = call;
+            this.backups = backups;
         }
 
         @Override
@@ -80,7 +86,7 @@ final class SnapshotHandler implements ServerCallHandler<SnapshotRequest, Snapsh
                 end(EtcdError.TOO_MANY_REQUESTS.status());
                 return;
             }
-            member.backup().whenComplete((begun, failure) -> {
+            backups.get().whenComplete((begun, failure) -> {
                 if (failure != null) {
                     open.decrementAndGet();
                     end(UnaryHandler.statusOf(failure));

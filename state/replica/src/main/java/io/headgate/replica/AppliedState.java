@@ -152,7 +152,8 @@ final class AppliedState {
         long store = keyspace.hash(0) instanceof Response.Hashed hashed
                 ? hashed.hash() * 31 + hashed.compactedRevision()
                 : 0;
-        return store * 31 + Objects.hash(membership, directory, lastBatches, format, keyspace.auth());
+        return store * 31
+                + Objects.hash(membership, directory, lastBatches, format, keyspace.auth(), keyspace.extensionBytes());
     }
 
     /** The last batch of each origin. */

@@ -125,11 +125,13 @@ public final class BackupRestore implements AutoCloseable {
     /**
      * Chooses the cluster's first format from facts that are the same for all founders. Format 0 lets older releases be
      * among the founders, and rises once all members allow it, but limits the store to the heap until then. It
-     * has no users or roles.
+     * has no users, roles or event store.
      */
     private int format(MemberIdentity identity) {
-        if (!keyspace.auth().equals(AuthState.INITIAL)) {
-            return ClusterFormats.PAGED;
+        try (KeyspaceView view = keyspace.view()) {
+            if (!view.auth().equals(AuthState.INITIAL) || view.hasExtension()) {
+                return ClusterFormats.PAGED;
+            }
         }
         boolean mayHaveOlderFounders = !identity.others().isEmpty() && keyspace.storeBytes() <= SMALL_STORE_BYTES;
         return keyspace.isFormatHeld() || mayHaveOlderFounders ? 0 : ClusterFormats.PAGED;

@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.events.member.EventApplier;
 import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.PageAccess;
 import io.headgate.replica.protocol.CommandBatch;
@@ -21,7 +22,7 @@ final class BatchExecution {
     private final Keyspace keyspace;
     private final long slot;
     private final CommandBatch batch;
-    private final List<Reply> replies;
+    private final List<Object> replies;
     private int format;
 
     BatchExecution(Keyspace keyspace, long slot, CommandBatch batch, int format) {
@@ -40,7 +41,7 @@ final class BatchExecution {
     boolean run(PageAccess access) {
         try {
             while (replies.size() < batch.contents().size()) {
-                Reply reply = apply(batch.contents().get(replies.size()), access);
+                Object reply = apply(batch.contents().get(replies.size()), access);
                 if (reply == null) {
                     return false;
                 }
@@ -53,12 +54,14 @@ final class BatchExecution {
         }
     }
 
-    private @Nullable Reply apply(CommandBatch.Content content, PageAccess access) {
+    private @Nullable Object apply(CommandBatch.Content content, PageAccess access) {
         return switch (content) {
             case CommandBatch.Content.ForStore(var command) ->
                 access == PageAccess.CACHED
                         ? keyspace.applyCached(slot, batch.timeMillis(), command)
                         : keyspace.apply(slot, batch.timeMillis(), command);
+            case CommandBatch.Content.ForEvents(var wallMillis, var command) ->
+                EventApplier.apply(keyspace, slot, wallMillis, command, access);
             case CommandBatch.Content.ForDirectory _ -> new Reply(slot, keyspace.revision(), NO_RESPONSE);
             case CommandBatch.Content.ForFormat(var later) -> {
                 format = keyspace.isFormatHeld() ? format : Math.max(format, later);
@@ -76,8 +79,8 @@ final class BatchExecution {
         return batch;
     }
 
-    /** Returns one reply for each content that has been applied. */
-    List<Reply> replies() {
+    /** Returns a {@link Reply} for each applied content, or for the event store what {@link EventApplier} returns. */
+    List<Object> replies() {
         return replies;
     }
 

@@ -63,12 +63,28 @@ final class CommandAdmission {
                 .or(() -> hasRoom(command, bytes, leads) ? Optional.empty() : Optional.of(new Refusal.NoSpace()));
     }
 
-    /** A member that decides alone knows whether its log has room. In a cluster it goes by the others' reports. */
+    /**
+     * Returns the error for a command of the event store that the disks have no room for. Only appends need room in the
+     * page files, so senders can still commit and free space.
+     */
+    Optional<Unavailable> checkEventRoom(int bytes, boolean isAppend, boolean leads) {
+        return logHasRoom(bytes, leads) && (peers.canStoreGrow() || !isAppend)
+                ? Optional.empty()
+                : Optional.of(Unavailable.answer(
+                        Unavailable.Reason.DISK,
+                        /* definite= */ true,
+                        "the store's disk is full. Free disk space, or lower the quota of the event store."));
+    }
+
     private boolean hasRoom(Command command, int bytes, boolean leads) {
-        boolean decidesAlone = leads && state.membership().voters().size() == 1;
-        return peers.isRoomThere()
-                && !(decidesAlone && storage.refuses(BatchCodec.BYTES_BESIDE_ONE + bytes))
+        return logHasRoom(bytes, leads)
                 && !maintenance.refuses(command, bytes)
                 && (peers.canStoreGrow() || !Keyspace.needsSpace(command));
+    }
+
+    /** A member that decides alone knows whether its log has room. In a cluster it goes by the others' reports. */
+    private boolean logHasRoom(int bytes, boolean leads) {
+        boolean decidesAlone = leads && state.membership().voters().size() == 1;
+        return peers.isRoomThere() && !(decidesAlone && storage.refuses(BatchCodec.BYTES_BESIDE_ONE + bytes));
     }
 }

@@ -10,7 +10,6 @@ import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.replica.protocol.MalformedDataException;
 import io.headgate.replica.protocol.ReleaseTooOldException;
 import io.headgate.store.CodecException;
-import io.headgate.store.Reply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ final class EntryApplier {
         void adopt(long slot, MembershipEntry change);
 
         /** Called with null for the replies if the batch was a duplicate, or was overtaken by a later one. */
-        void applied(CommandBatch batch, @Nullable List<Reply> replies);
+        void applied(CommandBatch batch, @Nullable List<Object> replies);
 
         /** Called after one of the other methods, and for a no-op entry. */
         void completed(LogEntry entry);

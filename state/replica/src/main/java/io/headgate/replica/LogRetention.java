@@ -105,7 +105,7 @@ final class LogRetention {
         if (mark.slot() > transferSlot.getAsLong()) {
             return bytes / TRANSFER_FACTOR >= retainedBytes;
         }
-        boolean isSmall = keyspace.storeBytes() < retainedBytes / SMALL_STORE_DIVISOR;
+        boolean isSmall = keyspace.storeBytes() + keyspace.extensionBytes() < retainedBytes / SMALL_STORE_DIVISOR;
         return bytes >= retainedBytes || (isSmall && environment.nanoTime() - mark.atNanos() >= SMALL_STORE_NANOS);
     }
 

@@ -60,7 +60,7 @@ final class PageCheckpointer {
             this.file = file;
             view = state.keyspace().view();
             slot = state.slot();
-            storeBytes = state.keyspace().storeBytes();
+            storeBytes = dataBytes(state);
             metadata = state.isPaged() ? AppliedStateCodec.encodeMetadata(cluster, state, view) : null;
         }
     }
@@ -79,7 +79,7 @@ final class PageCheckpointer {
     /** The requests for the next checkpoint. */
     private final List<CompletableFuture<Void>> requests = new ArrayList<>();
 
-    /** The size of the store at the last checkpoint that succeeded. */
+    /** The size of the keys and events at the last checkpoint that succeeded. */
     private long mergedStoreBytes;
 
     private long uncommittedBytes;
@@ -108,8 +108,12 @@ final class PageCheckpointer {
         long logBytes = settings.consensus().limits().logBytes();
         maxReplayBytes = Math.min(MAX_REPLAY_BYTES, Math.min(settings.checkpointBytes(), logBytes / 4));
         bufferBytes = settings.pages().bufferBytes();
-        mergedStoreBytes = state.keyspace().storeBytes();
+        mergedStoreBytes = dataBytes(state);
         lastStartNanos = environment.nanoTime();
+    }
+
+    private static long dataBytes(AppliedState state) {
+        return state.keyspace().storeBytes() + state.keyspace().extensionBytes();
     }
 
     boolean isRunning() {

@@ -4,7 +4,6 @@ import io.headgate.replica.protocol.BatchCodec;
 import io.headgate.replica.protocol.BatchId;
 import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.store.Limits;
-import io.headgate.store.Reply;
 import io.headgate.store.Unavailable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +43,7 @@ final class PendingBatches {
     private long heapBytes;
 
     private List<Content> contents = new ArrayList<>();
-    private List<CompletableFuture<Reply>> futures = new ArrayList<>();
+    private List<CompletableFuture<Object>> futures = new ArrayList<>();
     private int filledBytes;
     private long filledHeapBytes;
 
@@ -67,14 +66,14 @@ final class PendingBatches {
         boolean isSent;
 
         private final List<Content> contents;
-        private final List<CompletableFuture<Reply>> futures;
+        private final List<CompletableFuture<Object>> futures;
 
         private Waiting(
                 BatchId name,
                 List<Content> contents,
                 int bytes,
                 long heapBytes,
-                List<CompletableFuture<Reply>> futures,
+                List<CompletableFuture<Object>> futures,
                 long deadlineNanos,
                 boolean isLeaders) {
             this.name = name;
@@ -109,10 +108,12 @@ final class PendingBatches {
      *
      * @param bytes about how large it is
      * @param deadlineNanos when the batch is given up that it goes into
+     * @param <R> as in {@link BatchExecution#replies}
      * @return fails at once if too much is under way
      */
-    CompletableFuture<Reply> add(Content content, int bytes, long deadlineNanos) {
-        CompletableFuture<Reply> future = new CompletableFuture<>();
+    @SuppressWarnings("unchecked") // the caller knows which type of reply its content has
+    <R> CompletableFuture<R> add(Content content, int bytes, long deadlineNanos) {
+        CompletableFuture<R> future = new CompletableFuture<>();
         if (bytes > MOST_COMMAND_BYTES) {
             future.completeExceptionally(new IllegalArgumentException(
                     "command: " + bytes + " bytes (expected: up to " + MOST_COMMAND_BYTES + ")"));
@@ -131,7 +132,7 @@ final class PendingBatches {
             close(deadlineNanos);
         }
         contents.add(content);
-        futures.add(future);
+        futures.add((CompletableFuture<Object>) future);
         fill(bytes, taken);
         return future;
     }
@@ -234,7 +235,7 @@ final class PendingBatches {
      *
      * @param replies null if it was overtaken
      */
-    void applied(BatchId name, @Nullable List<Reply> replies) {
+    void applied(BatchId name, @Nullable List<?> replies) {
         if (name.incarnation() != incarnation) {
             return;
         }
@@ -264,7 +265,7 @@ final class PendingBatches {
 
     /** Gives up everything: what is being filled definitely, the rest not. */
     void stop(Unavailable.Reason reason, String why) {
-        List<CompletableFuture<Reply>> filling = futures;
+        List<CompletableFuture<Object>> filling = futures;
         heapBytes -= filledHeapBytes;
         empty();
         filling.forEach(future -> future.completeExceptionally(Unavailable.answer(reason, /* definite= */ true, why)));
@@ -277,7 +278,7 @@ final class PendingBatches {
     private void fail(Waiting batch, Unavailable.Reason reason, boolean definite, String why) {
         heapBytes -= batch.heapBytes;
         failedCommands += batch.futures.size();
-        for (CompletableFuture<Reply> future : batch.futures) {
+        for (CompletableFuture<Object> future : batch.futures) {
             future.completeExceptionally(Unavailable.answer(reason, definite, why));
         }
     }

@@ -31,12 +31,15 @@ import io.headgate.store.Reply;
 import io.headgate.store.Response;
 import io.headgate.store.Unavailable;
 import io.headgate.store.auth.AuthPrincipal;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,11 +102,15 @@ final class Replica {
     private final CommandAdmission admission;
     private final LeaderRequestHandler leaderRequests;
     private final PendingBatches batches;
+    private final EventTraffic events = new EventTraffic();
     private final BatchProposer proposals;
     private final PeerTracker peers;
     private final FormatUpgrader formats;
     private final PendingLeaderRequests questions;
     private final List<String> errors = new ArrayList<>();
+
+    /** The requests that wait for the cluster's format. Their timers do not fire once the member has stopped. */
+    private final Queue<CompletableFuture<Void>> formatWaits = new ArrayDeque<>();
 
     /** As in {@link MemberDirectoryEntry}. */
     private final long disk;
@@ -206,7 +213,14 @@ final class Replica {
                 queue, storage, counters, this::input, this::sendSoon, applier::chosenSlot, this::stateReplaced);
         persistence = new StatePersistence(identity, settings, environment, opened, links);
         maintenance = new StoreMaintenance(
-                identity.memberId(), settings, state, queue, persistence, batches, environment, this::want);
+                identity.memberId(),
+                settings,
+                state,
+                queue,
+                persistence,
+                () -> batches.heapBytes() - events.heapBytes(),
+                environment,
+                this::want);
         admission = new CommandAdmission(settings, state, storage, peers, maintenance, environment);
         formats = new FormatUpgrader(environment, storage, peers, batches);
         formats.follow(state.format());
@@ -228,6 +242,11 @@ final class Replica {
 
     /** @param since the format that the cluster has to have for it */
     CompletableFuture<Reply> submit(Command command, int since) {
+        return whenAccepting(since, () -> admit(command));
+    }
+
+    /** Runs a request if the member is intact, and its cluster has a format or reaches it soon. */
+    <T> CompletableFuture<T> whenAccepting(int format, Supplier<CompletableFuture<T>> request) {
         if (!over.isEmpty()) {
             return CompletableFuture.failedFuture(refusal());
         }
@@ -237,15 +256,20 @@ final class Replica {
                     /* definite= */ true,
                     persistence.damage().orElse("a page is damaged")));
         }
-        if (admission.awaits(since)) {
+        if (admission.awaits(format)) {
             var risen = new CompletableFuture<Void>();
-            environment.after(settings.repeatAfter().toNanos(), "await format", () -> risen.complete(null));
-            return risen.thenCompose(_ -> submit(command, since));
+            formatWaits.add(risen);
+            environment.after(
+                    settings.repeatAfter().toNanos(),
+                    "await format",
+                    () -> formatWaits.remove().complete(null));
+            return risen.thenCompose(_ -> whenAccepting(format, request));
         }
-        Optional<Unavailable> tooNew = admission.checkFormat(since);
-        if (tooNew.isPresent()) {
-            return CompletableFuture.failedFuture(tooNew.get());
-        }
+        Optional<Unavailable> tooNew = admission.checkFormat(format);
+        return tooNew.isPresent() ? CompletableFuture.failedFuture(tooNew.get()) : request.get();
+    }
+
+    private CompletableFuture<Reply> admit(Command command) {
         int bytes = CommandCodec.size(command);
         Optional<Refusal> refusal = admission.check(command, bytes, leads());
         if (refusal.isPresent()) {
@@ -256,11 +280,30 @@ final class Replica {
         return put(new Content.ForStore(command), bytes);
     }
 
+    /** Implements {@link io.headgate.events.member.EventMember#submitEventCommand}. */
+    CompletableFuture<Object> submit(Content.ForEvents command, int appendedEvents) {
+        return whenAccepting(ClusterFormats.since(command), () -> {
+            Optional<Unavailable> full = admission.checkEventRoom(command.size(), appendedEvents > 0, leads());
+            if (full.isPresent()) {
+                return CompletableFuture.failedFuture(full.get());
+            }
+            return events.admit(command.size(), appendedEvents, () -> {
+                counters.command();
+                return put(command, command.size());
+            });
+        });
+    }
+
+    /** Implements {@link io.headgate.events.member.EventMember#nextEventChange}. Any thread. */
+    CompletableFuture<Void> nextEventChange() {
+        return events.nextChange();
+    }
+
     private Unavailable refusal() {
         return Unavailable.answer(Unavailable.Reason.STOPPED, /* definite= */ true, over);
     }
 
-    private CompletableFuture<Reply> put(Content content, int bytes) {
+    private <R> CompletableFuture<R> put(Content content, int bytes) {
         turn();
         return batches.add(content, bytes, deadlineNanos());
     }
@@ -413,6 +456,8 @@ final class Replica {
         batches.stop(Unavailable.Reason.STOPPED, over);
         questions.stop(Unavailable.Reason.STOPPED, over);
         persistence.stop(over);
+        events.stop(refusal());
+        List.copyOf(formatWaits).forEach(wait -> wait.completeExceptionally(refusal()));
         if (readers != null) {
             readers.completeExceptionally(refusal());
             readers = null;
@@ -670,10 +715,18 @@ final class Replica {
         }
 
         @Override
-        public void applied(CommandBatch batch, @Nullable List<Reply> replies) {
+        public void applied(CommandBatch batch, @Nullable List<Object> replies) {
             maintenance.applied();
+            boolean hasEvents = false;
             for (int i = 0; replies != null && i < replies.size(); i++) {
-                applied(batch.contents().get(i), replies.get(i));
+                if (replies.get(i) instanceof Reply reply) {
+                    applied(batch.contents().get(i), reply);
+                } else {
+                    hasEvents = true;
+                }
+            }
+            if (hasEvents) {
+                events.signalChange();
             }
             if (batch.name().origin() == identity.memberId()) {
                 if (proposals.isHoldingBack()) {
@@ -686,6 +739,7 @@ final class Replica {
         private void applied(Content content, Reply reply) {
             switch (content) {
                 case Content.ForStore(var command) -> leaderRequests.applied(command, reply, environment.nanoTime());
+                case Content.ForEvents _ -> throw new IllegalStateException("the event store has returned " + reply);
                 case Content.ForDirectory(var entry) -> {
                     followDirectory();
                     leaderRequests.announced(reply.slot(), entry);
@@ -734,6 +788,7 @@ final class Replica {
         followDirectory();
         formats.follow(state.format());
         questions.applied(state.slot());
+        events.signalChange();
         leaveIfRemoved();
         turn();
     }
@@ -882,6 +937,7 @@ final class Replica {
             resign();
         }
         maintenance.maintain(leads());
+        events.signalChange();
         publish();
         if (leads()) {
             if (applier.isMembershipCurrent()) {

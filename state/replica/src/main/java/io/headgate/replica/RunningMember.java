@@ -2,10 +2,14 @@ package io.headgate.replica;
 
 import io.headgate.consensus.PaxosStatus;
 import io.headgate.disk.Disk;
+import io.headgate.events.member.EventMember;
+import io.headgate.events.member.MemberBackups;
+import io.headgate.pages.DamagedPageException;
 import io.headgate.replica.disk.FileDisk;
 import io.headgate.replica.disk.PageThreads;
 import io.headgate.replica.disk.ResourceShortage;
 import io.headgate.replica.protocol.ClusterFormats;
+import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.replica.protocol.PeerHandshake;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.replica.protocol.PeerMessage.Question;
@@ -16,11 +20,12 @@ import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.FormatStatus;
 import io.headgate.store.Keyspace;
-import io.headgate.store.Member;
+import io.headgate.store.KeyspaceView;
 import io.headgate.store.MemberInfo;
 import io.headgate.store.MemberStatus;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Reply;
+import io.headgate.store.StateWriter;
 import io.headgate.store.Unavailable;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
@@ -38,6 +43,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +56,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>May be called from any thread.
  */
-public final class RunningMember implements Member, AutoCloseable {
+public final class RunningMember implements EventMember, AutoCloseable {
     /** A key of the store: while it is there the cluster's format does not rise. Its value is for people. */
     public static final Bytes FORMAT_HOLD = Keyspace.FORMAT_HOLD;
 
@@ -237,11 +243,53 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<Object> submitEventCommand(Bytes command, int appendedEvents) {
+        var content = new CommandBatch.Content.ForEvents(System.currentTimeMillis(), command);
+        return onLoop(() -> replica.submit(content, appendedEvents));
+    }
+
+    @Override
+    public CompletableFuture<Void> requireEventFormat() {
+        CompletableFuture<Void> reached = CompletableFuture.completedFuture(null);
+        return replica.view().format() >= ClusterFormats.PAGED
+                ? reached
+                : onLoop(() -> replica.whenAccepting(ClusterFormats.PAGED, () -> reached));
+    }
+
+    @Override
+    public CompletableFuture<Void> nextEventChange() {
+        return replica.nextEventChange();
+    }
+
+    @Override
     public CompletableFuture<BackupWriter> backup() {
+        return backup(MemberBackups::withoutEvents);
+    }
+
+    @Override
+    public CompletableFuture<BackupWriter> backupWithEvents() {
+        return backup(MemberBackups::withEvents);
+    }
+
+    private CompletableFuture<BackupWriter> backup(Function<KeyspaceView, StateWriter> withEventStore) {
         try {
-            return CompletableFuture.completedFuture(new BackupWriter(keyspace().snapshot(), clusterId));
-        } catch (Unavailable unreadable) {
-            return CompletableFuture.failedFuture(unreadable);
+            return keyspace().offload(() -> new BackupWriter(serialize(withEventStore), clusterId));
+        } catch (Unavailable stopped) {
+            return CompletableFuture.failedFuture(stopped);
+        }
+    }
+
+    /** Blocks. A store that has never used delivery keeps the backup format of the releases without it. */
+    private StateWriter serialize(Function<KeyspaceView, StateWriter> withEventStore) {
+        try (KeyspaceView view = keyspace().view()) {
+            return view.hasExtension()
+                    ? withEventStore.apply(view)
+                    : view.serializeWith(/* extension= */ null, /* extensionBytes= */ 0);
+        } catch (DamagedPageException damage) {
+            throw Unavailable.answer(
+                    Unavailable.Reason.DISK,
+                    /* definite= */ true,
+                    "this member's data is damaged: " + damage.getMessage());
         }
     }
 

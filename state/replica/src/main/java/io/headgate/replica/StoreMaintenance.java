@@ -10,6 +10,7 @@ import io.headgate.store.auth.AuthPrincipal;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Keeps a member's store within its quota: stops writes in time, compacts history automatically, and frees
@@ -35,7 +36,7 @@ final class StoreMaintenance {
     private final Keyspace keyspace;
     private final ApplyQueue queue;
     private final StatePersistence persistence;
-    private final PendingBatches batches;
+    private final LongSupplier pendingBytes;
     private final MemberEnvironment environment;
     private final Function<Command, CompletableFuture<Reply>> log;
     private final AutoCompaction compaction;
@@ -49,20 +50,23 @@ final class StoreMaintenance {
     private boolean isFull;
     private boolean isTidying;
 
-    /** @param log submits the commands that maintenance needs */
+    /**
+     * @param pendingBytes the size of the commands in flight that count towards the quota
+     * @param log submits the commands that maintenance needs
+     */
     StoreMaintenance(
             long member,
             ReplicaSettings settings,
             AppliedState state,
             ApplyQueue queue,
             StatePersistence persistence,
-            PendingBatches batches,
+            LongSupplier pendingBytes,
             MemberEnvironment environment,
             Function<Command, CompletableFuture<Reply>> log) {
         this.state = state;
         this.queue = queue;
         this.persistence = persistence;
-        this.batches = batches;
+        this.pendingBytes = pendingBytes;
         this.environment = environment;
         this.log = log;
         keyspace = state.keyspace();
@@ -92,7 +96,7 @@ final class StoreMaintenance {
 
     /** Returns whether a command has to be rejected, counting all commands that are in flight. */
     boolean refuses(Command command, int commandBytes) {
-        boolean isRefused = usedBytes() + batches.heapBytes() + HeapFootprint.ofValue(commandBytes) > quotaBytes()
+        boolean isRefused = usedBytes() + pendingBytes.getAsLong() + HeapFootprint.ofValue(commandBytes) > quotaBytes()
                 && Keyspace.needsSpace(command);
         if (isRefused) {
             raise();

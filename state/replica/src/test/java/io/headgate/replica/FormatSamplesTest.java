@@ -12,6 +12,7 @@ import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.replica.protocol.PeerCodec;
 import io.headgate.replica.protocol.PeerMessage;
+import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.auth.AuthChange;
 import io.headgate.store.auth.AuthPrincipal;
@@ -40,6 +41,7 @@ final class FormatSamplesTest {
     /** Contents that came after format 0: one of each. */
     private static final List<Content> LATER_CONTENTS = List.of(
             new Content.ForFormat(1),
+            new Content.ForEvents(/* wallMillis= */ 1, Bytes.of("command")),
             new Content.ForStore(new Command.ChangeAuth(new AuthChange.AddRole("role"))),
             new Content.ForStore(
                     new Command.OnBehalfOf(new AuthPrincipal.CertificateHolder("user"), new Command.Compact(1))));

@@ -118,8 +118,12 @@ final class CodecInput {
         return values.get(code);
     }
 
+    boolean hasRemaining() {
+        return at < limit;
+    }
+
     void end() {
-        if (at < limit) {
+        if (hasRemaining()) {
             throw wrong((limit - at) + " more bytes", "the end");
         }
     }

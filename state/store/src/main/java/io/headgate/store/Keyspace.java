@@ -4,6 +4,7 @@ import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.MemoryFile;
 import io.headgate.pages.PageAccess;
+import io.headgate.pages.PageEditor;
 import io.headgate.pages.PageFile;
 import io.headgate.pages.PageMiss;
 import io.headgate.pages.PageReader;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,6 +173,28 @@ public final class Keyspace {
                 publish(empty);
             }
             return new Reply(slot, revision(), new Response.Refused(tooLarge.refusal()));
+        }
+    }
+
+    /**
+     * Applies a command of the extension: a second state machine, which shares the log and the page file with the keys.
+     * It owns the trees from 8 on. Its commands take no revision, signal no watch and ignore alarms, and its data is
+     * not part of {@link #storeBytes} or {@link #hash}. Not a stable API.
+     *
+     * @param command has no effect if it throws
+     * @param size returns the new {@link #extensionBytes}
+     * @throws PageMiss if it would block although {@code access} forbids that
+     * @throws DamagedPageException if it needs a damaged page
+     */
+    public <R> R applyToExtension(
+            long slot, PageAccess access, Function<PageEditor, R> command, ToLongFunction<PageReader> size) {
+        try (StoreEdit edit = edit(access)) {
+            edit.summary.slot = slot;
+            edit.pages.spillIfFull();
+            R result = command.apply(edit.pages);
+            edit.summary.extensionBytes = size.applyAsLong(edit.pages);
+            publish(new State(edit.pages.snapshot(), edit.summary));
+            return result;
         }
     }
 
@@ -417,9 +441,9 @@ public final class Keyspace {
         return run(PageAccess.BLOCKING, view -> view.hash(revision));
     }
 
-    /** Starts to serialize the current state. The caller closes the writer. */
+    /** Starts to serialize the current state, without the extension. The caller closes the writer. */
     public StateWriter snapshot() {
-        return new StateWriter(view());
+        return new StateWriter(view(), /* extension= */ null, /* extensionBytes= */ 0);
     }
 
     /**
@@ -500,6 +524,11 @@ public final class Keyspace {
     /** Returns the size of the retained values that are so large that each could take twice its size in a heap. */
     public long largeValueBytes() {
         return state.summary.largeValueBytes;
+    }
+
+    /** Returns the size that the {@linkplain #applyToExtension extension} reports of its data. Not a stable API. */
+    public long extensionBytes() {
+        return state.summary.extensionBytes;
     }
 
     /** Returns the heap size of the changes that have not been merged into pages. */

@@ -1,6 +1,8 @@
 package io.headgate.store;
 
 import io.headgate.pages.PageAccess;
+import io.headgate.pages.PageFile;
+import io.headgate.pages.PageReader;
 import io.headgate.pages.PageSnapshot;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
@@ -9,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One immutable state of a store, with all of its uncompacted revisions. Its pages are not reused until it is closed.
@@ -41,6 +45,35 @@ public final class KeyspaceView implements AutoCloseable {
     /** Returns the trees, to write them to disk or to another member. They are valid until this view is closed. */
     public PageSnapshot pages() {
         return pages;
+    }
+
+    /** Returns a reader for the trees of the {@linkplain Keyspace#applyToExtension extension}. Not a stable API. */
+    public PageReader extension() {
+        return versions.pages();
+    }
+
+    /** Returns whether the extension has any data. Not a stable API. */
+    public boolean hasExtension() {
+        return IntStream.range(StoreTrees.FIRST_EXTENSION, PageFile.TREES)
+                .anyMatch(tree -> extension().scan(tree, TreeScan.ALL).next() != null);
+    }
+
+    /**
+     * Starts to serialize this state with the extension's trees of a snapshot. The writer outlives this view. Not a
+     * stable API.
+     *
+     * @param extension closed by the writer; null to leave the extension out
+     * @param extensionBytes the {@link Keyspace#extensionBytes} of the restored state
+     */
+    public StateWriter serializeWith(@Nullable PageSnapshot extension, long extensionBytes) {
+        return new StateWriter(retained(), extension, extensionBytes);
+    }
+
+    private KeyspaceView retained() {
+        if (!pages.tryRetain()) {
+            throw new IllegalStateException("the view is closed");
+        }
+        return new KeyspaceView(pages, summary, PageAccess.BLOCKING, limits);
     }
 
     /** Returns the state that {@link Keyspace#open} needs in addition to the trees. */

@@ -1,5 +1,9 @@
 package io.headgate.store;
 
+import io.headgate.pages.PageFile;
+import io.headgate.pages.TreeEntry;
+import java.util.Arrays;
+
 /**
  * One record of the store's checkpoint format. In a stream, each is preceded by its size as an unsigned varint. Version
  * 1, in this order:
@@ -14,6 +18,8 @@ package io.headgate.store;
  *      6  trace     as base                                         what the compacted revision changed, in order
  *      7  change    as base                                         what later revisions changed, in order
  *      8  nothing   a later revision that changed nothing           in its place among the changes
+ *     11  extension its size                                        only if it has data (cluster format 2)
+ *     12  entry     tree (1 byte)  key  value  stamp  counted       of the extension, by tree and key
  *      9  end       number of records before
  * </pre>
  *
@@ -52,6 +58,16 @@ sealed interface StateRecord {
     record Change(KeyValue version) implements StateRecord {}
 
     record Nothing(long revision) implements StateRecord {}
+
+    /** Precedes the entries of the {@linkplain Keyspace#applyToExtension extension}. */
+    record Extension(long bytes) implements StateRecord {}
+
+    record ExtensionEntry(int tree, Bytes key, Bytes value, long stamp, boolean isCounted) implements StateRecord {
+        static ExtensionEntry of(int tree, TreeEntry entry) {
+            Bytes value = Bytes.wrap(Arrays.copyOfRange(entry.data(), entry.from(), entry.to()));
+            return new ExtensionEntry(tree, Bytes.wrap(entry.key()), value, entry.stamp(), entry.isCounted());
+        }
+    }
 
     record End(long records) implements StateRecord {}
 
@@ -98,6 +114,18 @@ sealed interface StateRecord {
                 sink.octet(8);
                 sink.signed(revision);
             }
+            case Extension(var bytes) -> {
+                sink.octet(11);
+                sink.signed(bytes);
+            }
+            case ExtensionEntry entry -> {
+                sink.octet(12);
+                sink.octet(entry.tree());
+                sink.bytes(entry.key());
+                sink.bytes(entry.value());
+                sink.signed(entry.stamp());
+                sink.flag(entry.isCounted());
+            }
             case End(var records) -> {
                 sink.octet(9);
                 sink.signed(records);
@@ -137,8 +165,21 @@ sealed interface StateRecord {
             case 8 -> new Nothing(source.signed());
             case 9 -> new End(source.signed());
             case 10 -> new Auth(source.bytes(), source.bytes());
-            default -> throw source.wrong("record " + kind, "1..10");
+            case 11 -> new Extension(source.signed());
+            case 12 -> extensionEntry(source);
+            default -> throw source.wrong("record " + kind, "1..12");
         };
+    }
+
+    private static ExtensionEntry extensionEntry(CodecInput source) {
+        var entry = new ExtensionEntry(source.octet(), source.bytes(), source.bytes(), source.signed(), source.flag());
+        if (entry.tree() < StoreTrees.FIRST_EXTENSION || entry.tree() >= PageFile.TREES) {
+            throw source.wrong("tree " + entry.tree(), StoreTrees.FIRST_EXTENSION + ".." + (PageFile.TREES - 1));
+        }
+        if (entry.stamp() < 0 || entry.stamp() == Long.MAX_VALUE) {
+            throw source.wrong("stamp " + entry.stamp(), "0.." + (Long.MAX_VALUE - 1));
+        }
+        return entry;
     }
 
     private static Header header(CodecInput source) {

@@ -52,6 +52,9 @@ final class StateRestorer {
             case StateRecord.Granted(var terms) -> target.leaseTable().add(terms, edit.pages);
             case StateRecord.Remembered(var outcome) -> outcomes.add(outcome);
             case StateRecord.Nothing(var empty) -> advance(empty);
+            case StateRecord.Extension(var bytes) -> edit.summary.extensionBytes = bytes;
+            case StateRecord.ExtensionEntry(var tree, var key, var value, var stamp, var isCounted) ->
+                edit.pages.put(tree, TreeEntry.of(key.array(), value.array(), stamp, isCounted));
             case StateRecord.Header _, StateRecord.End _ -> throw new CodecException("unexpected " + record);
         }
         hasRunOutOfSpace |= !edit.pages.spillIfFull();

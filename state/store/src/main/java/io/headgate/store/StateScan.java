@@ -60,6 +60,9 @@ final class StateScan {
             case StateRecord.Raised _, StateRecord.Remembered _ -> {
                 // These concern only the cluster that wrote them.
             }
+            case StateRecord.Extension _, StateRecord.ExtensionEntry _ -> {
+                // A visitor receives only what etcd has too.
+            }
             case StateRecord.End _ -> end();
             case StateRecord.Header header -> begin(header);
         }

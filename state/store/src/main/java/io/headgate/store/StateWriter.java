@@ -2,6 +2,10 @@ package io.headgate.store;
 
 import io.headgate.pages.DamagedPageException;
 import io.headgate.pages.EntryCursor;
+import io.headgate.pages.PageAccess;
+import io.headgate.pages.PageFile;
+import io.headgate.pages.PageReader;
+import io.headgate.pages.PageSnapshot;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
 import io.headgate.store.auth.AuthRecords;
@@ -13,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +37,7 @@ public final class StateWriter implements AutoCloseable {
     }
 
     private final KeyspaceView view;
+    private final @Nullable PageSnapshot extension;
     private final VersionReader versions;
     private final StateRecord.Header header;
 
@@ -47,9 +53,10 @@ public final class StateWriter implements AutoCloseable {
     private boolean hasEnded;
     private boolean isClosed;
 
-    /** Closes the view when it is closed. */
-    StateWriter(KeyspaceView view) {
+    /** Closes the view and the extension's snapshot, if there is one, when it is closed. */
+    StateWriter(KeyspaceView view, @Nullable PageSnapshot extension, long extensionBytes) {
         this.view = view;
+        this.extension = extension;
         versions = view.versions;
         StoreSummary summary = view.summary;
         header = new StateRecord.Header(
@@ -70,6 +77,16 @@ public final class StateWriter implements AutoCloseable {
             sections.add(() -> scanned(StoreTrees.KEYS, this::base));
         }
         sections.add(HistorySection::new);
+        if (extension != null) {
+            addExtension(extension.reader(PageAccess.BLOCKING), extensionBytes);
+        }
+    }
+
+    private void addExtension(PageReader pages, long bytes) {
+        sections.add(() -> listed(List.of(new StateRecord.Extension(bytes))));
+        IntStream.range(StoreTrees.FIRST_EXTENSION, PageFile.TREES)
+                .forEach(tree ->
+                        sections.add(() -> scanned(pages, tree, entry -> StateRecord.ExtensionEntry.of(tree, entry))));
     }
 
     /** Omits the token key, so that a backup cannot be used to forge tokens. */
@@ -86,7 +103,11 @@ public final class StateWriter implements AutoCloseable {
 
     /** Returns the records of a tree, without the entries for which {@code record} returns null. */
     private Section scanned(int tree, Function<TreeEntry, @Nullable StateRecord> record) {
-        EntryCursor cursor = versions.pages().scan(tree, TreeScan.ALL);
+        return scanned(versions.pages(), tree, record);
+    }
+
+    private static Section scanned(PageReader pages, int tree, Function<TreeEntry, @Nullable StateRecord> record) {
+        EntryCursor cursor = pages.scan(tree, TreeScan.ALL);
         return () -> {
             for (TreeEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
                 StateRecord found = record.apply(entry);
@@ -182,6 +203,9 @@ public final class StateWriter implements AutoCloseable {
         if (!isClosed) {
             isClosed = true;
             view.close();
+            if (extension != null) {
+                extension.close();
+            }
         }
     }
 

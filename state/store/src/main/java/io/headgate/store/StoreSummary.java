@@ -49,6 +49,9 @@ final class StoreSummary {
     /** Only whether it is enabled is stored here. The rest is loaded from {@link StoreTrees#AUTH}. */
     AuthState auth = AuthState.INITIAL;
 
+    /** See {@link Keyspace#extensionBytes}. Stored only if it is not 0. */
+    long extensionBytes;
+
     /** The only change of a recent revision. Its watchers share it instead of each reading the trees. Not stored. */
     @Nullable
     KeyValue latestChange;
@@ -69,6 +72,7 @@ final class StoreSummary {
         copy.isFormatHeld = isFormatHeld;
         copy.alarms = alarms;
         copy.auth = auth;
+        copy.extensionBytes = extensionBytes;
         copy.latestChange = latestChange;
         return copy;
     }
@@ -122,6 +126,9 @@ final class StoreSummary {
                 sink.octet(CommandCodec.ALARMS.indexOf(alarm.kind()));
             }
             sink.flag(auth.isEnabled());
+            if (extensionBytes != 0) {
+                sink.signed(extensionBytes);
+            }
         });
     }
 
@@ -143,6 +150,7 @@ final class StoreSummary {
         summary.alarms = List.copyOf(source.list(
                 "alarms", () -> new Alarm(source.signed(), source.oneOf(CommandCodec.ALARMS, "alarm"))));
         summary.auth = source.flag() ? AuthState.UNREADABLE : AuthState.INITIAL;
+        summary.extensionBytes = source.hasRemaining() ? source.signed() : 0;
         source.end();
         return summary;
     }

@@ -32,6 +32,9 @@ final class StoreTrees {
     /** The {@link io.headgate.store.auth.AuthRecords} of users and roles. */
     static final int AUTH = 6;
 
+    /** This tree and all later ones belong to the extension; see {@link Keyspace#applyToExtension}. */
+    static final int FIRST_EXTENSION = 8;
+
     private StoreTrees() {}
 
     static byte[] numberKey(long number) {

@@ -11,7 +11,7 @@ public final class Unavailable extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    /** What was wrong. */
+    /** The causes. Their order is part of the wire format. */
     public enum Reason {
         /** There is no leader at present. Definite. */
         NO_LEADER,

@@ -105,6 +105,11 @@ public record NodeFile(
         record Invalid(List<ConfigProblem> problems) implements Result {}
     }
 
+    /** Returns whether the node's store is its own member, which it may then call in process. */
+    public boolean usesOwnMember() {
+        return member != null && member.access().withLogin(store.login()).equals(store);
+    }
+
     /** By which the store and the other members know this node, and it them, as the files are at this moment. */
     public List<CertificateExpiry> certificates() {
         List<CertificateExpiry> ends = new ArrayList<>();

@@ -1,12 +1,8 @@
 package io.headgate.node.tables;
 
-import io.headgate.etcd.EtcdClientTls;
-import io.headgate.etcd.EtcdLogin;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreMember;
 import io.headgate.node.config.EmbeddedMember;
-import io.headgate.pki.CertificateText;
-import io.headgate.pki.CertifiedKey;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
@@ -66,27 +62,7 @@ final class LazyStore implements Store {
         this.member = member;
         this.access = access;
         this.patience = patience;
-        this.principal = member == null ? AuthPrincipal.ANONYMOUS : principal(access);
-    }
-
-    /** The password needs no check here: this process has the member's data anyway. */
-    private static AuthPrincipal principal(StoreConnectionSettings access) {
-        EtcdLogin login = access.login();
-        if (login != null) {
-            return new AuthPrincipal.CertificateHolder(login.user());
-        }
-        EtcdClientTls tls = access.tls();
-        if (tls == null || tls.certificate() == null) {
-            return AuthPrincipal.ANONYMOUS;
-        }
-        try {
-            return new AuthPrincipal.CertificateHolder(new CertificateText(
-                            CertifiedKey.read(tls.certificate(), tls.key()).leaf())
-                    .commonName());
-        } catch (IOException _) {
-            // With authentication enabled, requests then use the network, which reports the file.
-            return AuthPrincipal.ANONYMOUS;
-        }
+        this.principal = member == null ? AuthPrincipal.ANONYMOUS : access.localPrincipal();
     }
 
     private boolean isPermitted(StoreMember running, KeyRange read) {

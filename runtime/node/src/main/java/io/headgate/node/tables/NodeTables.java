@@ -12,7 +12,6 @@ import io.headgate.node.api.NodeAdmin;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.config.EmbeddedMember;
-import io.headgate.node.config.MemberConfig;
 import io.headgate.node.config.NodeFile;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.pgwire.CancelKey;
@@ -197,10 +196,7 @@ public final class NodeTables implements NodeComponent {
     }
 
     private static Store store(NodeFile its, @Nullable EmbeddedMember member) {
-        MemberConfig own = its.member();
-        boolean isOwn =
-                own != null && own.access().withLogin(its.store().login()).equals(its.store());
-        return new LazyStore(isOwn ? member : null, its.store(), PATIENCE);
+        return new LazyStore(its.usesOwnMember() ? member : null, its.store(), PATIENCE);
     }
 
     // -----------------------------------------------------------------------------------------------------------------

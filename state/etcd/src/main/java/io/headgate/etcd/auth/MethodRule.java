@@ -1,6 +1,7 @@
 package io.headgate.etcd.auth;
 
 import io.headgate.store.auth.AccessRights;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,11 +20,17 @@ public enum MethodRule {
     /** Any user. */
     USER,
 
+    /** A user who may read and write all keys below {@code /headgate/}, as a node does. */
+    NODE,
+
     /** A user with the root role, according to this member's state, so that the method works without a quorum. */
     ROOT,
 
     /** A user with the root role, after the member has caught up: the leader does not check the request again. */
     ROOT_LINEARIZABLE;
+
+    private static final byte[] NODE_KEYS_START = "/headgate/".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NODE_KEYS_END = "/headgate0".getBytes(StandardCharsets.US_ASCII);
 
     private static final Map<String, MethodRule> BY_METHOD = table();
 
@@ -44,6 +51,8 @@ public enum MethodRule {
         USER.add(rules, "etcdserverpb.Cluster", "MemberList");
         // Raising or clearing an alarm is a command, which needs root when it is applied.
         USER.add(rules, "etcdserverpb.Maintenance", "Status", "Alarm");
+        NODE.add(rules, "headgate.v1.Events", "Call");
+        ROOT.add(rules, "headgate.v1.Events", "Backup");
         ROOT.add(rules, "etcdserverpb.Maintenance", "Defragment", "Hash", "HashKV", "Snapshot");
         ROOT.add(rules, "etcdserverpb.Auth", "AuthEnable", "AuthDisable", "AuthStatus", "UserList", "RoleList");
         ROOT.add(rules, "etcdserverpb.Auth", "UserAdd", "UserDelete", "UserChangePassword");
@@ -71,6 +80,10 @@ public enum MethodRule {
         return switch (this) {
             case OPEN -> true;
             case WATCH, CHECKED_BY_HANDLER, USER -> rights.isAuthenticated();
+            case NODE ->
+                rights.isRoot()
+                        || (rights.readable().covers(NODE_KEYS_START, NODE_KEYS_END)
+                                && rights.writable().covers(NODE_KEYS_START, NODE_KEYS_END));
             case ROOT, ROOT_LINEARIZABLE -> rights.isRoot();
         };
     }

@@ -1,6 +1,7 @@
 package io.headgate.replica.protocol;
 
 import io.headgate.replica.protocol.CommandBatch.Content;
+import io.headgate.store.Bytes;
 import io.headgate.store.CommandCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * header    format 1 byte = 1 · origin 8 · incarnation 8 · sequence 8 · time in milliseconds 8
  * contents  how many 4 · for each: kind 1 · length 4 · that many bytes
- * kinds     0 command of the store · 1 member of the directory · 2 format 4
+ * kinds     0 command of the store · 1 member of the directory · 2 format 4 ·
+ *           3 wall time 8, command of the event store
  * </pre>
  *
  * The contents also travel by themselves, from the member whose clients sent them to the leader, which puts the header
@@ -31,6 +33,7 @@ public final class BatchCodec {
     private static final byte STORE = 0;
     private static final byte DIRECTORY = 1;
     private static final byte CLUSTER_FORMAT = 2;
+    private static final byte EVENTS = 3;
 
     private BatchCodec() {}
 
@@ -42,6 +45,7 @@ public final class BatchCodec {
                 case Content.ForStore(var command) -> CommandCodec.size(command);
                 case Content.ForDirectory(var entry) -> DirectoryCodec.size(entry);
                 case Content.ForFormat _ -> Integer.BYTES;
+                case Content.ForEvents events -> events.size();
             };
             total = Math.addExact(total, 1 + Integer.BYTES + sizes[i]);
         }
@@ -58,6 +62,8 @@ public final class BatchCodec {
                 }
                 case Content.ForFormat(var format) ->
                     into.put(CLUSTER_FORMAT).putInt(sizes[i]).putInt(format);
+                case Content.ForEvents(var wallMillis, var command) ->
+                    command.copyTo(into.put(EVENTS).putInt(sizes[i]).putLong(wallMillis));
             }
         }
         return into.array();
@@ -116,10 +122,17 @@ public final class BatchCodec {
                         case STORE -> new Content.ForStore(CommandCodec.decode(one));
                         case DIRECTORY -> new Content.ForDirectory(DirectoryCodec.decode(one));
                         case CLUSTER_FORMAT -> new Content.ForFormat(one.getInt());
+                        case EVENTS -> new Content.ForEvents(one.getLong(), rest(one));
                         default ->
-                            throw new MalformedDataException("unknown batch item type " + kind + " (expected: 0..2)");
+                            throw new MalformedDataException("unknown batch item type " + kind + " (expected: 0..3)");
                     });
         }
         return contents;
+    }
+
+    private static Bytes rest(ByteBuffer from) {
+        byte[] rest = new byte[from.remaining()];
+        from.get(rest);
+        return Bytes.wrap(rest);
     }
 }

@@ -37,7 +37,7 @@ public final class ClusterFormats {
     /** The newest format that this release knows. */
     public static final int NEWEST = DurableLog.NEWEST_VERSION - 1;
 
-    /** The format that keeps checkpoints in the page file, and has users and roles. */
+    /** The format that keeps checkpoints in the page file, and has users, roles and the event store. */
     public static final int PAGED = 2;
 
     /**
@@ -85,6 +85,7 @@ public final class ClusterFormats {
             case Content.ForStore(var command) -> since(command);
             case Content.ForDirectory _ -> 0;
             case Content.ForFormat _ -> 1;
+            case Content.ForEvents _ -> PAGED;
         };
     }
 

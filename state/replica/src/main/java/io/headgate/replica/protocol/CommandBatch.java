@@ -1,5 +1,6 @@
 package io.headgate.replica.protocol;
 
+import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import java.util.List;
 
@@ -21,6 +22,19 @@ public record CommandBatch(BatchId name, long timeMillis, List<Content> contents
     public sealed interface Content {
         /** For the store. */
         record ForStore(Command command) implements Content {}
+
+        /**
+         * For the event store.
+         *
+         * @param wallMillis the wall clock of the member that took the command, because the log's time is only logical
+         * @param command as {@link io.headgate.events.codec.EventStoreCodec} encodes it
+         */
+        record ForEvents(long wallMillis, Bytes command) implements Content {
+            /** Returns its size in a batch. */
+            public int size() {
+                return Long.BYTES + command.size();
+            }
+        }
 
         /** For the directory: how this member is reached from now on. */
         record ForDirectory(MemberDirectoryEntry entry) implements Content {}
