@@ -77,10 +77,13 @@ public final class EventLimits {
      */
     public static final int MAX_PAGE_BYTES = 2 << 20;
 
-    /** The entries that one step of a command with a {@link StepResult} processes: a few milliseconds of work. */
-    public static final int STEP_ITEMS = 4_096;
+    /** The rows that one {@link EventCommand.Reclaim} frees: a few milliseconds of work. */
+    public static final int STEP_ROWS = 4_096;
 
-    /** Above this percentage of the quota, delivered events and their attempts are freed before their retention ends. */
+    /** The waiting or dead deliveries that one step of a command changes. Each has several rows. */
+    public static final int STEP_DELIVERIES = 1_024;
+
+    /** Above this percentage of the quota, delivered events and their attempts are freed early. */
     public static final int NEARLY_FULL_PERCENT = 90;
 
     private EventLimits() {}

@@ -1,0 +1,104 @@
+package io.headgate.events.machine;
+
+import static io.headgate.events.machine.RowKeys.field;
+import static io.headgate.events.machine.RowKeys.key;
+
+import io.headgate.events.ConsumerId;
+import io.headgate.events.EventCommand;
+import io.headgate.events.EventLimits;
+import io.headgate.events.SenderEntry;
+import io.headgate.events.codec.ValueCodec;
+import io.headgate.pages.EntryCursor;
+import io.headgate.pages.TreeEntry;
+import io.headgate.pages.TreeScan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The registered senders, all of which it reads at once. */
+final class SenderTable {
+    /**
+     * A sender.
+     *
+     * @param sequence of its last sync
+     * @param rejected the commits that its last sync had rejected, for a repetition to report again
+     */
+    record Row(String node, long token, long renewals, long renewedMillis, long sequence, List<ConsumerId> rejected) {}
+
+    private static final ValueCodec<Row> CODEC = ValueCodec.of(Row.class);
+
+    /**
+     * Senders expire one another, which takes a live one. If dead ones fill the table, as after a crash loop, a join
+     * removes those that have been silent for this long, which is far longer than a lease.
+     */
+    private static final Duration ABANDONED = Duration.ofMinutes(10);
+
+    private final EventStoreState state;
+    private final Map<Long, Row> senders = new TreeMap<>();
+
+    SenderTable(EventStoreState state) {
+        this.state = state;
+        EntryCursor cursor = state.rows.scan(EventTree.SENDERS, TreeScan.ALL);
+        for (TreeEntry row = cursor.next(); row != null; row = cursor.next()) {
+            senders.put(field(row, 0), CODEC.decode(EventRows.value(row)));
+        }
+    }
+
+    @Nullable
+    Row find(long id) {
+        return senders.get(id);
+    }
+
+    List<SenderEntry> entries() {
+        return senders.entrySet().stream()
+                .map(sender -> new SenderEntry(sender.getKey(), sender.getValue().node, sender.getValue().renewals))
+                .toList();
+    }
+
+    long join(EventCommand.Join command) {
+        for (Map.Entry<Long, Row> sender : senders.entrySet()) {
+            if (sender.getValue().token == command.token() && sender.getValue().node.equals(command.node())) {
+                return sender.getKey();
+            }
+        }
+        if (senders.size() >= EventLimits.MAX_SENDERS) {
+            List<Long> abandoned = senders.entrySet().stream()
+                    .filter(sender -> sender.getValue().renewedMillis + ABANDONED.toMillis() <= state.nowMillis)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            if (abandoned.isEmpty()) {
+                throw EventCommandChecks.invalid(
+                        "the store has " + EventLimits.MAX_SENDERS + " senders, which is its limit");
+            }
+            abandoned.forEach(this::remove);
+        }
+        // Taken from the time, so that a store restored from a backup does not repeat the id of a running sender.
+        state.lastSender = Math.max(state.lastSender + 1, state.nowMillis);
+        save(state.lastSender, new Row(command.node(), command.token(), 0, state.nowMillis, 0, List.of()));
+        return state.lastSender;
+    }
+
+    void renew(long id, Row old, long sequence, List<ConsumerId> rejected) {
+        save(id, new Row(old.node, old.token, old.renewals + 1, state.nowMillis, sequence, rejected));
+    }
+
+    /** Removes a sender unless it has renewed its lease since it was seen. */
+    void expire(SenderEntry seen) {
+        Row sender = senders.get(seen.id());
+        if (sender != null && sender.renewals == seen.renewals()) {
+            remove(seen.id());
+        }
+    }
+
+    boolean remove(long id) {
+        senders.remove(id);
+        return state.rows.delete(EventTree.SENDERS, key(id)) != null;
+    }
+
+    private void save(long id, Row sender) {
+        senders.put(id, sender);
+        state.rows.put(EventTree.SENDERS, key(id), CODEC.encode(sender));
+    }
+}
