@@ -7,5 +7,6 @@ package io.headgate.events;
  * @param cursor every event before this offset is delivered, filtered out, waiting or dead. No waiting or dead delivery
  *     is at or after it
  * @param waiting the number of waiting deliveries
+ * @param rewoundMillis the time of the latest {@link EventCommand.Rewind}; 0 if there was none
  */
-public record ConsumerState(int partition, long generation, long cursor, long waiting) {}
+public record ConsumerState(int partition, long generation, long cursor, long waiting, long rewoundMillis) {}

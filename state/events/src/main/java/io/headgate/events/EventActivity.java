@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The recent changes that senders react to.
  *
- * @param counter rises with each append, report of end offsets and change of the catalog
+ * @param counter rises with each change of end offsets or of the catalog
  * @param topics the topics that have changed, with their end offsets
  */
 public record EventActivity(long counter, long catalogVersion, List<TopicEntry> topics) {}

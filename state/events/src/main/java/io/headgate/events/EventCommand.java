@@ -12,11 +12,16 @@ import java.util.List;
 public sealed interface EventCommand<R> {
     /**
      * Makes the topics, and the subscriptions of {@link SubscriptionEntry.Origin#CONFIGURATION}, match a configuration.
-     * One that is no longer listed is deleted if it has no backlog, and otherwise kept as an orphan until it is listed
-     * again or removed by force. So is a subscription that has moved to another topic, and a topic that subscriptions
-     * still use. Subscriptions of the API are never changed. Returns what could not be applied, for operators.
+     * A subscription that is no longer listed, or has moved to another topic, is deleted if it has neither a backlog nor
+     * dead letters. Otherwise it is kept as an orphan until it is listed again or removed by force. So is a topic that
+     * subscriptions still use. Returns what could not be applied, for operators; a repetition tries that again.
+     *
+     * <p>Subscriptions of the API are not changed, with one exception. A topic whose {@link TopicDefinition#external}
+     * has changed is replaced once none of its subscriptions has a backlog or dead letters. The topic and all its
+     * subscriptions then get new ids, and keep their names and settings.
      *
      * @param revision the command is ignored if that of an earlier one was higher
+     * @param subscriptions each names one of {@code topics}
      */
     record Configure(
             long revision, long quotaBytes, List<TopicDefinition> topics, List<SubscriptionDefinition> subscriptions)
@@ -39,7 +44,10 @@ public sealed interface EventCommand<R> {
     record UpdateSubscription(long subscription, long version, Bytes settings, boolean isPaused)
             implements EventCommand<SubscriptionEntry> {}
 
-    /** Removes a subscription of the API or an orphan, and returns the number of undelivered events that it had. */
+    /**
+     * Removes a subscription of the API or an orphan, and returns the number of its unread, waiting and dead events.
+     * Unless it is forced, that must be 0.
+     */
     record RemoveSubscription(long subscription, boolean isForced) implements EventCommand<Long> {}
 
     /** Removes an orphaned topic without subscriptions, and returns the number of events that it retained. */
@@ -48,7 +56,8 @@ public sealed interface EventCommand<R> {
     /**
      * Moves a subscription's cursors back to an offset for each partition, or to the oldest retained event. Waiting and
      * dead deliveries from there on are dropped, because their events will be read again. It works in steps, each of
-     * which starts a new {@link ConsumerState#generation}: the caller repeats it until it is complete.
+     * which starts a new {@link ConsumerState#generation} and gives the subscription a new version: the caller repeats
+     * it until it is complete. A step counts the offsets by which the cursors have moved.
      */
     record Rewind(long subscription, List<Long> offsets) implements EventCommand<StepResult> {}
 
@@ -64,7 +73,7 @@ public sealed interface EventCommand<R> {
             implements EventCommand<StepResult> {}
 
     /**
-     * Registers a sender, and returns its id. Ids ascend and are never reused.
+     * Registers a sender, and returns its id. Ids ascend, with gaps, and are never reused.
      *
      * @param token random; a repeated command returns the same id while that sender is registered
      */
@@ -75,9 +84,10 @@ public sealed interface EventCommand<R> {
      * quota never rejects it. A sender has one in flight, and repeats it unchanged until it gets a result.
      *
      * @param sequence 1 for a sender's first, then one more each time. A repetition only renews the lease, and gets a
-     *     result from the current state; an older one is rejected
+     *     result from the current state, with the same rejected commits; an older one is rejected
      * @param expired senders that the caller has seen unchanged for a whole lease. Each is removed, which frees its
      *     consumers and shares, unless it has renewed since
+     * @param claims at most one for each subscription
      */
     record Sync(
             long sender,

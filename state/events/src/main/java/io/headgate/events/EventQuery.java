@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A read of the event store. A result may have fewer items than its limit, but is empty only if there are none.
+ * A read of the event store. A result may have fewer items than its limit, but is empty only if there are none. A
+ * query about a topic, partition or subscription that does not exist is rejected, unless its result is optional.
  *
  * @param <R> the result
  */

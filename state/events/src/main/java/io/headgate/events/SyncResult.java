@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * The result of {@link EventCommand.Sync}.
  *
- * @param rejected the consumers whose commits had no effect, because the sender does not hold them in that generation
+ * @param rejected the consumers whose commits had no effect, because the sender does not hold them in that generation,
+ *     the cursor is out of range, or the data of an external event is missing
  * @param grants one for each claim
  * @param senders all registered senders
  * @param isFull whether the quota is used up
@@ -15,7 +16,7 @@ public record SyncResult(List<ConsumerId> rejected, List<Grant> grants, List<Sen
      * The result of a claim. Both lists are empty if the subscription does not exist.
      *
      * @param consumers those that the sender holds now
-     * @param holdings of all senders, this one included
+     * @param holdings of all senders, this one included. A very large result omits their reports
      */
     public record Grant(long subscription, List<ConsumerState> consumers, List<ShareHolding> holdings) {}
 }

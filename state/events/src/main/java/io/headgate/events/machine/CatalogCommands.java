@@ -56,7 +56,8 @@ final class CatalogCommands {
         StoredTopic topic = state.findTopic(command.definition().topic());
         if (topic == null || topic.status != StoredTopic.Status.ACTIVE) {
             throw new EventStoreRejection(
-                    Reason.NOT_FOUND, "the configuration has no topic " + command.definition().topic());
+                    Reason.NOT_FOUND,
+                    "the configuration has no topic " + command.definition().topic());
         }
         String limit = subscriptions.exceededLimit(topic);
         if (limit != null) {

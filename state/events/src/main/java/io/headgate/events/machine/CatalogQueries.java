@@ -80,7 +80,9 @@ final class CatalogQueries {
     }
 
     private static long size(SubscriptionEntry subscription) {
-        return (long) NUMBERS_BYTES + subscription.name().length() + subscription.settings().size();
+        return (long) NUMBERS_BYTES
+                + subscription.name().length()
+                + subscription.settings().size();
     }
 
     List<SubscriptionProgress> progress(EventQuery.ListProgress query) {
@@ -93,7 +95,9 @@ final class CatalogQueries {
             SubscriptionEntry subscription = SubscriptionTable.decode(row);
             List<ShareHolding> held = holdings.list(subscription.id());
             long heldBytes = held.stream()
-                    .mapToLong(holding -> (long) NUMBERS_BYTES + holding.node().length() + holding.report().size())
+                    .mapToLong(holding -> (long) NUMBERS_BYTES
+                            + holding.node().length()
+                            + holding.report().size())
                     .sum();
             if (!budget.admits(size(subscription) + heldBytes)) {
                 break;

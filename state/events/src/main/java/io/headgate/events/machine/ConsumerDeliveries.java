@@ -77,7 +77,9 @@ final class ConsumerDeliveries {
     }
 
     private @Nullable TreeEntry firstWaitingRow() {
-        return consumer.waiting == 0 ? null : rows.scan(EventTree.UNDELIVERED, range(WAITING, 0)).next();
+        return consumer.waiting == 0
+                ? null
+                : rows.scan(EventTree.UNDELIVERED, range(WAITING, 0)).next();
     }
 
     /** Returns the waiting or dead deliveries from the cursor down to an offset. */
@@ -119,7 +121,6 @@ final class ConsumerDeliveries {
                 rows.index(EventTree.DUE, dueKey(next, offset));
             }
             rows.put(EventTree.UNDELIVERED, keyOf(WAITING, offset), StoredDelivery.CODEC.encode(next));
-            partition.topic.markChanged();
         } else {
             remove(WAITING, offset);
             add(update.state(), offset, next);

@@ -75,7 +75,8 @@ final class DeliveryQueries {
         EntryCursor cursor = rows.scan(
                 EventTree.KEY_QUEUES, key(subscription, partition, query.firstKey()), after(subscription, partition));
         for (TreeEntry row = cursor.next(); row != null && budget.admits(0); row = cursor.next()) {
-            keys.add(new WaitingKey(field(row, 2), KeyQueue.CODEC.decode(EventRows.value(row)).count()));
+            keys.add(new WaitingKey(
+                    field(row, 2), KeyQueue.CODEC.decode(EventRows.value(row)).count()));
         }
         return keys;
     }
@@ -159,7 +160,8 @@ final class DeliveryQueries {
         if (topic == null || !topic.hasPartition(position.partition())) {
             return Optional.empty();
         }
-        var deliveries = new ConsumerDeliveries(state, query.subscription(), topic.partitions.get(position.partition()));
+        var deliveries =
+                new ConsumerDeliveries(state, query.subscription(), topic.partitions.get(position.partition()));
         for (DeliveryState deliveryState : DeliveryState.values()) {
             StoredDelivery delivery = deliveries.find(deliveryState, position.offset());
             if (delivery != null) {
@@ -186,7 +188,8 @@ final class DeliveryQueries {
     }
 
     private StoredPartition partition(ConsumerId consumer) {
-        return partition(state.referencedTopic(subscriptions.get(consumer.subscription()).topic()), consumer.partition());
+        return partition(
+                state.referencedTopic(subscriptions.get(consumer.subscription()).topic()), consumer.partition());
     }
 
     private static StoredPartition partition(StoredTopic topic, int index) {

@@ -113,7 +113,11 @@ final class EventAppender {
             partition.append(state.nowMillis, item.data());
             topic.markActive();
             if (isRemembered(topic, item)) {
-                remember(topic, item.idempotencyKey(), earlier, new KeyRow(item.fingerprint(), position, partition.lastMillis));
+                remember(
+                        topic,
+                        item.idempotencyKey(),
+                        earlier,
+                        new KeyRow(item.fingerprint(), position, partition.lastMillis));
             }
             receipts.add(new Receipt(position, partition.lastMillis, /* isDuplicate= */ false));
         }
@@ -121,7 +125,8 @@ final class EventAppender {
     }
 
     private static boolean isRemembered(StoredTopic topic, Publication.Item item) {
-        return !item.idempotencyKey().isEmpty() && topic.definition.idempotencyWindow().toMillis() > 0;
+        return !item.idempotencyKey().isEmpty()
+                && topic.definition.idempotencyWindow().toMillis() > 0;
     }
 
     private @Nullable KeyRow findKey(StoredTopic topic, Publication.Item item) {

@@ -48,7 +48,8 @@ final class EventCommandChecks {
             }
             case EventCommand.UpdateSubscription update -> settings(update.settings());
             case EventCommand.Rewind rewind -> rewind.offsets().forEach(EventCommandChecks::offset);
-            case EventCommand.Join join -> range("bytes of a node's name", size(join.node()), 0, EventLimits.MAX_NAME_BYTES);
+            case EventCommand.Join join ->
+                range("bytes of a node's name", size(join.node()), 0, EventLimits.MAX_NAME_BYTES);
             case EventCommand.Sync sync -> sync(sync);
             case EventCommand.RemoveSubscription _,
                     EventCommand.RemoveTopic _,
@@ -102,7 +103,11 @@ final class EventCommandChecks {
             events += publication.items().size();
             for (Publication.Item item : publication.items()) {
                 data(item.data());
-                range("bytes of an idempotency key", item.idempotencyKey().size(), 0, EventLimits.MAX_IDEMPOTENCY_KEY_BYTES);
+                range(
+                        "bytes of an idempotency key",
+                        item.idempotencyKey().size(),
+                        0,
+                        EventLimits.MAX_IDEMPOTENCY_KEY_BYTES);
             }
         }
         range("events", events, 0, EventLimits.MAX_APPEND_EVENTS);

@@ -77,9 +77,8 @@ final class EventReclaimer {
     static StepResult reclaim(EventStoreState state) {
         var reclaimer = new EventReclaimer(state, state.quotaBytes / 100 * EventLimits.NEARLY_FULL_PERCENT);
         reclaimer.run(EventLimits.STEP_ROWS);
-        boolean isComplete = reclaimer.nextRemoval() == null
-                && reclaimer.nextExpiry() == null
-                && reclaimer.nextEviction() == null;
+        boolean isComplete =
+                reclaimer.nextRemoval() == null && reclaimer.nextExpiry() == null && reclaimer.nextEviction() == null;
         return new StepResult(reclaimer.freed, isComplete, EventPosition.FIRST);
     }
 
@@ -118,7 +117,9 @@ final class EventReclaimer {
     }
 
     private @Nullable TreeEntry nextEviction() {
-        return isOverTarget() ? rows.scan(EventTree.EVICTION_QUEUE, TreeScan.ALL).next() : null;
+        return isOverTarget()
+                ? rows.scan(EventTree.EVICTION_QUEUE, TreeScan.ALL).next()
+                : null;
     }
 
     private boolean isOverTarget() {
@@ -232,7 +233,8 @@ final class EventReclaimer {
     }
 
     private void expireKeys(StoredTopic topic) {
-        EntryCursor cursor = rows.scan(EventTree.IDEMPOTENCY_TIMES, key(topic.id, topic.firstKeyMillis), after(topic.id));
+        EntryCursor cursor =
+                rows.scan(EventTree.IDEMPOTENCY_TIMES, key(topic.id, topic.firstKeyMillis), after(topic.id));
         TreeEntry row = cursor.next();
         for (; row != null && mayExpire(field(row, 1), topic.definition.idempotencyWindow()); row = cursor.next()) {
             rows.remove(EventTree.IDEMPOTENCY_TIMES, row);

@@ -71,7 +71,8 @@ public final class EventStateMachine {
         return switch (query) {
             case EventQuery.AwaitActivity await -> new CatalogQueries(state).activity(await.after());
             case EventQuery.ReadCatalog read -> new CatalogQueries(state).catalog(read.afterVersion());
-            case EventQuery.FindSubscription find -> Optional.ofNullable(new SubscriptionTable(state).find(find.name()));
+            case EventQuery.FindSubscription find ->
+                Optional.ofNullable(new SubscriptionTable(state).find(find.name()));
             case EventQuery.ReadEvents read -> new DeliveryQueries(state).readEvents(read);
             case EventQuery.FindEvent find -> new DeliveryQueries(state).findEvent(find);
             case EventQuery.FindOffsets find -> new DeliveryQueries(state).findOffsets(find);

@@ -50,6 +50,7 @@ final class ReplayCommands {
                 consumer.headTimeMillis = 0;
             }
             consumer.generation++;
+            consumer.rewoundMillis = state.nowMillis;
             consumer.save();
         }
         subscriptions.announce(subscription);
@@ -83,7 +84,8 @@ final class ReplayCommands {
 
     StepResult retry(EventCommand.RetryDeadLetters command) {
         SubscriptionEntry subscription = subscriptions.get(command.subscription());
-        StepResult result = forEachDeadLetter(subscription, command.first(), command.last(), ConsumerDeliveries::revive);
+        StepResult result =
+                forEachDeadLetter(subscription, command.first(), command.last(), ConsumerDeliveries::revive);
         if (result.count() > 0) {
             subscriptions.announce(subscription);
         }

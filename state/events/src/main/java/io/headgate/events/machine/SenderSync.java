@@ -67,9 +67,11 @@ final class SenderSync {
     }
 
     private boolean commit(ConsumerCommit commit) {
-        for (StoredPartition held : holdings.heldBy(command.sender(), commit.consumer().subscription())) {
+        for (StoredPartition held :
+                holdings.heldBy(command.sender(), commit.consumer().subscription())) {
             if (held.index == commit.consumer().partition()) {
-                return commit(commit, new ConsumerDeliveries(state, commit.consumer().subscription(), held));
+                return commit(
+                        commit, new ConsumerDeliveries(state, commit.consumer().subscription(), held));
             }
         }
         return false;

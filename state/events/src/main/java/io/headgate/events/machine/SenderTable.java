@@ -59,7 +59,8 @@ final class SenderTable {
 
     long join(EventCommand.Join command) {
         for (Map.Entry<Long, Row> sender : senders.entrySet()) {
-            if (sender.getValue().token == command.token() && sender.getValue().node.equals(command.node())) {
+            if (sender.getValue().token == command.token()
+                    && sender.getValue().node.equals(command.node())) {
                 return sender.getKey();
             }
         }

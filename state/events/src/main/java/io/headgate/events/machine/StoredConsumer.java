@@ -9,6 +9,7 @@ import io.headgate.events.codec.ValueCodec;
 final class StoredConsumer {
     private record Row(
             long generation,
+            long rewoundMillis,
             long cursor,
             long highestCursor,
             long headTimeMillis,
@@ -24,6 +25,7 @@ final class StoredConsumer {
     final StoredPartition partition;
 
     long generation;
+    long rewoundMillis;
     long cursor;
 
     /** Events below it have been read before, so they may have a record of their delivery. */
@@ -49,8 +51,9 @@ final class StoredConsumer {
         this.partition = partition;
         Row row = rows.get(EventTree.CONSUMERS, key(subscription, partition.index), CODEC);
         hasRow = row != null;
-        stored = row != null ? row : new Row(0, partition.origin, 0, 0, 0, 0, 0, 0, 0);
+        stored = row != null ? row : new Row(0, 0, partition.origin, 0, 0, 0, 0, 0, 0, 0);
         generation = stored.generation;
+        rewoundMillis = stored.rewoundMillis;
         cursor = stored.cursor;
         highestCursor = stored.highestCursor;
         headTimeMillis = stored.headTimeMillis;
@@ -72,12 +75,21 @@ final class StoredConsumer {
     }
 
     ConsumerState state() {
-        return new ConsumerState(partition.index, generation, cursor, waiting);
+        return new ConsumerState(partition.index, generation, cursor, waiting, rewoundMillis);
     }
 
     void save() {
         var row = new Row(
-                generation, cursor, highestCursor, headTimeMillis, waiting, dead, delivered, failedAttempts, died);
+                generation,
+                rewoundMillis,
+                cursor,
+                highestCursor,
+                headTimeMillis,
+                waiting,
+                dead,
+                delivered,
+                failedAttempts,
+                died);
         if (row.equals(stored)) {
             return;
         }

@@ -38,7 +38,8 @@ record StoredDelivery(
         if (attempts.size() > EventLimits.KEPT_ATTEMPTS) {
             attempts.subList(1, attempts.size() - EventLimits.KEPT_ATTEMPTS + 1).clear();
         }
-        long count = (earlier == null ? 0L : earlier.attemptCount) + update.attempts().size();
+        long count = (earlier == null ? 0L : earlier.attemptCount)
+                + update.attempts().size();
         return new StoredDelivery(
                 nowMillis,
                 update.eventTimeMillis(),

@@ -104,7 +104,8 @@ final class StoredPartition {
         if (rows.count(EventTree.CURSORS, key(topic.id, index), after(topic.id, index)) < topic.subscriptions) {
             return origin;
         }
-        TreeEntry lowest = rows.scan(EventTree.CURSORS, keyOf(start), keyOf(limit)).next();
+        TreeEntry lowest =
+                rows.scan(EventTree.CURSORS, keyOf(start), keyOf(limit)).next();
         return lowest == null ? limit : field(lowest, 2);
     }
 

@@ -8,7 +8,7 @@
  *   <li>A partition's log has every offset from its start to its end, and no cursor is below the start.
  *   <li>A waiting or dead delivery is below its consumer's cursor, and <i>pins</i> its event. The start of the log
  *       passes a pinned event without deleting it; the last unpin does that.
- *   <li>The used bytes are the sum over all rows but the counters: key, value and a constant for the page's bookkeeping.
+ *   <li>The used bytes are the sum of key, value and a constant overhead over all rows but that of the counters.
  *   <li>A command checks everything that can reject it before its first write.
  * </ul>
  *
