@@ -79,7 +79,7 @@ public final class Exchange {
 
     /** Whether a request is under way. */
     public boolean active() {
-        return forwarding.active() || (filtered != null && filtered.hasSource());
+        return forwarding.active() || (filtered != null && filtered.isResponding());
     }
 
     /** Whether a filter has held the request. */
@@ -274,6 +274,11 @@ public final class Exchange {
         }
     }
 
+    /** Has the front deliver the request's body again, if it was paused. */
+    void resumeRequest() {
+        front.resumeRequest();
+    }
+
     /** The front has delivered what it had: send it now. */
     public void flushRequest() {
         forwarding.flushRequest();
@@ -323,6 +328,12 @@ public final class Exchange {
 
     // -----------------------------------------------------------------------------------------------------------------
     // The response. Once the front has the whole of it, it may start another exchange before it returns.
+
+    /** Sends a 1xx response of our own. */
+    void informational(ResponseHead head) {
+        front.informational(head);
+        front.flush();
+    }
 
     /** A response of our own. */
     void reply(LocalResponse original) {

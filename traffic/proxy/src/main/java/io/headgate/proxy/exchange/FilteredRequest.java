@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of an {@link Exchange} that only routes with filters need. Runs the filters and carries out their decisions:
- * suspensions, internal redirects, a body limit, mirrors, or a response from a {@link ResponseSource}. As a predicate,
- * it tells the response phase which replacements are possible. Confined to one event loop; serves one request.
+ * suspensions, internal redirects, a body limit, mirrors, a {@link CollectedBody}, or a response from a {@link
+ * ResponseSource}. As a predicate, it tells the response phase which replacements are possible. Confined to one event
+ * loop; serves one request.
  */
 final class FilteredRequest implements Predicate<ResponseReplacement> {
     private final ProxyWorker worker;
@@ -59,6 +60,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     private @Nullable RunningSubrequest subrequest;
     private List<MirroredRequest> mirrors = List.of();
     private @Nullable SourcedResponse source;
+    private @Nullable CollectedBody collected;
     private long maxBodyBytes = FilterChain.UNLIMITED;
 
     FilteredRequest(
@@ -93,6 +95,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         return source != null;
     }
 
+    /** Returns whether a filter is going to produce the response, without an endpoint. */
+    boolean isResponding() {
+        return source != null || collected != null;
+    }
+
     void resumeSource() {
         Objects.requireNonNull(source).frontWritable();
     }
@@ -109,6 +116,10 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
             mirrors.get(i).skip();
         }
         mirrors = List.of();
+        if (collected != null) {
+            collected.close();
+            collected = null;
+        }
         SourcedResponse ended = source;
         if (ended != null) {
             source = null;
@@ -144,6 +155,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         switch (result) {
             case FilterResult.Respond respond -> exchange.reply(respond.response());
             case FilterResult.Stream stream -> stream(stream.source());
+            case FilterResult.ReadBody terms -> collect(terms, chain);
             case FilterResult.Reroute reroute ->
                 redirect(chain.head(), reroute.target(), Keep.ALL, /* onlyInternal= */ false);
             case FilterResult.Drop _ -> exchange.cut("dropped", System.nanoTime());
@@ -157,6 +169,20 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         isBodyConsumed = true;
         source = exchange.sinkFor(from);
         source.start();
+    }
+
+    private void collect(FilterResult.ReadBody terms, FilterChain chain) {
+        // The forwarder knows how much of the body has arrived, because it buffers it during a suspension.
+        beginForwarding(chain, /* isHeld= */ true);
+        ByteBuf received = forwarding.takeBody();
+        forwarding.end();
+        isBodyConsumed = true;
+        collected = new CollectedBody(worker, exchange, terms, chain.head(), maxBodyBytes);
+        try {
+            collected.start(chain.head(), received, forwarding.requestComplete());
+        } finally {
+            received.release();
+        }
     }
 
     private void suspend(FilterResult.Suspend terms, FilterChain chain) {
@@ -293,6 +319,10 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         if (discardsBody) {
             return false;
         }
+        if (collected != null) {
+            collected.add(data);
+            return false;
+        }
         // What follows a complete request belongs to a tunnel.
         if (bodyBytes > maxBodyBytes && forwarding.active() && !forwarding.requestComplete()) {
             rejectBody();
@@ -306,6 +336,10 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
 
     /** Returns whether the end of the body is to be forwarded. */
     boolean admitsBodyEnd() {
+        if (collected != null && !discardsBody) {
+            collected.end();
+            return false;
+        }
         sendMirrors();
         return !discardsBody;
     }

@@ -3,6 +3,7 @@ package io.headgate.proxy.exchange;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 
 /**
@@ -47,6 +48,13 @@ final class PendingRequestBody {
         for (ByteBuf data = parts.pollFirst(); data != null; data = parts.pollFirst()) {
             to.sendData(data);
         }
+    }
+
+    /** Removes everything, and returns it as one buffer that the caller owns. */
+    ByteBuf take() {
+        ByteBuf all = Unpooled.wrappedBuffer(parts.toArray(ByteBuf[]::new));
+        parts.clear();
+        return all;
     }
 
     /** Throws everything away. */

@@ -26,6 +26,7 @@ import io.headgate.proxy.worker.HeldQueue;
 import io.headgate.proxy.worker.HeldRequests;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -535,6 +536,11 @@ public final class RequestForwarder extends TimerWheel.Timer implements Upstream
             content = waiting;
         }
         return waiting;
+    }
+
+    /** Returns the buffered part of the body, which the caller then owns. */
+    ByteBuf takeBody() {
+        return content == null ? Unpooled.EMPTY_BUFFER : content.take();
     }
 
     private void keep(ByteBuf data, HeldQueue<HeldRequests.Held>.Ticket at) {

@@ -87,6 +87,9 @@ public interface FilterContext extends RequestDetails {
     /** Edits the headers that the endpoint gets. The edits apply after those of the route and of earlier filters. */
     void editHeaders(HeaderEdits edits);
 
+    /** Returns the edits of the request's headers: the route's, followed by those of the filters that have run. */
+    HeaderEdits headerEdits();
+
     /** Returns the user that an earlier filter has authenticated, or null. */
     @Nullable
     AuthenticatedUser user();

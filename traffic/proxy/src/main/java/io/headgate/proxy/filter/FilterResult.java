@@ -25,6 +25,24 @@ public sealed interface FilterResult {
     /** Sends the response of {@code source} to the client and skips the remaining filters. */
     record Stream(ResponseSource source, @Nullable ExchangeListener listener) implements FilterResult {}
 
+    /**
+     * Skips the remaining filters, reads the request's whole body into memory, and sends the response that {@code
+     * handler} makes of it. A client that expects {@code 100 Continue} gets it unless its body is rejected by its
+     * length. Trailers are dropped.
+     *
+     * @param maxBytes the limit of the body, {@code 0..}{@link #MAX_BYTES}; {@link FilterContext#limitBody} applies too
+     */
+    record ReadBody(
+            BodyHandler handler, int maxBytes, @Nullable ExchangeListener listener) implements FilterResult {
+        public static final int MAX_BYTES = 8 << 20;
+
+        public ReadBody {
+            if (maxBytes < 0 || maxBytes > MAX_BYTES) {
+                throw new IllegalArgumentException("maxBytes: " + maxBytes + " (expected: 0.." + MAX_BYTES + ")");
+            }
+        }
+    }
+
     /** Skips the remaining filters, and routes the request again with its method, headers and body. */
     record Reroute(InternalRedirect target, @Nullable ExchangeListener listener) implements FilterResult {}
 

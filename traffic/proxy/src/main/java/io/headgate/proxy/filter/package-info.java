@@ -4,9 +4,9 @@
  *
  * <p>A route's {@link io.headgate.proxy.filter.HttpFilter}s run in order on the head of each request, also on routes
  * that redirect or respond. Each returns a {@link io.headgate.proxy.filter.FilterResult}: continue, respond, stream a
- * response, reroute, drop, suspend or hold. The result may carry an {@link io.headgate.proxy.filter.ExchangeListener}
- * for the response phase, in which it can edit, transform or replace the response, and for completion. Listeners run in
- * reverse order.
+ * response, read the body and then respond, reroute, drop, suspend or hold. The result may carry an {@link
+ * io.headgate.proxy.filter.ExchangeListener} for the response phase, in which it can edit, transform or replace the
+ * response, and for completion. Listeners run in reverse order.
  *
  * {@snippet lang=java :
  * HttpFilter auth = request -> {
@@ -40,6 +40,8 @@
  *       one. That also saves the copy of the head that a suspension needs.
  *   <li><b>Per-request state is in the listener.</b> Contexts belong to the event loop, and results can be shared, so
  *       the chain allocates nothing unless a request has two listeners, is edited or waits.
+ *   <li><b>Only the filter that responds can read the body.</b> So no body is collected before authentication and
+ *       limits have passed, and none has to be replayed to an endpoint.
  *   <li><b>An internal redirect starts afresh.</b> The first route's listeners are completed, which frees what they
  *       hold, and only the last route's filters see the response.
  * </ul>

@@ -355,6 +355,11 @@ public final class FilterChain implements FilterContext {
     }
 
     @Override
+    public HeaderEdits headerEdits() {
+        return route().requestEdits();
+    }
+
+    @Override
     public @Nullable AuthenticatedUser user() {
         return identity().user();
     }
