@@ -47,7 +47,8 @@ final class ConfigReaderTest {
 
         assertThat(valid.warnings()).isEmpty();
         assertThat(valid.frontDoor().summary())
-                .isEqualTo("8 listeners, 6 hosts, 21 routes, 7 pools, 10 endpoints, 3 zones");
+                .isEqualTo(
+                        "8 listeners, 6 hosts, 22 routes, 7 pools, 10 endpoints, 3 zones, 2 topics, 2 subscriptions");
     }
 
     @Test

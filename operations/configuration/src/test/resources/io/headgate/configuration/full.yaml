@@ -165,6 +165,7 @@ hosts:
         auth: { all: [api-tokens, { claims: { scope: { word: read }, email: { regex: ".*@example[.]com" } } }] }
       - { match: { path: /partners }, pool: web, auth: { any: [sso, partner-tokens, internal-tokens, login] }, limits: [tiers, monthly] }
       - { match: { path: /health }, respond: { status: 200 }, auth: off }
+      - { match: { path: /events }, publish: { topics: [orders, clicks] } }
       - pool: web
   blog.example.net:
     aliases: [www.example.net]
@@ -437,3 +438,36 @@ scaling:
       token-file: prometheus.token
       headers: { X-Scope-OrgID: team-a }
     actuator: { kubernetes: { resource: { api-version: argoproj.io/v1alpha1, kind: Rollout, name: resolvers } } }
+
+delivery: { quota: 10GiB, allow-networks: ["10.0.9.0/24"], trust: partners.pem }
+
+topics:
+  orders:
+    partitions: 4
+    max-event-size: 256KiB
+    retention: 3d
+    dead-letter-retention: 30d
+    idempotency-window: 1h
+  clicks:
+    kafka:
+      brokers: ["kafka-1.internal:9093", "kafka-2.internal:9093"]
+      topic: shop.clicks
+      tls: { ca: partners.pem, cert: shop.pem, key: shop.key }
+      sasl: { mechanism: SCRAM-SHA-512, user: headgate, password-file: eab.key }
+
+subscriptions:
+  partner:
+    topic: orders
+    url: https://hooks.example.org/orders
+    secret-files: [webhook.secret]
+    filter: { types: [order.*, refund.issued], headers: { event-region: [eu, us] } }
+    rate: 2000/s
+    burst: 100
+    concurrency: 64
+    senders: 2
+    ordered: true
+    timeout: 5s
+    retry-schedule: [10s, 10m, 6h]
+    max-age: 4d
+    pace: { period: 10s, step: 10%, speed-up-below: 2%, slow-down-above: 10%, probe-interval: 1m, slow-start: true }
+  analytics: { topic: clicks, pool: web, path: /clicks }

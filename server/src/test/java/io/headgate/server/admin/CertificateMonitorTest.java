@@ -163,6 +163,7 @@ class CertificateMonitorTest {
                 Duration.ZERO,
                 Duration.ZERO,
                 /* dns= */ null,
+                /* delivery= */ null,
                 List.of(listener),
                 List.of(),
                 List.of());

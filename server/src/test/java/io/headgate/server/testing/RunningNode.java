@@ -120,6 +120,7 @@ public final class RunningNode implements AutoCloseable {
                 written.drain(),
                 written.tunnelDrain(),
                 onAnyPort(written.dns()),
+                written.delivery(),
                 written.listeners().stream().map(RunningNode::onAnyPort).toList(),
                 written.hosts(),
                 written.pools());

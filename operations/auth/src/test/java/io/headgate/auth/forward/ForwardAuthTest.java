@@ -130,6 +130,7 @@ final class ForwardAuthTest {
                     read.drain(),
                     read.tunnelDrain(),
                     read.dns(),
+                    read.delivery(),
                     read.listeners(),
                     read.hosts(),
                     read.pools()));

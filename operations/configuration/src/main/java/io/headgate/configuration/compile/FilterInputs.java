@@ -1,7 +1,9 @@
 package io.headgate.configuration.compile;
 
+import io.headgate.configuration.delivery.TopicConfig;
 import io.headgate.configuration.filter.auth.AuthRule;
 import io.headgate.configuration.filter.auth.IdentityHeaderScope;
+import io.headgate.configuration.filter.publish.PublishConfig;
 import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
@@ -32,12 +34,13 @@ final class FilterInputs {
     private final Map<String, PoolConfig> pools;
     private final Map<String, NamedLimit> limits;
     private final Map<String, AuthenticatorConfig> authenticators;
+    private final Map<String, TopicConfig> topics;
     private final Map<String, Set<String>> identityHeaders;
     private final boolean hasOwnPaths;
 
     /** The names of the objects whose routes are stale. */
-    record Changes(Set<String> pools, Set<String> limits, Set<String> authenticators) {
-        static final Changes NONE = new Changes(Set.of(), Set.of(), Set.of());
+    record Changes(Set<String> pools, Set<String> limits, Set<String> authenticators, Set<String> topics) {
+        static final Changes NONE = new Changes(Set.of(), Set.of(), Set.of(), Set.of());
 
         boolean affect(RouteConfig route) {
             return (!pools.isEmpty()
@@ -45,6 +48,7 @@ final class FilterInputs {
                                     || containsAny(
                                             pools, route.filterReferences().pools())))
                     || (!limits.isEmpty() && containsAny(limits, route.limits()))
+                    || (!topics.isEmpty() && containsAny(topics, PublishConfig.topicsOf(route)))
                     || (!authenticators.isEmpty()
                             && route.filter(AuthRule.class)
                                     .filter(rule ->
@@ -58,6 +62,7 @@ final class FilterInputs {
         pools = byName(configuration.pools(), PoolConfig::name);
         limits = byName(configuration.all(ObjectKind.LIMITS), NamedLimit::name);
         authenticators = byName(configuration.all(ObjectKind.AUTHENTICATORS), AuthenticatorConfig::name);
+        topics = byName(configuration.all(ObjectKind.TOPICS), TopicConfig::name);
         identityHeaders = IdentityHeaderScope.of(configuration).byPool();
         hasOwnPaths = authenticators.values().stream().anyMatch(AuthenticatorConfig::hasOwnPaths);
     }
@@ -105,7 +110,11 @@ final class FilterInputs {
         if (!scaled.equals(scaledBefore)) {
             Stream.concat(scaledBefore.stream(), scaled.stream()).forEach(each -> changedPools.add(each.pool()));
         }
-        return new Changes(changedPools, changedLimits, changed(before.authenticators, authenticators, Object::equals));
+        return new Changes(
+                changedPools,
+                changedLimits,
+                changed(before.authenticators, authenticators, Object::equals),
+                changed(before.topics, topics, Object::equals));
     }
 
     private static <T> Set<String> changed(Map<String, T> before, Map<String, T> now, BiPredicate<T, T> isSame) {

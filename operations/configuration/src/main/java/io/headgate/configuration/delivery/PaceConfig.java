@@ -1,5 +1,6 @@
 package io.headgate.configuration.delivery;
 
+import io.headgate.configuration.yaml.DurationBounds;
 import java.time.Duration;
 
 /**
@@ -19,6 +20,7 @@ public record PaceConfig(
         double slowDownAbove,
         Duration probeInterval,
         boolean startsSlowly) {
+    public static final DurationBounds INTERVAL = new DurationBounds(Duration.ofMillis(100), Duration.ofHours(1));
     public static final PaceConfig DEFAULT =
             new PaceConfig(Duration.ofSeconds(4), 0.2, 0.01, 0.05, Duration.ofSeconds(15), /* startsSlowly= */ false);
 }

@@ -1,5 +1,7 @@
 package io.headgate.configuration.delivery;
 
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.IntRange;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +35,34 @@ public record SubscriptionConfig(
         Duration maxAge,
         PaceConfig pace,
         List<Path> secretFiles) {
+    public static final double DEFAULT_RATE_PER_SECOND = 100;
+    public static final IntRange BURST = new IntRange(1, 1_000_000);
+    public static final IntRange CONCURRENCY = new IntRange(1, 4_096);
+    public static final int DEFAULT_CONCURRENCY = 16;
+    public static final IntRange SENDERS = new IntRange(1, 64);
+    public static final DurationBounds TIMEOUT = new DurationBounds(Duration.ofMillis(10), Duration.ofMinutes(2));
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(15);
+    public static final int MAX_RETRIES = 100;
+    public static final DurationBounds RETRY_DELAY = new DurationBounds(Duration.ofMillis(10), Duration.ofDays(7));
+    /** Ten attempts in a little under three days. */
+    public static final List<Duration> DEFAULT_RETRY_DELAYS = List.of(
+            Duration.ofSeconds(5),
+            Duration.ofMinutes(1),
+            Duration.ofMinutes(5),
+            Duration.ofMinutes(30),
+            Duration.ofHours(2),
+            Duration.ofHours(6),
+            Duration.ofHours(12),
+            Duration.ofHours(24),
+            Duration.ofHours(24));
+
+    public static final DurationBounds MAX_AGE = new DurationBounds(Duration.ofSeconds(1), Duration.ofDays(365));
+
+    public SubscriptionConfig {
+        retryDelays = List.copyOf(retryDelays);
+        secretFiles = List.copyOf(secretFiles);
+    }
+
     /** The receiver of a subscription's events. */
     public sealed interface Target {
         /** An untrusted {@code http} or {@code https} URL. */

@@ -1,4 +1,4 @@
-/** The configuration of event delivery: the {@code delivery} section, topics and subscriptions. */
+/** The settings of topics and subscriptions, with their ranges and defaults. The subpackage {@code read} reads them. */
 @NullMarked
 package io.headgate.configuration.delivery;
 

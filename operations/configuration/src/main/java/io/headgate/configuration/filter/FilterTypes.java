@@ -14,6 +14,7 @@ import io.headgate.configuration.filter.files.FilesFilterType;
 import io.headgate.configuration.filter.locations.LocationsFilterType;
 import io.headgate.configuration.filter.maxbody.MaxBodyFilterType;
 import io.headgate.configuration.filter.mirror.MirrorFilterType;
+import io.headgate.configuration.filter.publish.PublishFilterType;
 import io.headgate.configuration.filter.redirect.AccelRedirectFilterType;
 import io.headgate.configuration.filter.redirect.InternalRedirectFilterType;
 import io.headgate.configuration.filter.redirect.InternalRouteGuard;
@@ -56,6 +57,8 @@ public final class FilterTypes {
             new InternalRedirectFilterType(),
             new FilesFilterType(),
             new CgiFilterType(),
+            new PublishFilterType(),
+            new NodeFilterType(FilterPosition.PUBLISH, PublishFilterType::rejectAll),
             // After the limits, so that a rejected request wakes no pool.
             new NodeFilterType(FilterPosition.SCALING));
 

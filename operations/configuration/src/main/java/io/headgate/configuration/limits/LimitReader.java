@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads one limit from the configuration: a rate limit itself, and the other kinds with their readers. */
 public final class LimitReader {
     private static final String RATE_EXPECTED = "a rate such as 100/s, 30/m, 1000/h, 1/d or 10/30s, with a number in"
-            + " 1..10000000 and a period of at most 30d; or 0, or unlimited";
-    private static final TextRule RATE =
-            new TextRule(Pattern.compile("([0-9]{1,8})/([1-9][0-9]{0,6})?([smhd])"), 17, RATE_EXPECTED);
+            + " 1..10000000 and a period of at most 30d";
+    private static final Pattern RATE = Pattern.compile("([0-9]{1,8})/([1-9][0-9]{0,6})?([smhd])");
 
     /** In percent: enough that nobody takes the service for down. */
     static final int DEFAULT_MIN_SHARE = 5;
@@ -130,20 +129,29 @@ public final class LimitReader {
         if (value.isWord("unlimited")) {
             return Quota.UNLIMITED;
         }
-        String text = value.isText() ? value.text(RATE) : value.wrongType(RATE_EXPECTED);
+        return meteredRate(value, RATE_EXPECTED + "; or 0, or unlimited");
+    }
+
+    /** Reads a rate that is neither 0 nor unlimited. */
+    public static @Nullable Quota meteredRate(YamlValue value) {
+        return meteredRate(value, RATE_EXPECTED);
+    }
+
+    private static @Nullable Quota meteredRate(YamlValue value, String expected) {
+        String text = value.isText() ? value.text(new TextRule(RATE, 17, expected)) : value.wrongType(expected);
         if (text == null) {
             return null;
         }
-        Matcher rate = RATE.pattern().matcher(text);
+        Matcher rate = RATE.matcher(text);
         if (!rate.matches()) {
-            return value.wrong(RATE_EXPECTED);
+            return value.wrong(expected);
         }
         int requests = Integer.parseInt(rate.group(1));
         long units = rate.group(2) == null ? 1 : Long.parseLong(rate.group(2));
         long seconds = units * per(rate.group(3).charAt(0)).seconds();
         return Quota.RANGE.contains(requests) && Quota.PERIOD_SECONDS.contains(seconds)
                 ? new Quota(requests, (int) seconds, Math.max(1, requests / (int) seconds))
-                : value.wrong(RATE_EXPECTED);
+                : value.wrong(expected);
     }
 
     private static Per per(char letter) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain time given to running requests at shutdown, {@code 0s..1h}
  * @param tunnelDrain the same for WebSockets and other upgraded connections, {@code drain..24h}
  * @param dns null: no DNS is served
+ * @param delivery null unless the configuration has this section, a topic or a subscription
  * @param listeners no two on overlapping addresses
  * @param hosts no two with the same {@link HostConfig#id}, or with the same name on one listener
  * @param pools names are unique
@@ -34,6 +35,7 @@ public record Configuration(
         Duration drain,
         Duration tunnelDrain,
         @Nullable DnsConfig dns,
+        @Nullable DeliveryConfig delivery,
         List<ListenerConfig> listeners,
         List<HostConfig> hosts,
         List<PoolConfig> pools) {
@@ -79,12 +81,36 @@ public record Configuration(
     /** The same with these pools, whose endpoints are others. */
     public Configuration with(List<PoolConfig> filled) {
         return new Configuration(
-                source, objects, admin, sql, accessLog, announce, drain, tunnelDrain, dns, listeners, hosts, filled);
+                source,
+                objects,
+                admin,
+                sql,
+                accessLog,
+                announce,
+                drain,
+                tunnelDrain,
+                dns,
+                delivery,
+                listeners,
+                hosts,
+                filled);
     }
 
     public Configuration withDns(DnsConfig other) {
         return new Configuration(
-                source, objects, admin, sql, accessLog, announce, drain, tunnelDrain, other, listeners, hosts, pools);
+                source,
+                objects,
+                admin,
+                sql,
+                accessLog,
+                announce,
+                drain,
+                tunnelDrain,
+                other,
+                delivery,
+                listeners,
+                hosts,
+                pools);
     }
 
     /** The pool of that name. Linear time. */
@@ -103,7 +129,14 @@ public record Configuration(
                 counted(routes, "route"),
                 counted(pools.size(), "pool"),
                 counted(endpoints, "endpoint"));
-        return dns == null ? http : http + ", " + counted(dns.zones().size(), "zone");
+        String served = dns == null ? http : http + ", " + counted(dns.zones().size(), "zone");
+        return delivery == null
+                ? served
+                : String.join(
+                        ", ",
+                        served,
+                        counted(all(ObjectKind.TOPICS).size(), "topic"),
+                        counted(all(ObjectKind.SUBSCRIPTIONS).size(), "subscription"));
     }
 
     private static String counted(int count, String noun) {

@@ -1,5 +1,7 @@
 package io.headgate.configuration.model;
 
+import io.headgate.configuration.delivery.SubscriptionConfig;
+import io.headgate.configuration.delivery.TopicConfig;
 import java.util.List;
 
 /**
@@ -36,7 +38,13 @@ public record ObjectKind<T>(String key, String noun, boolean isForOthers) {
     public static final ObjectKind<AuthenticatorConfig> AUTHENTICATORS =
             new ObjectKind<>("authenticators", "authenticator", /* isForOthers= */ true);
 
-    public static final List<ObjectKind<?>> ALL = List.of(SITES, LIMITS, SCALING, ISSUERS, AUTHENTICATORS);
+    public static final ObjectKind<TopicConfig> TOPICS = new ObjectKind<>("topics", "topic", /* isForOthers= */ false);
+
+    public static final ObjectKind<SubscriptionConfig> SUBSCRIPTIONS =
+            new ObjectKind<>("subscriptions", "subscription", /* isForOthers= */ false);
+
+    public static final List<ObjectKind<?>> ALL =
+            List.of(SITES, LIMITS, SCALING, ISSUERS, AUTHENTICATORS, TOPICS, SUBSCRIPTIONS);
 
     /** Returns the names of the objects that exist without being declared. */
     public List<String> builtInNames() {

@@ -24,7 +24,7 @@ public record ConfigObjectId(String kind, String name) implements Comparable<Con
     private static final List<String> ORDER = Stream.of(
                     List.of("sites", "dns", "listeners", "hosts", "pools"),
                     REGISTERED,
-                    List.of("admin", "sql", "access-log", "announce", "drain", "tunnel-drain"))
+                    List.of("delivery", "admin", "sql", "access-log", "announce", "drain", "tunnel-drain"))
             .flatMap(List::stream)
             .distinct()
             .toList();

@@ -1,6 +1,7 @@
 package io.headgate.configuration.read;
 
 import io.headgate.configuration.filter.auth.AuthRule;
+import io.headgate.configuration.filter.publish.PublishConfig;
 import io.headgate.configuration.model.HeadersConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.HostConfig.RouteOrder;
@@ -32,6 +33,7 @@ final class HostReader {
     private final DeclaredNames pools;
     private final DeclaredNames limits;
     private final DeclaredNames authenticators;
+    private final DeclaredNames topics;
     private final HostDnsReader dns;
     private final HostTlsReader tls;
     private final ConfigCache before;
@@ -44,6 +46,7 @@ final class HostReader {
             DeclaredNames pools,
             DeclaredNames limits,
             DeclaredNames authenticators,
+            DeclaredNames topics,
             HostDnsReader dns,
             HostTlsReader tls,
             ReferencedFiles files) {
@@ -53,6 +56,7 @@ final class HostReader {
         this.pools = pools;
         this.limits = limits;
         this.authenticators = authenticators;
+        this.topics = topics;
         this.dns = dns;
         this.tls = tls;
         this.before = files.accepted();
@@ -122,7 +126,7 @@ final class HostReader {
                 "headers",
                 HeadersConfig.NONE,
                 value -> value.object(edits -> HeaderEditsReader.headers(edits, /* match= */ null)));
-        var filters = new RouteFiltersReader(section, pools, authenticators, files);
+        var filters = new RouteFiltersReader(section, pools, authenticators, topics, files);
         ForeignSyntax.reviewHostDefaults(host);
         List<String> hostLimits = section.read("limits", List.of(), limits::referEach);
         var reader = new RouteReader(
@@ -149,7 +153,8 @@ final class HostReader {
                 && known.routes().stream()
                         .allMatch(route -> pools.referAll(route.pools())
                                 && pools.referAll(route.filterReferences().pools())
-                                && limits.referAll(route.limits()));
+                                && limits.referAll(route.limits())
+                                && topics.referAll(PublishConfig.topicsOf(route)));
     }
 
     /** A host that no request names: DNS leads its clients to listeners of layer 4. */

@@ -2,6 +2,8 @@ package io.headgate.configuration.read;
 
 import io.headgate.configuration.auth.AuthScope;
 import io.headgate.configuration.auth.AuthenticatorReader;
+import io.headgate.configuration.delivery.read.SubscriptionReader;
+import io.headgate.configuration.delivery.read.TopicReader;
 import io.headgate.configuration.limits.LimitReader;
 import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
@@ -63,13 +65,17 @@ final class NamedObjectsReader {
         return known;
     }
 
-    NamedObjects read(CertificateFiles files, AuthScope auth) {
+    NamedObjects read(CertificateFiles files, AuthScope auth, DeclaredNames pools) {
         Map<ObjectKind<?>, YamlValue.Reader<Named, ?>> readers = Map.ofEntries(
                 reader(ObjectKind.SITES, SiteReader::read),
                 reader(ObjectKind.LIMITS, LimitReader::read),
                 reader(ObjectKind.SCALING, ScalingReader::read),
                 reader(ObjectKind.ISSUERS, entry -> new IssuerReader(files).read(entry)),
-                reader(ObjectKind.AUTHENTICATORS, entry -> AuthenticatorReader.read(entry, auth)));
+                reader(ObjectKind.AUTHENTICATORS, entry -> AuthenticatorReader.read(entry, auth)),
+                reader(ObjectKind.TOPICS, entry -> TopicReader.read(entry, files)),
+                reader(
+                        ObjectKind.SUBSCRIPTIONS,
+                        entry -> SubscriptionReader.read(entry, names(ObjectKind.TOPICS), pools, files)));
         Map<ObjectKind<?>, List<?>> byKind = new LinkedHashMap<>();
         declared.forEach((kind, its) ->
                 byKind.put(kind, all(its.entries, Objects.requireNonNull(readers.get(kind), kind.key()))));

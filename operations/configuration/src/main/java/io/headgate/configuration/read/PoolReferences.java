@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.delivery.SubscriptionConfig;
 import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
@@ -11,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which listeners, routes and authenticators refer to each pool, because not every pool setting
- * suits every use. Not modified after construction.
+ * Records which listeners, routes, authenticators and subscriptions refer to each pool, because not every pool
+ * setting suits every use. Not modified after construction.
  */
 final class PoolReferences {
 
@@ -21,7 +22,11 @@ final class PoolReferences {
     private final Map<String, List<ListenerConfig.Kernel>> forwarded = new HashMap<>();
     private final Map<String, String> requests = new HashMap<>();
 
-    PoolReferences(List<ListenerConfig> listeners, List<HostConfig> hosts, List<AuthenticatorConfig> authenticators) {
+    PoolReferences(
+            List<ListenerConfig> listeners,
+            List<HostConfig> hosts,
+            List<AuthenticatorConfig> authenticators,
+            List<SubscriptionConfig> subscriptions) {
         for (ListenerConfig listener : listeners) {
             switch (listener) {
                 case ListenerConfig.Http _, ListenerConfig.RateLimit _ -> {}
@@ -44,6 +49,11 @@ final class PoolReferences {
         }
         for (AuthenticatorConfig authenticator : authenticators) {
             authenticator.pools().forEach(pool -> requests.putIfAbsent(pool, "authenticator " + authenticator.name()));
+        }
+        for (SubscriptionConfig subscription : subscriptions) {
+            if (subscription.target() instanceof SubscriptionConfig.Target.Pool target) {
+                requests.putIfAbsent(target.pool(), "subscription " + subscription.name());
+            }
         }
     }
 

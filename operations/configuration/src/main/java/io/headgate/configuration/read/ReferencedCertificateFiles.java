@@ -2,6 +2,7 @@ package io.headgate.configuration.read;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.YamlValue;
@@ -49,6 +50,11 @@ final class ReferencedCertificateFiles implements CertificateFiles {
     @Override
     public @Nullable Loaded<List<X509Certificate>> authorities(YamlValue value) {
         return load(value, authorities, PemFile::certificates);
+    }
+
+    @Override
+    public ListenerConfig.@Nullable Certificate certificate(YamlValue cert, @Nullable YamlValue key) {
+        return files.certificate(cert.at(), cert, key);
     }
 
     @Override

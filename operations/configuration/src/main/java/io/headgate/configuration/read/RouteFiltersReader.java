@@ -32,14 +32,21 @@ final class RouteFiltersReader {
     private final DeclaredNames pools;
     private final DeclaredNames routes;
     private final DeclaredNames authenticators;
+    private final DeclaredNames topics;
     private final ReferencedFiles files;
     private final Set<String> namedAuthenticators = new HashSet<>();
     private final Map<String, Filter> defaults = new HashMap<>();
 
     /** Reads the defaults in {@code host}. */
-    RouteFiltersReader(YamlSection host, DeclaredNames pools, DeclaredNames authenticators, ReferencedFiles files) {
+    RouteFiltersReader(
+            YamlSection host,
+            DeclaredNames pools,
+            DeclaredNames authenticators,
+            DeclaredNames topics,
+            ReferencedFiles files) {
         this.authenticators = authenticators;
         this.pools = pools;
+        this.topics = topics;
         this.files = files;
         routes = new DeclaredNames("named route", routeNames(host.find("routes")));
         for (RouteFilterType<?> type : INHERITED) {
@@ -98,7 +105,7 @@ final class RouteFiltersReader {
         if (!type.isAction() && isOff(value)) {
             return null;
         }
-        var scope = new RouteSurroundings(match, pools, routes, this::authenticator, files);
+        var scope = new RouteSurroundings(match, pools, routes, this::authenticator, topics, files);
         Record settings = type.read(value, scope);
         return settings == null ? null : new Filter(settings, scope.references());
     }

@@ -17,6 +17,7 @@ final class RouteSurroundings implements RouteScope {
     private final DeclaredNames pools;
     private final DeclaredNames routes;
     private final YamlValue.Reader<YamlValue, String> authenticators;
+    private final DeclaredNames topics;
     private final ReferencedFiles files;
 
     private final List<String> namedPools = new ArrayList<>(0);
@@ -27,11 +28,13 @@ final class RouteSurroundings implements RouteScope {
             DeclaredNames pools,
             DeclaredNames routes,
             YamlValue.Reader<YamlValue, String> authenticators,
+            DeclaredNames topics,
             ReferencedFiles files) {
         this.match = match;
         this.pools = pools;
         this.routes = routes;
         this.authenticators = authenticators;
+        this.topics = topics;
         this.files = files;
     }
 
@@ -57,6 +60,11 @@ final class RouteSurroundings implements RouteScope {
     @Override
     public @Nullable String authenticator(YamlValue value) {
         return authenticators.read(value);
+    }
+
+    @Override
+    public @Nullable String topic(YamlValue value) {
+        return topics.refer(value);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.headgate.configuration.read;
 
 import io.headgate.configuration.auth.OidcPathValidator;
+import io.headgate.configuration.delivery.read.DeliveryConfigReader;
+import io.headgate.configuration.delivery.read.DeliveryValidator;
 import io.headgate.configuration.filter.auth.AuthValidator;
 import io.headgate.configuration.identity.IdentityValidator;
 import io.headgate.configuration.limits.LimitUseValidator;
@@ -9,12 +11,14 @@ import io.headgate.configuration.model.AccessLogConfig;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.DeliveryConfig;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.ClientAuthReader;
 import io.headgate.configuration.tls.HostTlsReader;
 import io.headgate.configuration.tls.ListenerTlsReader;
@@ -76,7 +80,9 @@ public final class TopLevelReader {
         DeclaredNames pools = new DeclaredNames("pool", poolNames);
 
         var certificateFiles = new ReferencedCertificateFiles(files);
-        NamedObjects named = objects.read(certificateFiles, new AuthSurroundings(certificateFiles, files, pools));
+        NamedObjects named =
+                objects.read(certificateFiles, new AuthSurroundings(certificateFiles, files, pools), pools);
+        DeliveryConfig delivery = delivery(top, objects, certificateFiles);
         var maps = new DnsMapReader(sites, files).read(top.find("dns"));
         var admin = top.read("admin", value -> value.object(section -> admin(section, files)));
         var sql = top.read("sql", value -> value.object(section -> SqlConfigReader.read(section, files, admin)));
@@ -94,13 +100,15 @@ public final class TopLevelReader {
                         pools,
                         limits,
                         objects.names(ObjectKind.AUTHENTICATORS),
+                        objects.names(ObjectKind.TOPICS),
                         new HostDnsReader(sites, named.all(ObjectKind.SITES), maps),
                         new HostTlsReader(objects.names(ObjectKind.ISSUERS), clientAuth),
                         files)
                 .read(hostNames);
         var dns = top.read("dns", value -> value.object(new DnsConfigReader(maps, hostConfigs, files, scope)::read));
         var authenticators = named.all(ObjectKind.AUTHENTICATORS);
-        var users = new PoolReferences(listenerConfigs, hostConfigs, authenticators);
+        var users =
+                new PoolReferences(listenerConfigs, hostConfigs, authenticators, named.all(ObjectKind.SUBSCRIPTIONS));
         var scaled = new ScalingValidator(
                 objects.entries(ObjectKind.SCALING), named.all(ObjectKind.SCALING), pools, sites, users, files);
         var poolConfigs =
@@ -130,7 +138,7 @@ public final class TopLevelReader {
         if (isComplete && listenerConfigs.isEmpty() && dns == null) {
             return null;
         }
-        return new Configuration(
+        var configuration = new Configuration(
                 top.at(),
                 named,
                 admin,
@@ -140,9 +148,23 @@ public final class TopLevelReader {
                 drain,
                 tunnelDrain,
                 dns,
+                delivery,
                 listenerConfigs,
                 hostConfigs,
                 poolConfigs);
+        if (delivery != null) {
+            DeliveryValidator.validate(configuration, delivery, objects.entries(ObjectKind.SUBSCRIPTIONS), hostNames);
+        }
+        return configuration;
+    }
+
+    /** Returns null if the configuration does not use delivery. */
+    private static @Nullable DeliveryConfig delivery(
+            YamlSection top, NamedObjectsReader objects, CertificateFiles files) {
+        boolean isUsed = top.has("delivery")
+                || !objects.entries(ObjectKind.TOPICS).isEmpty()
+                || !objects.entries(ObjectKind.SUBSCRIPTIONS).isEmpty();
+        return isUsed ? top.object("delivery", section -> DeliveryConfigReader.read(section, files)) : null;
     }
 
     private static Duration tunnelDrain(YamlSection top, Duration drain) {

@@ -1,5 +1,6 @@
 package io.headgate.configuration.tls;
 
+import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.yaml.YamlValue;
 import java.nio.file.Path;
 import java.security.cert.X509CRL;
@@ -33,6 +34,9 @@ public interface CertificateFiles {
     /** Reads a file of CA certificates. */
     @Nullable
     Loaded<List<X509Certificate>> authorities(YamlValue value);
+
+    /** Reads a certificate chain and its private key, which is in the same file if {@code key} is null. */
+    ListenerConfig.@Nullable Certificate certificate(YamlValue cert, @Nullable YamlValue key);
 
     /** Reads a file of certificate revocation lists. */
     @Nullable

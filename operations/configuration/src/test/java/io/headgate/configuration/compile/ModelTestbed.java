@@ -198,6 +198,7 @@ final class ModelTestbed implements AutoCloseable {
                 DEFAULTS.drain(),
                 DEFAULTS.tunnelDrain(),
                 /* dns= */ null,
+                /* delivery= */ null,
                 listeners,
                 hosts,
                 pools);

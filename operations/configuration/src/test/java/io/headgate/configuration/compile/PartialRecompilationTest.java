@@ -113,6 +113,7 @@ final class PartialRecompilationTest {
                 first.drain(),
                 first.tunnelDrain(),
                 /* dns= */ null,
+                /* delivery= */ null,
                 first.listeners(),
                 first.hosts(),
                 first.pools());

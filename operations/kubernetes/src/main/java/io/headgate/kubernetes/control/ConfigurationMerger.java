@@ -110,6 +110,7 @@ final class ConfigurationMerger {
                 base.drain(),
                 base.tunnelDrain(),
                 base.dns(),
+                base.delivery(),
                 concat(base.listeners(), cluster.listeners()),
                 concat(base.hosts(), cluster.hosts()),
                 concat(

@@ -68,6 +68,7 @@ public final class RouteCheck {
                 Duration.ZERO,
                 Duration.ZERO,
                 /* dns= */ null,
+                /* delivery= */ null,
                 List.of(LISTENER),
                 routes.isEmpty() ? List.of() : List.of(host(routes)),
                 List.copyOf(pools)));

@@ -321,6 +321,7 @@ class IngressTranslatorTest {
                 Duration.ZERO,
                 Duration.ZERO,
                 /* dns= */ null,
+                /* delivery= */ null,
                 translation.listeners(),
                 translation.hosts(),
                 translation.pools().stream().map(BackendPool::config).toList());

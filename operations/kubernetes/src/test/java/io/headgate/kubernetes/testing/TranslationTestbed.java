@@ -235,6 +235,7 @@ public final class TranslationTestbed implements AutoCloseable {
                 Configuration.DEFAULT_DRAIN,
                 Configuration.DEFAULT_DRAIN,
                 /* dns= */ null,
+                /* delivery= */ null,
                 Stream.concat(translation.listeners().stream(), Stream.of(PLACEHOLDER))
                         .map(this::onFreePort)
                         .toList(),

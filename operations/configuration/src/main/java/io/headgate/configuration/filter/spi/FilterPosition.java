@@ -7,5 +7,6 @@ public enum FilterPosition {
     AUTH,
     LIMITS,
     QUOTAS,
+    PUBLISH,
     SCALING
 }

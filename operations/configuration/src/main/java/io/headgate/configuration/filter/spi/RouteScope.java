@@ -27,6 +27,10 @@ public interface RouteScope {
     @Nullable
     String authenticator(YamlValue value);
 
+    /** Reads the name of a topic. */
+    @Nullable
+    String topic(YamlValue value);
+
     /** Reads a network, like an entry of {@code match.client}. */
     @Nullable
     CidrBlock network(YamlValue value);

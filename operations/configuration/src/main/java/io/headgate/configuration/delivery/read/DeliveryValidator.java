@@ -1,0 +1,137 @@
+package io.headgate.configuration.delivery.read;
+
+import io.headgate.configuration.delivery.SubscriptionConfig;
+import io.headgate.configuration.delivery.TopicConfig;
+import io.headgate.configuration.filter.access.AccessPolicy;
+import io.headgate.configuration.filter.auth.AuthRule;
+import io.headgate.configuration.filter.publish.PublishConfig;
+import io.headgate.configuration.model.ClientAuthConfig;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.DeliveryConfig;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.model.PoolConfig.Protocol;
+import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.yaml.ConfigProblem.Kind;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlNode;
+import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.configuration.yaml.YamlValue.Named;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Checks subscriptions and publish routes against the rest of their configuration, in linear time. Stateless. */
+public final class DeliveryValidator {
+    private DeliveryValidator() {}
+
+    /**
+     * Reports the problems to {@code subscriptions} and {@code hosts}, which are those objects as they were written.
+     */
+    public static void validate(
+            Configuration configuration, DeliveryConfig delivery, List<Named> subscriptions, List<Named> hosts) {
+        Map<String, YamlValue> written = new HashMap<>();
+        subscriptions.forEach(entry -> written.put(entry.name(), entry.value()));
+        Map<String, TopicConfig> topics = new HashMap<>();
+        configuration.all(ObjectKind.TOPICS).forEach(topic -> topics.put(topic.name(), topic));
+        Map<String, Protocol> protocols = new HashMap<>();
+        configuration.pools().forEach(pool -> protocols.put(pool.name(), pool.protocol()));
+
+        for (SubscriptionConfig subscription : configuration.all(ObjectKind.SUBSCRIPTIONS)) {
+            YamlValue value = Objects.requireNonNull(written.get(subscription.name()));
+            checkTarget(subscription, value, delivery, protocols);
+            TopicConfig topic = topics.get(subscription.topic());
+            YamlValue senders = value.peek("senders");
+            if (senders != null
+                    && topic != null
+                    && topic.kafka() == null
+                    && subscription.senders() > topic.partitions()) {
+                senders.warning(
+                        Kind.CONFLICT,
+                        "each sender needs a partition, and topic " + topic.name() + " has only " + topic.partitions()
+                                + ". Raise its partitions.");
+            }
+        }
+        warnOfOpenRoutes(configuration, hosts);
+    }
+
+    private static void checkTarget(
+            SubscriptionConfig subscription,
+            YamlValue value,
+            DeliveryConfig delivery,
+            Map<String, Protocol> protocols) {
+        switch (subscription.target()) {
+            case SubscriptionConfig.Target.Pool target -> {
+                Protocol protocol = protocols.get(target.pool());
+                if (protocol == Protocol.FASTCGI || protocol == Protocol.UWSGI) {
+                    Objects.requireNonNull(value.peek("pool"))
+                            .error(
+                                    Kind.CONFLICT,
+                                    "pool " + target.pool() + " has protocol " + protocol.word()
+                                            + " (expected: http1 or http2)");
+                }
+            }
+            case SubscriptionConfig.Target.Url _ -> {
+                YamlValue url = Objects.requireNonNull(value.peek("url"));
+                SubscriptionReview.warnings(subscription, delivery).forEach(text -> url.warning(Kind.VALUE, text));
+                if (value.peek("secret-files") == null) {
+                    value.warning(
+                            Kind.VALUE,
+                            "requests are not signed, so the subscriber cannot verify them."
+                                    + " Add secret-files, or \"secret-files: []\" if that is intended.");
+                }
+            }
+        }
+    }
+
+    private static void warnOfOpenRoutes(Configuration configuration, List<Named> hosts) {
+        Set<SourcePosition> open = new HashSet<>();
+        for (HostConfig host : configuration.hosts()) {
+            for (RouteConfig route : host.routes()) {
+                if (route.filter(PublishConfig.class).isPresent() && isOpen(route, host, configuration.listeners())) {
+                    open.add(route.source());
+                }
+            }
+        }
+        for (Named host : hosts) {
+            YamlValue routes = host.value().peek("routes");
+            if (routes == null || !(routes.node() instanceof YamlNode.Sequence)) {
+                continue;
+            }
+            for (YamlValue route : routes.items()) {
+                YamlValue publish = route.peek("publish");
+                if (publish != null && open.contains(route.at())) {
+                    publish.warning(
+                            Kind.CONFLICT,
+                            "any client can publish events. Add auth or access, or require client certificates.");
+                }
+            }
+        }
+    }
+
+    /** Returns whether a client on another machine can use the route without any credential. */
+    private static boolean isOpen(RouteConfig route, HostConfig host, List<ListenerConfig> listeners) {
+        if (route.visibility() != RouteConfig.Visibility.PUBLIC
+                || route.filter(AuthRule.class).isPresent()
+                || route.filter(AccessPolicy.class)
+                        .filter(access -> !access.allowsUnlisted())
+                        .isPresent()) {
+            return false;
+        }
+        List<String> names = route.listeners().isEmpty() ? host.listeners() : route.listeners();
+        return listeners.stream()
+                .anyMatch(listener -> listener instanceof ListenerConfig.Http http
+                        && names.contains(http.name())
+                        && !http.bind().getAddress().isLoopbackAddress()
+                        && !isRequired(host.clientAuth(http.clientAuth())));
+    }
+
+    private static boolean isRequired(@Nullable ClientAuthConfig clientAuth) {
+        return clientAuth != null && clientAuth.mode() == ClientAuthConfig.Mode.REQUIRED;
+    }
+}
