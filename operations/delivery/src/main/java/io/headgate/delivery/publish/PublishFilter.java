@@ -1,0 +1,64 @@
+package io.headgate.delivery.publish;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.headgate.configuration.delivery.TopicConfig;
+import io.headgate.configuration.filter.publish.PublishConfig;
+import io.headgate.configuration.filter.publish.PublishFilterType.Counter;
+import io.headgate.delivery.model.TopicLog;
+import io.headgate.http.RequestMethod;
+import io.headgate.http.RequestPath;
+import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.message.LocalResponse;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The filter of one publish route. It checks a request's head, and leaves the body to a {@link PublishHandler}.
+ *
+ * @param topics those of {@code settings}, by name
+ */
+record PublishFilter(
+        PublishConfig settings, Map<String, TopicConfig> topics, Function<String, CompletableFuture<TopicLog>> logs)
+        implements HttpFilter {
+
+    @Override
+    public FilterResult onRequest(FilterContext context) {
+        if (context.head().method() != RequestMethod.POST) {
+            return reject(context, PublishResponses.NOT_POST);
+        }
+        String name = settings.isByPath()
+                ? lastSegment(context.path())
+                : settings.topics().getFirst();
+        TopicConfig topic = topics.get(name);
+        if (topic == null) {
+            return reject(context, PublishResponses.unknownTopic(name));
+        }
+        PublishRequest request;
+        try {
+            request = PublishRequest.read(context.head(), context.headerEdits());
+        } catch (PublishRejection e) {
+            return reject(context, e.response());
+        }
+        var handler = new PublishHandler(request, topic, logs, context.counters());
+        int maxBytes = request.format().isBatch() ? PublishLimits.MAX_BATCH_BYTES : topic.maxEventBytes();
+        return new FilterResult.ReadBody(handler, maxBytes, /* listener= */ handler);
+    }
+
+    private static String lastSegment(RequestPath path) {
+        byte[] bytes = path.comparedOctets();
+        int from = path.comparedTo();
+        while (from > path.comparedFrom() && bytes[from - 1] != '/') {
+            from--;
+        }
+        return new String(bytes, from, path.comparedTo() - from, ISO_8859_1);
+    }
+
+    private static FilterResult reject(FilterContext context, LocalResponse response) {
+        context.count(Counter.REJECTED);
+        return new FilterResult.Respond(response);
+    }
+}
