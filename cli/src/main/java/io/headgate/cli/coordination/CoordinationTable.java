@@ -84,6 +84,16 @@ public enum CoordinationTable {
             Needs.COMMITMENT,
             "a leader that writes each step to the store",
             "only on the side with a quorum; another node takes over"),
+    PUBLISH(
+            "publish an event to an embedded topic",
+            Needs.COMMITMENT,
+            "an entry of the replicated log",
+            "only on the side with a quorum; the publisher gets an error"),
+    DELIVER(
+            "deliver events to a subscriber",
+            Needs.COMMITMENT,
+            "a sender's lease in the event store",
+            "only on the side with a quorum; other nodes take over"),
     DRILL(
             "run a planned or unplanned failover",
             Needs.COMMITMENT,
@@ -150,9 +160,9 @@ public enum CoordinationTable {
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays readable", (a, b) -> a <= b);
             case COUNT -> new StateGuarantee<>(StandardObjects.growingCounter(), "stays used", (a, b) -> a <= b);
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
-            case WRITE, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DRILL ->
+            case WRITE, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, DRILL ->
                 ConsistencyModel.LINEARIZABLE.of(StandardObjects.lease());
-            case CONFIGURE -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
+            case CONFIGURE, PUBLISH -> ConsistencyModel.SEQUENTIAL.of(StandardObjects.log(3));
             case ADMIT -> StandardSpecifications.shares(2);
         };
     }

@@ -16,6 +16,8 @@ import io.headgate.drill.DrillCoordinator;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.RunKind;
+import io.headgate.etcd.RemoteEventStore;
+import io.headgate.events.EventCommand;
 import io.headgate.fleet.ConfigSync;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigEditor.Attribution;
@@ -40,6 +42,7 @@ import io.headgate.limit.TokenClaims;
 import io.headgate.ratelimit.RateLimits;
 import io.headgate.ratelimit.control.LimitControl;
 import io.headgate.ratelimit.quota.Quotas;
+import io.headgate.server.testing.EventCluster;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.store.Bytes;
@@ -59,6 +62,8 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +113,10 @@ class CoordinationTableTest {
                 case SCALE -> scales(store);
                 case SERVE_CERTIFICATE -> new IsolatedCertificateManager(folder).serves(store);
                 case ORDER_CERTIFICATE -> new IsolatedCertificateManager(folder).orders(store);
+                case PUBLISH -> commitsAlone(_ -> EventCluster.append(new byte[1]));
+                // A sender starts attempts only while this command renews its lease.
+                case DELIVER ->
+                    commitsAlone(sender -> new EventCommand.Sync(sender, 1, List.of(), List.of(), List.of()));
                 case DRILL -> drills(store);
             };
         } catch (Unavailable unavailable) {
@@ -242,6 +251,22 @@ class CoordinationTableTest {
     private static boolean scales(MemberStore store) {
         try (var visit = new ConfigSync("alone", store, List.of(), new Random(1))) {
             return visit.report(NodeReport.starting("alone", null, "alone", null));
+        }
+    }
+
+    /** Submits a command, made for a registered sender, to a member whose only peer has stopped. */
+    private boolean commitsAlone(LongFunction<EventCommand<?>> command) throws Exception {
+        try (var cluster = new EventCluster(folder, 2);
+                RemoteEventStore events = cluster.access().connectEvents(Duration.ofSeconds(1))) {
+            cluster.first().submit(EventCluster.configure(1 << 20)).join();
+            long sender =
+                    cluster.first().submit(new EventCommand.Join("alone", 1)).join();
+            cluster.stopFirst();
+            events.submit(command.apply(sender)).join();
+            return true;
+        } catch (CompletionException e) {
+            assertThat(e).hasCauseInstanceOf(Unavailable.class);
+            return false;
         }
     }
 

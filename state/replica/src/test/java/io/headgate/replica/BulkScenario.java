@@ -4,6 +4,9 @@ import static io.headgate.property.Generators.integers;
 import static io.headgate.property.Generators.just;
 import static io.headgate.property.Generators.oneOf;
 
+import io.headgate.events.EventCommand;
+import io.headgate.events.EventPosition;
+import io.headgate.events.PublicationOutcome;
 import io.headgate.log.LogSettings;
 import io.headgate.property.Generator;
 import io.headgate.replica.ClusterMessage.Ask;
@@ -22,16 +25,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Loads and purges hundreds of KiB, so that trees have branches and overflow pages, page files grow and shrink, and
- * corruption is likely to hit a page in use. A read must be current, and equal on all members at the same revision.
+ * Loads and purges hundreds of KiB of keys and events, so that trees have branches and overflow pages, page files grow
+ * and shrink, and corruption is likely to hit a page in use. A read must be current, and equal on all members at the
+ * same revision.
  */
 public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
+    private static final String PUBLISHES = "events are accepted";
+
     private static final int GROUPS = 3;
     private static final int KEYS_PER_LOAD = 16;
     private static final int MAX_VALUE_BYTES = 12_000;
@@ -41,6 +48,9 @@ public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
         record Load(int group) implements Step {}
 
         record Scan(int group) implements Step {}
+
+        /** Frees the earlier events, and appends some. */
+        record Publish() implements Step {}
 
         /** Deletes all keys, and compacts the history. */
         record Purge() implements Step {}
@@ -77,6 +87,7 @@ public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
     private record ScanAt(int group, long revision) {}
 
     private final Map<ScanAt, Response> scans = new HashMap<>();
+    private final Set<EventPosition> positions = new HashSet<>();
     private long acknowledgedRevision;
 
     /** For campaigns. */
@@ -109,7 +120,7 @@ public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
     public Generator<Step> operations() {
         Generator<Step> load = integers(0, GROUPS - 1).map(Step.Load::new);
         Generator<Step> scan = integers(0, GROUPS - 1).map(Step.Scan::new);
-        return oneOf(load, load, load, load, scan, scan, just(new Step.Purge()));
+        return oneOf(load, load, load, just(new Step.Publish()), scan, scan, just(new Step.Purge()));
     }
 
     @Override
@@ -126,6 +137,7 @@ public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
     public List<String> situations() {
         List<String> situations = new ArrayList<>(super.situations());
         situations.add(SimulatedMember.SHRINKS);
+        situations.add(PUBLISHES);
         return situations;
     }
 
@@ -139,6 +151,10 @@ public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
             switch (step) {
                 case Step.Load(var group) -> load(group, KEYS_PER_LOAD);
                 case Step.Scan(var group) -> scan(group);
+                case Step.Publish() ->
+                    submit(
+                            EventSamples.CONFIGURE,
+                            _ -> submit(new EventCommand.Reclaim(), _ -> append(KEYS_PER_LOAD / 2)));
                 case Step.Damage() -> {
                     environment.send(0, new ClusterMessage.PagesDamaged());
                     environment.returned(0L);
@@ -160,6 +176,30 @@ public class BulkScenario extends ClusterScenario<BulkScenario.Step, Long> {
                     environment.returned(written.revision());
                 } else {
                     load(group, left - 1);
+                }
+            });
+        }
+
+        private void append(int left) {
+            submit(EventSamples.append(filler(environment.random().nextInt(MAX_VALUE_BYTES))), outcomes -> {
+                var accepted = (PublicationOutcome.Accepted) ((List<?>) outcomes).getFirst();
+                boolean isNew = positions.add(accepted.receipts().getFirst().position());
+                environment.probes().always(isNew, "no two accepted events have the same position");
+                environment.probes().sometimes(left == 1, PUBLISHES);
+                if (left == 1) {
+                    environment.returned(0L);
+                } else {
+                    append(left - 1);
+                }
+            });
+        }
+
+        private void submit(EventCommand<?> command, Consumer<Object> next) {
+            askAny(new Ask.SubmitEvents(command), result -> {
+                switch (result) {
+                    case Result.Applied(var applied) -> next.accept(applied);
+                    case Result.Failed failed -> fail(failed);
+                    default -> throw new IllegalStateException(result.toString());
                 }
             });
         }

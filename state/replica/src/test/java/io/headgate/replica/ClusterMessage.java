@@ -1,5 +1,6 @@
 package io.headgate.replica;
 
+import io.headgate.events.EventCommand;
 import io.headgate.replica.protocol.PeerMessage;
 import io.headgate.store.Command;
 import io.headgate.store.Event;
@@ -49,6 +50,8 @@ public sealed interface ClusterMessage {
 
         record Submit(Command command) implements Ask {}
 
+        record SubmitEvents(EventCommand<?> command) implements Ask {}
+
         record KeepAlive(long lease) implements Ask {}
 
         /** The next events of a range, once there are some. */
@@ -83,6 +86,9 @@ public sealed interface ClusterMessage {
         record Format(int format) implements Result {}
 
         record Changed() implements Result {}
+
+        /** The result of a command of the event store. */
+        record Applied(Object result) implements Result {}
 
         record Failed(boolean isDefinite, String why) implements Result {}
     }

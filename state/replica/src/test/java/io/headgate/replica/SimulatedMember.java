@@ -4,6 +4,7 @@ import io.headgate.consensus.Membership;
 import io.headgate.disk.Disk;
 import io.headgate.disk.DiskFile;
 import io.headgate.disk.SyncOutcome;
+import io.headgate.pages.DamagedPageException;
 import io.headgate.replica.ClusterMessage.Ask;
 import io.headgate.replica.ClusterMessage.Result;
 import io.headgate.replica.protocol.BatchId;
@@ -158,8 +159,8 @@ public final class SimulatedMember implements Node<ClusterMessage> {
         }
         hashedSlot = seenView.appliedSlot();
         try {
-            return OptionalLong.of(replica.hash());
-        } catch (Unavailable _) {
+            return OptionalLong.of(31 * replica.hash() + EventSamples.hash(replica));
+        } catch (Unavailable | DamagedPageException _) {
             return OptionalLong.empty();
         }
     }
@@ -333,7 +334,13 @@ public final class SimulatedMember implements Node<ClusterMessage> {
     /** Whether a member alone cannot do it. */
     private static boolean needsCluster(Ask ask) {
         return switch (ask) {
-            case Ask.Submit _, Ask.ReadLatest _, Ask.KeepAlive _, Ask.Change _, Ask.Transfer _, Ask.Format _ -> true;
+            case Ask.Submit _,
+                    Ask.SubmitEvents _,
+                    Ask.ReadLatest _,
+                    Ask.KeepAlive _,
+                    Ask.Change _,
+                    Ask.Transfer _,
+                    Ask.Format _ -> true;
             case Ask.Begin(var isStrict) -> isStrict;
             case Ask.Read _, Ask.Follow _, Ask.Members _ -> false;
         };
@@ -362,6 +369,8 @@ public final class SimulatedMember implements Node<ClusterMessage> {
             case Ask.Read(var range) -> read(replica, range);
             case Ask.ReadLatest(var range) -> replica.readIndex().thenCompose(_ -> read(replica, range));
             case Ask.Submit(var command) -> replica.submit(command).thenApply(this::submitted);
+            case Ask.SubmitEvents(var command) ->
+                EventSamples.submit(replica, command, environment.nanoTime()).thenApply(Result.Applied::new);
             case Ask.KeepAlive(var lease) ->
                 replica.ask(new Question.KeepAlive(lease)).thenApply(Result.TimeToLive::new);
             case Ask.Follow(var range, var fromRevision) -> follow(replica, range, fromRevision);
