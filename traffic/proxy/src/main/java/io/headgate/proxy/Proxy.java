@@ -5,6 +5,7 @@ import io.headgate.balance.EndpointHealth;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.accesslog.AccessLog;
 import io.headgate.proxy.accesslog.ExchangeObserver;
+import io.headgate.proxy.exchange.OutboundRequest;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthPeers;
 import io.headgate.proxy.health.HealthProber;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -65,6 +67,7 @@ public final class Proxy implements AutoCloseable {
     /** By worker index. */
     private final List<Layer4Listeners> layer4;
 
+    private final AtomicInteger outboundRequests = new AtomicInteger();
     private final ProxyEvent.Sink events;
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
@@ -373,6 +376,11 @@ public final class Proxy implements AutoCloseable {
      */
     public void admit(String queue, int most) {
         onEachWorker(worker -> worker.held().admit(queue, most, System.nanoTime()));
+    }
+
+    /** Sends a request to a pool, on the next event loop in turn. Never blocks; any thread may call this. */
+    public void send(OutboundRequest request) {
+        request.startOn(workers.get(Math.floorMod(outboundRequests.getAndIncrement(), workers.size())));
     }
 
     private void acquitted(HealthPeers.Endpoint endpoint, long begunNanos) {

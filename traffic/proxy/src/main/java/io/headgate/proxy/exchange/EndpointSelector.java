@@ -74,6 +74,12 @@ public final class EndpointSelector {
         binding = null;
     }
 
+    /** Begins a request without a client. A consistent hash selects its endpoint by {@code keyHash}. */
+    void begin(WorkerPool pool, long keyHash) {
+        begin(pool);
+        this.keyHash = keyHash;
+    }
+
     /**
      * The endpoint of {@code pool} is for this request.
      *

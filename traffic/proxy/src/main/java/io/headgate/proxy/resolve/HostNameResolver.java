@@ -150,6 +150,15 @@ public final class HostNameResolver {
         return look(name);
     }
 
+    /**
+     * Like {@link #find}, with only /etc/hosts and the name servers. It shares no limit or thread with other lookups,
+     * so a slow name delays no other one; the caller bounds the number of concurrent calls.
+     */
+    public LookupResult findIndependently(String name) {
+        List<InetAddress> own = hosts.now().find(name);
+        return own.isEmpty() ? AddressLookup.find(name, resolver.now(), port) : untimed(own);
+    }
+
     /** What one name server says of a name, which it is asked for once, as it stands. Waits for the answer. */
     public static LookupResult ask(InetSocketAddress server, String name, Duration timeout) {
         return AddressLookup.ask(name, server, timeout);

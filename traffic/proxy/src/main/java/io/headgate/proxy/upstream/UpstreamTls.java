@@ -41,6 +41,11 @@ public final class UpstreamTls {
         return settings;
     }
 
+    /** Returns the configured server name; null if each endpoint's own name or address is used. */
+    public @Nullable String serverName() {
+        return serverName;
+    }
+
     public SslHandler newHandler(ByteBufAllocator allocator, String address, int port) {
         return context.newHandler(allocator, serverName == null ? address : serverName, port);
     }

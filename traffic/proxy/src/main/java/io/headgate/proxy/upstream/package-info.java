@@ -15,6 +15,7 @@
  * RequestForwarder} implements for proxied requests. Other code can send requests in the same way: {@code
  * EndpointSelector} picks the endpoint, {@code ConnectionPool.acquire} provides the connection, and {@code
  * EndpointSelector.end} reports the result to the balancer. {@code UpstreamCallbackTest} is a complete example.
+ * {@code Proxy.send} does all of this for a POST request from another thread.
  */
 @NullMarked
 package io.headgate.proxy.upstream;

@@ -1,0 +1,170 @@
+package io.headgate.delivery.send;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.headgate.proxy.resolve.LookupResult;
+import io.headgate.proxy.upstream.ConnectFailureText;
+import io.netty.channel.ChannelFuture;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt at a URL, from its wait for a connection to its end, under one deadline. Confined to one event loop. */
+final class UrlAttempt {
+    /** An attempt that takes longer marks its subscription as slow for the {@link ConnectionQuota}. */
+    private static final long QUICK_NANOS = SECONDS.toNanos(1);
+
+    private enum Phase {
+        QUEUED,
+        RESOLVING,
+        CONNECTING,
+        SENT,
+        ENDED
+    }
+
+    final UrlSubscriber subscriber;
+    final ResponseCollector collector;
+
+    private final UrlSender sender;
+    private final WebhookRequest request;
+    private final long deadlineNanos;
+    private Phase phase = Phase.QUEUED;
+    private long startNanos;
+    private @Nullable Future<?> timer;
+    private @Nullable SubscriberConnection connection;
+
+    UrlAttempt(
+            UrlSender sender,
+            UrlSubscriber subscriber,
+            WebhookRequest request,
+            long deadlineNanos,
+            ResponseCollector collector) {
+        this.sender = sender;
+        this.subscriber = subscriber;
+        this.request = request;
+        this.deadlineNanos = deadlineNanos;
+        this.collector = collector;
+    }
+
+    void startTimer() {
+        startNanos = System.nanoTime();
+        timer = sender.loop.schedule(this::expire, deadlineNanos - startNanos, NANOSECONDS);
+    }
+
+    /** Continues when the quota has admitted the attempt. */
+    void start() {
+        if (phase == Phase.ENDED) {
+            return;
+        }
+        startNanos = System.nanoTime();
+        SubscriberConnection idle = sender.takeIdle(subscriber, startNanos);
+        InetAddress literal = subscriber.url.address();
+        if (idle != null) {
+            sendOn(idle);
+        } else if (literal != null) {
+            connectToAllowed(List.of(literal));
+        } else {
+            phase = Phase.RESOLVING;
+            var _ = sender.names.find(subscriber.url.host()).thenAccept(this::resolved);
+        }
+    }
+
+    private void resolved(LookupResult result) {
+        if (phase == Phase.ENDED) {
+            return;
+        }
+        if (!result.addresses().isEmpty()) {
+            connectToAllowed(result.addresses());
+            return;
+        }
+        // The resolver's own message names the internal name servers and search domains.
+        boolean isDefinite = result.four() != null && result.six() != null;
+        fail("cannot resolve " + subscriber.url.host() + (isDefinite ? ": no such host" : ": the lookup failed"));
+    }
+
+    private void connectToAllowed(List<InetAddress> addresses) {
+        phase = Phase.CONNECTING;
+        AddressPolicy policy = sender.rules.policy();
+        List<InetAddress> allowed = addresses.stream().filter(policy::allows).toList();
+        connect(subscriber.order(allowed), AddressPolicy.forbidden(subscriber.url));
+    }
+
+    /** Connects to the first of the addresses that accepts, or fails with the last reason if there is none. */
+    private void connect(List<InetAddress> addresses, String lastReason) {
+        if (addresses.isEmpty()) {
+            fail(lastReason);
+            return;
+        }
+        InetAddress address = addresses.getFirst();
+        List<InetAddress> others = addresses.subList(1, addresses.size());
+        long leftNanos = deadlineNanos - System.nanoTime();
+        long timeoutNanos = others.isEmpty() ? leftNanos : Math.min(leftNanos / 2, SendLimits.NEXT_ADDRESS_NANOS);
+        try {
+            SubscriberConnection opened = sender.open(subscriber, address);
+            connection = opened;
+            ChannelFuture connected = opened.connect(timeoutNanos);
+            connected.addListener(_ -> {
+                if (phase == Phase.ENDED) {
+                    return;
+                }
+                if (connected.isSuccess()) {
+                    subscriber.connectedTo(address);
+                    sendOn(opened);
+                } else {
+                    opened.close();
+                    connect(others, "cannot connect: " + ConnectFailureText.of(connected.cause()));
+                }
+            });
+        } catch (IOException e) {
+            connect(others, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void sendOn(SubscriberConnection ready) {
+        phase = Phase.SENT;
+        connection = ready;
+        ready.send(this, request);
+    }
+
+    private void expire() {
+        boolean isHandshaking = connection != null && connection.isHandshaking();
+        abort("timed out "
+                + switch (phase) {
+                    case QUEUED -> "waiting for one of this node's connections";
+                    case RESOLVING -> "resolving " + subscriber.url.host();
+                    case CONNECTING -> "connecting";
+                    case SENT, ENDED -> isHandshaking ? "in the TLS handshake" : "waiting for the response";
+                });
+    }
+
+    /** Closes the attempt's connection, and fails it. */
+    void abort(String reason) {
+        SubscriberConnection used = connection;
+        fail(reason);
+        if (used != null) {
+            used.close();
+        }
+    }
+
+    void fail(String reason) {
+        collector.onFailure(reason);
+        end();
+    }
+
+    /** Ends an attempt whose collector has its result, and that no longer uses a connection. */
+    void end() {
+        if (phase == Phase.ENDED) {
+            return;
+        }
+        phase = Phase.ENDED;
+        connection = null;
+        if (timer != null) {
+            timer.cancel(/* mayInterruptIfRunning= */ false);
+        }
+        long nowNanos = System.nanoTime();
+        sender.ended(this, /* wasQuick= */ nowNanos - startNanos < QUICK_NANOS && deadlineNanos - nowNanos > 0);
+    }
+}
