@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The TLS client configuration for subscribers' URLs. Immutable. */
 sealed interface SubscriberTls {
-    /** @param files the trusted CAs */
+    /** A context that trusts the CAs in {@code files}. */
     record Loaded(List<PemFile> files, SslContext context) implements SubscriberTls {
         /** Keeps a subscriber that has stopped reading from holding a connection that is being closed. */
         private static final long CLOSE_NOTIFY_MILLIS = 100;

@@ -15,14 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param target the path and query, in printable ASCII
  */
 record SubscriberUrl(
-        boolean isTls,
-        String host,
-        @Nullable InetAddress address,
-        int port,
-        String authority,
-        String target) {
+        boolean isTls, String host, @Nullable InetAddress address, int port, String authority, String target) {
     private static final int MAX_PORT = 65_535;
-    private static final Pattern DOTTED_DECIMAL = Pattern.compile("((0|[1-9]\\d{0,2})\\.){3}(0|[1-9]\\d{0,2})");
+    private static final String IPV4 = "((0|[1-9]\\d{0,2})\\.){3}(0|[1-9]\\d{0,2})";
+
+    /** An address without a zone, and without leading zeros that could mean octal. */
+    private static final Pattern PLAIN_ADDRESS = Pattern.compile(IPV4 + "|\\[[\\p{XDigit}:]*(:" + IPV4 + ")?]");
 
     /** Resolvers and browsers read such a host as an IPv4 address, each in its own way. No DNS name ends like this. */
     private static final Pattern ENDS_IN_NUMBER = Pattern.compile("(.*\\.)?(\\d+|0x\\p{XDigit}*)\\.?");
@@ -58,11 +56,10 @@ record SubscriberUrl(
     }
 
     private static @Nullable InetAddress literal(String host) {
-        boolean isIpv6 = host.startsWith("[");
-        if (!isIpv6 && !ENDS_IN_NUMBER.matcher(host).matches()) {
+        if (!host.startsWith("[") && !ENDS_IN_NUMBER.matcher(host).matches()) {
             return null;
         }
-        if (isIpv6 ? host.contains("%") : !DOTTED_DECIMAL.matcher(host).matches()) {
+        if (!PLAIN_ADDRESS.matcher(host).matches()) {
             throw new IllegalArgumentException("host: " + host
                     + " (expected: a DNS name, four decimal numbers, or an IPv6 address without a zone)");
         }

@@ -109,6 +109,17 @@ class HostNameResolverTest {
     }
 
     @Test
+    void anIndependentLookupUsesOnlyTheHostsFileAndTheNameServers() throws Exception {
+        server.knows("api.test", "127.0.0.2");
+        var names = new HostNameResolver(hosts, resolver, server.port());
+        assertThat(names.findIndependently("api.test").addresses()).containsExactly(InetAddress.ofLiteral("127.0.0.2"));
+        assertThat(names.findIndependently("localhost").addresses())
+                .containsExactly(InetAddress.ofLiteral("127.0.0.1"));
+        // The JDK's resolver would read this as an address.
+        assertThat(names.findIndependently("127.1").addresses()).isEmpty();
+    }
+
+    @Test
     void theNextServerIsAskedWhereNobodyListens() throws Exception {
         Files.writeString(resolver, "nameserver 127.0.0.9\nnameserver 127.0.0.1\n");
         server.knows("api.test", "192.0.2.1");
