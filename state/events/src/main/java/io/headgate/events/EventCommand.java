@@ -12,9 +12,9 @@ import java.util.List;
 public sealed interface EventCommand<R> {
     /**
      * Makes the topics, and the subscriptions of {@link SubscriptionEntry.Origin#CONFIGURATION}, match a configuration.
-     * A subscription that is no longer listed, or has moved to another topic, is deleted if it has neither a backlog nor
-     * dead letters. Otherwise it is kept as an orphan until it is listed again or removed by force. So is a topic that
-     * subscriptions still use. Returns what could not be applied, for operators; a repetition tries that again.
+     * A subscription that is no longer listed, or has moved to another topic, is deleted if it has neither a backlog
+     * nor dead letters. Otherwise it is kept as an orphan until it is listed again or removed by force. So is a topic
+     * that subscriptions still use. Returns what could not be applied, for operators; a repetition tries that again.
      *
      * <p>Subscriptions of the API are not changed, with one exception. A topic whose {@link TopicDefinition#external}
      * has changed is replaced once none of its subscriptions has a backlog or dead letters. The topic and all its

@@ -72,8 +72,8 @@ public final class EventLimits {
     public static final int MAX_PAGE_ITEMS = 4_096;
 
     /**
-     * A query returns at most this many bytes of items, or one larger item. Only the lists of all topics, all senders and
-     * all subscriptions' ids come on top.
+     * A query returns at most this many bytes of items, or one larger item. Only the lists of all topics, all senders
+     * and all subscriptions' ids come on top.
      */
     public static final int MAX_PAGE_BYTES = 2 << 20;
 

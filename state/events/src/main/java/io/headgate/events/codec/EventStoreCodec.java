@@ -24,7 +24,7 @@ public final class EventStoreCodec {
     private static final int REJECTION = 1;
 
     /** The index is the tag: add to the end. */
-    private static final ValueCodec<Object> COMMANDS = ValueCodec.oneOf(List.of(
+    private static final DerivedCodec<Object> COMMANDS = DerivedCodec.oneOf(List.of(
             EventCommand.Configure.class,
             EventCommand.Append.class,
             EventCommand.ReportEnds.class,
@@ -41,7 +41,7 @@ public final class EventStoreCodec {
             EventCommand.Reclaim.class));
 
     /** The index is the tag: add to the end. */
-    private static final ValueCodec<Object> QUERIES = ValueCodec.oneOf(List.of(
+    private static final DerivedCodec<Object> QUERIES = DerivedCodec.oneOf(List.of(
             EventQuery.AwaitActivity.class,
             EventQuery.ReadCatalog.class,
             EventQuery.FindSubscription.class,
@@ -106,7 +106,7 @@ public final class EventStoreCodec {
     /** Encodes the response to a command or a query that was rejected. */
     public static byte[] encodeRejection(EventStoreRejection rejection) {
         var rejected = new Rejected(rejection.reason(), String.valueOf(rejection.getMessage()));
-        return encode(REJECTION, ValueCodec.of(Rejected.class), rejected);
+        return encode(REJECTION, DerivedCodec.of(Rejected.class), rejected);
     }
 
     /**
@@ -129,14 +129,14 @@ public final class EventStoreCodec {
         return decodeResponse(EventStoreCodec.<R>resultCodec(query), response);
     }
 
-    private static <T> byte[] encode(int header, ValueCodec<T> codec, T value) {
+    private static <T> byte[] encode(int header, DerivedCodec<T> codec, T value) {
         var output = new ValueOutput();
         output.number(header);
         codec.write(output, value);
         return output.toArray();
     }
 
-    private static Object decodeRequest(ValueCodec<Object> codec, ByteBuffer bytes) {
+    private static Object decodeRequest(DerivedCodec<Object> codec, ByteBuffer bytes) {
         checkSize(bytes.remaining());
         try {
             var input = new ValueInput(bytes);
@@ -149,10 +149,10 @@ public final class EventStoreCodec {
         }
     }
 
-    private static <R> R decodeResponse(ValueCodec<R> codec, ByteBuffer bytes) {
+    private static <R> R decodeResponse(DerivedCodec<R> codec, ByteBuffer bytes) {
         var input = new ValueInput(bytes);
         if (input.number("kind of response", RESULT, REJECTION) == REJECTION) {
-            Rejected rejected = ValueCodec.of(Rejected.class).read(input);
+            Rejected rejected = DerivedCodec.of(Rejected.class).read(input);
             input.end();
             throw new EventStoreRejection(rejected.reason(), rejected.message());
         }
@@ -162,9 +162,9 @@ public final class EventStoreCodec {
     }
 
     /** Returns the codec of the type argument with which a request implements its interface. */
-    private static <R> ValueCodec<R> resultCodec(Object request) {
+    private static <R> DerivedCodec<R> resultCodec(Object request) {
         var implemented = (ParameterizedType) request.getClass().getGenericInterfaces()[0];
-        return ValueCodec.ofType(implemented.getActualTypeArguments()[0]);
+        return DerivedCodec.ofType(implemented.getActualTypeArguments()[0]);
     }
 
     private static void checkSize(int bytes) {

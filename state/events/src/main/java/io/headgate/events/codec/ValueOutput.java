@@ -4,7 +4,7 @@ import io.headgate.store.Bytes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A growing array of the numbers and byte strings that {@link ValueCodec} describes. Confined to one thread. */
+/** A growing array of the numbers and byte strings that {@link DerivedCodec} describes. Confined to one thread. */
 final class ValueOutput {
     private static final int MAX_NUMBER_BYTES = 10;
 

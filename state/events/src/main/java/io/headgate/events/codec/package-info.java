@@ -1,7 +1,7 @@
 /**
  * The binary format of the event store's requests, results and stored rows.
  *
- * <p>{@code EventStoreCodec} encodes what goes into the replicated log and over gRPC. {@code ValueCodec} derives the
+ * <p>{@code EventStoreCodec} encodes what goes into the replicated log and over gRPC. {@code DerivedCodec} derives the
  * format of a record from its components, and defines the encoding of each type.
  *
  * <h2>Design notes</h2>

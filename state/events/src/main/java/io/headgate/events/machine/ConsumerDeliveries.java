@@ -12,7 +12,7 @@ import io.headgate.events.DeliveryState;
 import io.headgate.events.DeliveryUpdate;
 import io.headgate.events.EventPosition;
 import io.headgate.events.RecordedAttempt;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerDeliveries {
     /** The waiting deliveries of one ordering key. */
     record KeyQueue(long firstOffset, long count) {
-        static final ValueCodec<KeyQueue> CODEC = ValueCodec.of(KeyQueue.class);
+        static final DerivedCodec<KeyQueue> CODEC = DerivedCodec.of(KeyQueue.class);
     }
 
     final StoredConsumer consumer;

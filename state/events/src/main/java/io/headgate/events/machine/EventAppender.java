@@ -7,7 +7,7 @@ import io.headgate.events.EventPosition;
 import io.headgate.events.Publication;
 import io.headgate.events.PublicationOutcome;
 import io.headgate.events.PublicationOutcome.Receipt;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.TreeEntry;
 import io.headgate.store.Bytes;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ final class EventAppender {
     /** The event that first used an idempotency key. */
     private record KeyRow(long fingerprint, EventPosition position, long timeMillis) {}
 
-    private static final ValueCodec<KeyRow> KEY_CODEC = ValueCodec.of(KeyRow.class);
+    private static final DerivedCodec<KeyRow> KEY_CODEC = DerivedCodec.of(KeyRow.class);
 
     /** An upper bound for the two rows of an idempotency key, without the key itself. */
     private static final long KEY_COST = 2 * EventRows.cost(0) + 3 * Long.BYTES + 32;

@@ -11,7 +11,7 @@ import io.headgate.events.EventPosition;
 import io.headgate.events.StepResult;
 import io.headgate.events.SubscriptionEntry;
 import io.headgate.events.TopicDefinition;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
@@ -35,7 +35,7 @@ final class EventReclaimer {
     /** A removed subscription, and the key of {@link EventTree#UNDELIVERED} at which to continue. */
     private record Removal(long topic, Bytes nextKey) {}
 
-    private static final ValueCodec<Removal> REMOVAL_CODEC = ValueCodec.of(Removal.class);
+    private static final DerivedCodec<Removal> REMOVAL_CODEC = DerivedCodec.of(Removal.class);
 
     /** The budget is counted in rows. Other work is converted to rows that take about as long. */
     private static final int DELIVERY_COST = EventLimits.STEP_ROWS / EventLimits.STEP_DELIVERIES;

@@ -1,6 +1,6 @@
 package io.headgate.events.machine;
 
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.PageEditor;
 import io.headgate.pages.PageReader;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the trees, and counts the bytes that the writes add. Confined to one command or query. */
 final class EventRows {
-    static final ValueCodec<Long> NUMBER = ValueCodec.of(Long.class);
+    static final DerivedCodec<Long> NUMBER = DerivedCodec.of(Long.class);
 
     /** A cell's lengths and tag, and its share of the space that pages leave unused. */
     private static final int ROW_OVERHEAD_BYTES = 16;
@@ -49,7 +49,7 @@ final class EventRows {
         return pages.get(tree.number(), key);
     }
 
-    <T> @Nullable T get(EventTree tree, byte[] key, ValueCodec<T> codec) {
+    <T> @Nullable T get(EventTree tree, byte[] key, DerivedCodec<T> codec) {
         TreeEntry row = get(tree, key);
         return row == null ? null : codec.decode(value(row));
     }

@@ -8,7 +8,7 @@ import static java.util.Objects.requireNonNull;
 import io.headgate.events.EventLimits;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.events.EventStoreRejection.Reason;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.PageReader;
 import io.headgate.pages.TreeEntry;
@@ -36,7 +36,7 @@ final class EventStoreState {
             int subscriptions,
             long consumers) {}
 
-    private static final ValueCodec<Row> CODEC = ValueCodec.of(Row.class);
+    private static final DerivedCodec<Row> CODEC = DerivedCodec.of(Row.class);
     private static final Row UNUSED = new Row(FORMAT, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     final EventRows rows;

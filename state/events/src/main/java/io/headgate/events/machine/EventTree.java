@@ -2,7 +2,7 @@ package io.headgate.events.machine;
 
 /**
  * The event store's trees, in the order of their numbers, each as {@code key → value}. {@link RowKeys} encodes the keys
- * and {@link io.headgate.events.codec.ValueCodec} the values; an index has none. This is format
+ * and {@link io.headgate.events.codec.DerivedCodec} the values; an index has none. This is format
  * {@value EventStoreState#FORMAT}.
  */
 enum EventTree {

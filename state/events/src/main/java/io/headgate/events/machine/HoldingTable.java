@@ -7,7 +7,7 @@ import io.headgate.events.SenderShare;
 import io.headgate.events.ShareHolding;
 import io.headgate.events.SubscriptionClaim;
 import io.headgate.events.SubscriptionEntry;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.store.Bytes;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,7 +28,7 @@ final class HoldingTable {
     /** The topic is repeated here so that a sync need not read the subscription's settings. */
     private record Row(long topic, List<Holding> holdings) {}
 
-    private static final ValueCodec<Row> CODEC = ValueCodec.of(Row.class);
+    private static final DerivedCodec<Row> CODEC = DerivedCodec.of(Row.class);
 
     private final EventStoreState state;
     private final SenderTable senders;

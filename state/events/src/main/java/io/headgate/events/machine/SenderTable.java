@@ -7,7 +7,7 @@ import io.headgate.events.ConsumerId;
 import io.headgate.events.EventCommand;
 import io.headgate.events.EventLimits;
 import io.headgate.events.SenderEntry;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
@@ -27,7 +27,7 @@ final class SenderTable {
      */
     record Row(String node, long token, long renewals, long renewedMillis, long sequence, List<ConsumerId> rejected) {}
 
-    private static final ValueCodec<Row> CODEC = ValueCodec.of(Row.class);
+    private static final DerivedCodec<Row> CODEC = DerivedCodec.of(Row.class);
 
     /**
      * Senders expire one another, which takes a live one. If dead ones fill the table, as after a crash loop, a join

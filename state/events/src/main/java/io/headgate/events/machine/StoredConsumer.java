@@ -3,7 +3,7 @@ package io.headgate.events.machine;
 import static io.headgate.events.machine.RowKeys.key;
 
 import io.headgate.events.ConsumerState;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 
 /** The cursor and the counters of one consumer. Saving it maintains the cursor index and its topic's counter. */
 final class StoredConsumer {
@@ -19,7 +19,7 @@ final class StoredConsumer {
             long failedAttempts,
             long died) {}
 
-    private static final ValueCodec<Row> CODEC = ValueCodec.of(Row.class);
+    private static final DerivedCodec<Row> CODEC = DerivedCodec.of(Row.class);
 
     final long subscription;
     final StoredPartition partition;

@@ -6,7 +6,7 @@ import io.headgate.events.DeliveryUpdate;
 import io.headgate.events.EventLimits;
 import io.headgate.events.EventPosition;
 import io.headgate.events.RecordedAttempt;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.TreeEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ record StoredDelivery(
         int failures,
         int attemptCount,
         List<RecordedAttempt> attempts) {
-    static final ValueCodec<StoredDelivery> CODEC = ValueCodec.of(StoredDelivery.class);
+    static final DerivedCodec<StoredDelivery> CODEC = DerivedCodec.of(StoredDelivery.class);
 
     static StoredDelivery decode(TreeEntry row) {
         return CODEC.decode(EventRows.value(row));

@@ -5,7 +5,7 @@ import static io.headgate.events.machine.RowKeys.nameKey;
 
 import io.headgate.events.TopicDefinition;
 import io.headgate.events.TopicEntry;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.TreeEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class StoredTopic {
             long expiryMillis,
             long evictionMillis) {}
 
-    private static final ValueCodec<Row> CODEC = ValueCodec.of(Row.class);
+    private static final DerivedCodec<Row> CODEC = DerivedCodec.of(Row.class);
 
     final long id;
 

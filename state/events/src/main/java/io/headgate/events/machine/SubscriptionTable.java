@@ -8,7 +8,7 @@ import io.headgate.events.EventStoreRejection;
 import io.headgate.events.EventStoreRejection.Reason;
 import io.headgate.events.SubscriptionEntry;
 import io.headgate.events.SubscriptionEntry.Origin;
-import io.headgate.events.codec.ValueCodec;
+import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The subscriptions, with their indexes by name and by version. */
 final class SubscriptionTable {
-    private static final ValueCodec<SubscriptionEntry> CODEC = ValueCodec.of(SubscriptionEntry.class);
+    private static final DerivedCodec<SubscriptionEntry> CODEC = DerivedCodec.of(SubscriptionEntry.class);
 
     private final EventStoreState state;
     private final EventRows rows;

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type
  */
-public final class ValueCodec<T> {
-    private static final Map<Type, ValueCodec<?>> DERIVED = new ConcurrentHashMap<>();
+public final class DerivedCodec<T> {
+    private static final Map<Type, DerivedCodec<?>> DERIVED = new ConcurrentHashMap<>();
 
     /** The index is the tag. */
     private static final List<Class<?>> OUTCOMES = List.of(
@@ -51,13 +51,13 @@ public final class ValueCodec<T> {
     private final BiConsumer<ValueOutput, T> writer;
     private final Function<ValueInput, T> reader;
 
-    private ValueCodec(BiConsumer<ValueOutput, T> writer, Function<ValueInput, T> reader) {
+    private DerivedCodec(BiConsumer<ValueOutput, T> writer, Function<ValueInput, T> reader) {
         this.writer = writer;
         this.reader = reader;
     }
 
     /** Returns the codec of a type that consists of the listed ones. */
-    public static <T> ValueCodec<T> of(Class<T> type) {
+    public static <T> DerivedCodec<T> of(Class<T> type) {
         return ofType(type);
     }
 
@@ -88,19 +88,19 @@ public final class ValueCodec<T> {
     }
 
     @SuppressWarnings("unchecked") // the caller names the type twice
-    static <T> ValueCodec<T> ofType(Type type) {
-        ValueCodec<?> codec = DERIVED.get(type);
+    static <T> DerivedCodec<T> ofType(Type type) {
+        DerivedCodec<?> codec = DERIVED.get(type);
         if (codec == null) {
             // Not computeIfAbsent, which must not be called recursively.
             codec = derive(type);
             DERIVED.put(type, codec);
         }
-        return (ValueCodec<T>) codec;
+        return (DerivedCodec<T>) codec;
     }
 
     /** Returns the codec of a sealed interface. The index of a record in {@code variants} is its tag. */
-    static ValueCodec<Object> oneOf(List<Class<?>> variants) {
-        return new ValueCodec<>(
+    static DerivedCodec<Object> oneOf(List<Class<?>> variants) {
+        return new DerivedCodec<>(
                 (output, value) -> {
                     output.number(variants.indexOf(value.getClass()));
                     ofType(value.getClass()).write(output, value);
@@ -109,7 +109,7 @@ public final class ValueCodec<T> {
                         .read(input));
     }
 
-    private static ValueCodec<?> derive(Type type) {
+    private static DerivedCodec<?> derive(Type type) {
         return switch (type) {
             case ParameterizedType generic
             when generic.getRawType() == List.class -> list(ofType(generic.getActualTypeArguments()[0]));
@@ -121,23 +121,23 @@ public final class ValueCodec<T> {
         };
     }
 
-    private static ValueCodec<?> scalar(Type type) {
+    private static DerivedCodec<?> scalar(Type type) {
         if (type == long.class || type == Long.class) {
-            return new ValueCodec<Long>(ValueOutput::number, input -> input.number());
+            return new DerivedCodec<Long>(ValueOutput::number, input -> input.number());
         } else if (type == int.class || type == Integer.class) {
-            return new ValueCodec<Integer>(
+            return new DerivedCodec<Integer>(
                     (output, value) -> output.number(value),
                     input -> input.number("number", Integer.MIN_VALUE, Integer.MAX_VALUE));
         } else if (type == boolean.class || type == Boolean.class) {
             return constant(List.of(false, true));
         } else if (type == Bytes.class) {
-            return new ValueCodec<Bytes>(ValueOutput::bytes, ValueInput::bytes);
+            return new DerivedCodec<Bytes>(ValueOutput::bytes, ValueInput::bytes);
         } else if (type == String.class) {
-            return new ValueCodec<String>(
+            return new DerivedCodec<String>(
                     (output, value) -> output.bytes(Bytes.of(value)),
                     input -> input.bytes().text());
         } else if (type == Duration.class) {
-            return new ValueCodec<Duration>(
+            return new DerivedCodec<Duration>(
                     (output, value) -> {
                         output.number(value.toSeconds());
                         output.number(value.toNanosPart());
@@ -147,14 +147,14 @@ public final class ValueCodec<T> {
         throw new IllegalStateException("the type " + type.getTypeName() + " has no binary format");
     }
 
-    private static ValueCodec<Object> constant(List<?> values) {
-        return new ValueCodec<>(
+    private static DerivedCodec<Object> constant(List<?> values) {
+        return new DerivedCodec<>(
                 (output, value) -> output.number(values.indexOf(value)),
                 input -> values.get(input.number("constant", 0, values.size() - 1)));
     }
 
-    private static ValueCodec<List<Object>> list(ValueCodec<Object> element) {
-        return new ValueCodec<>(
+    private static DerivedCodec<List<Object>> list(DerivedCodec<Object> element) {
+        return new DerivedCodec<>(
                 (output, values) -> {
                     output.number(values.size());
                     values.forEach(value -> element.write(output, value));
@@ -169,8 +169,8 @@ public final class ValueCodec<T> {
                 });
     }
 
-    private static ValueCodec<Optional<Object>> optional(ValueCodec<Object> present) {
-        return new ValueCodec<>(
+    private static DerivedCodec<Optional<Object>> optional(DerivedCodec<Object> present) {
+        return new DerivedCodec<>(
                 (output, value) -> {
                     output.number(value.isPresent() ? 1 : 0);
                     value.ifPresent(content -> present.write(output, content));
@@ -178,14 +178,14 @@ public final class ValueCodec<T> {
                 input -> input.number("presence", 0, 1) == 1 ? Optional.of(present.read(input)) : Optional.empty());
     }
 
-    private static ValueCodec<Object> record(Class<?> type) {
+    private static DerivedCodec<Object> record(Class<?> type) {
         Component[] components =
                 Arrays.stream(type.getRecordComponents()).map(Component::new).toArray(Component[]::new);
         Constructor<?> constructor = reflect(() -> type.getDeclaredConstructor(Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new)));
         constructor.setAccessible(true);
-        return new ValueCodec<>(
+        return new DerivedCodec<>(
                 (output, value) -> {
                     for (Component component : components) {
                         component.write(output, value);
@@ -203,7 +203,7 @@ public final class ValueCodec<T> {
     private static final class Component {
         private final Method accessor;
         private final boolean isNullable;
-        private final ValueCodec<Object> codec;
+        private final DerivedCodec<Object> codec;
 
         Component(RecordComponent component) {
             accessor = component.getAccessor();
@@ -213,7 +213,7 @@ public final class ValueCodec<T> {
         }
 
         void write(ValueOutput output, Object owner) {
-            Object value = ValueCodec.<@Nullable Object>reflect(() -> accessor.invoke(owner));
+            Object value = DerivedCodec.<@Nullable Object>reflect(() -> accessor.invoke(owner));
             if (isNullable) {
                 output.number(value == null ? 0 : 1);
             }
