@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * A real Kafka broker on loopback: a JVM of its own that is also its KRaft controller. Like Kafka's default, it creates
- * a topic, with one partition, when a producer asks for it. Confined to one thread.
+ * a topic, with one partition, when a producer asks for it.
  */
 public final class KafkaBroker implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -25,7 +25,7 @@ public final class KafkaBroker implements AutoCloseable {
     private final Path settingsFile;
     private final Path log;
     private final int port;
-    private Process process;
+    private volatile Process process;
 
     private KafkaBroker(Path directory, int port) throws Exception {
         this.port = port;
@@ -79,6 +79,7 @@ public final class KafkaBroker implements AutoCloseable {
                 """.formatted(
                 String.join(",", all), FreePorts.next(), directory.resolve("data"), String.join("\n", settings)));
         var broker = new KafkaBroker(directory, port);
+        Runtime.getRuntime().addShutdownHook(new Thread(broker::close, "stop-kafka"));
         broker.restart();
         return broker;
     }

@@ -50,7 +50,7 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
     private static final int BUFFER_BYTES = 32 << 20;
 
     private static final int MAX_POLL_RECORDS = 500;
-    private static final int BATCH_BYTES = 64 << 10;
+    static final int BATCH_BYTES = 64 << 10;
 
     String topic() {
         return config.topic();

@@ -38,7 +38,7 @@ final class KafkaFetcher {
      * Polls once, and returns what has arrived in each partition in which the position has advanced. A page is empty if
      * there were only transaction markers or aborted records.
      *
-     * @param offsets where to fetch, by partition. Prefetched records are kept only if that is where the last poll ended
+     * @param offsets where to fetch, by partition. A jump discards what has been prefetched
      * @throws OffsetOutOfRangeException after it has dropped those partitions from the cache
      */
     Map<Integer, EventPage> poll(Map<Integer, Long> offsets, Duration timeout) {

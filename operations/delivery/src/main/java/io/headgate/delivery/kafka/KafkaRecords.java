@@ -20,12 +20,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Converts between events and the records of one topic. The record's key and value are the event's key and body, and
@@ -34,19 +40,29 @@ import org.jspecify.annotations.Nullable;
  */
 record KafkaRecords(long topicId, String topic, int maxEventBytes) {
     /** Replaces a body that is too large, and has its size. */
-    static final String OMITTED = "headgate-omitted-bytes";
+    static final String OMITTED = "event-omitted-bytes";
 
     private static final String ID = "webhook-id";
     private static final String TYPE = "event-type";
     private static final String CONTENT_TYPE = "content-type";
+    private static final String CONTENT_ENCODING = "content-encoding";
+    private static final String EVENT_PREFIX = "event-";
     private static final String HTTP_ATTRIBUTE = "ce-";
+    private static final String TYPE_ATTRIBUTE = HTTP_ATTRIBUTE + "type";
     private static final String KAFKA_ATTRIBUTE = "ce_";
+
+    private static final String STRUCTURED_TYPE = "application/cloudevents+json";
+    private static final Set<String> DATA_MEMBERS = Set.of("data", "data_base64", "datacontenttype");
+    private static final JsonFactory JSON = new JsonFactory();
 
     /** Common servers reject a request with more than 8 KiB of headers. */
     private static final int MAX_HEADER_BYTES = 6 << 10;
 
     private static final int MAX_HEADERS = 64;
-    private static final int MAX_KEY_BYTES = 256;
+
+    /** Bounds a key, and a header that describes the body and is kept when others are cut off. */
+    private static final int MAX_SHORT_BYTES = 256;
+
     private static final int HASH_BYTES = 16;
 
     /** A timestamp that is further ahead is not a time in milliseconds. */
@@ -57,10 +73,11 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
 
     private static final Pattern VALID_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
 
-    /** Headers that would change how a subscriber or a proxy frames, routes or authenticates the request. */
-    private static final Pattern RESERVED_NAME = Pattern.compile("host|connection|keep-alive|te|trailer|upgrade|expect"
-            + "|transfer-encoding|content-length|authorization|cookie|user-agent|via|forwarded|x-real-ip"
-            + "|(proxy|x-forwarded|webhook|headgate)-.*");
+    /** Record headers that keep their names, beside those that start with {@link #EVENT_PREFIX}. */
+    private static final Set<String> UNPREFIXED = Set.of(ID, CONTENT_TYPE, CONTENT_ENCODING);
+
+    /** Headers that only Headgate sets. */
+    private static final Set<String> RESERVED = Set.of("event-key", OMITTED);
 
     TopicPartition partition(int index) {
         return new TopicPartition(topic, index);
@@ -80,16 +97,12 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
             } else {
                 add(record, name, header.value());
             }
-            hasType |= isType(name) && header.value().equals(event.type());
+            hasType |= name.equals(TYPE_ATTRIBUTE);
         }
         add(record, TYPE, hasType ? "" : event.type());
         add(record, CONTENT_TYPE, event.contentType());
         add(record, ID, event.id().isEmpty() ? idOf(published.idempotencyKey()) : event.id());
         return record;
-    }
-
-    private static boolean isType(String name) {
-        return name.equals(TYPE) || name.equals(HTTP_ATTRIBUTE + "type");
     }
 
     private static void add(ProducerRecord<byte[], byte[]> record, String name, String value) {
@@ -104,14 +117,21 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
 
     /** @param nowMillis the time of a record without a usable timestamp */
     StoredEvent toEvent(ConsumerRecord<byte[], byte[]> record, long nowMillis) {
+        addStructuredAttributes(record);
         Map<String, String> headers = headers(record);
-        String id = Objects.requireNonNullElse(headers.remove(ID), "");
-        String contentType = Objects.requireNonNullElse(headers.remove(CONTENT_TYPE), "");
-        String type = headers.getOrDefault(TYPE, headers.getOrDefault(HTTP_ATTRIBUTE + "type", ""));
+        String id = take(headers, ID);
+        id = VALID_ID.matcher(id).matches() ? id : "";
+        String contentType = take(headers, CONTENT_TYPE);
+        String type = take(headers, TYPE);
+        headers.keySet().removeAll(RESERVED);
         byte[] body = Objects.requireNonNullElse(record.value(), new byte[0]);
+        type = headers.getOrDefault(TYPE_ATTRIBUTE, type);
         if (body.length > maxEventBytes) {
             headers.put(OMITTED, Integer.toString(body.length));
             body = new byte[0];
+            // They describe the body that is not sent.
+            contentType = "";
+            headers.remove(CONTENT_ENCODING);
         }
         long timeMillis = record.timestamp();
         if (timeMillis <= 0 || timeMillis > nowMillis + MAX_CLOCK_SKEW.toMillis()) {
@@ -124,6 +144,33 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
         headers.forEach((name, value) -> list.add(new Event.Header(name, value)));
         var event = new Event(id, type, key(record.key()), contentType, list, Bytes.wrap(body));
         return new StoredEvent(record.offset(), timeMillis, EventCodec.encode(event));
+    }
+
+    /** Adds the attributes of a structured CloudEvent to its record's headers, unless its producer has done so. */
+    private static void addStructuredAttributes(ConsumerRecord<byte[], byte[]> record) {
+        Header contentType = record.headers().lastHeader(CONTENT_TYPE);
+        if (contentType == null
+                || contentType.value() == null
+                || !new String(contentType.value(), UTF_8).startsWith(STRUCTURED_TYPE)
+                || record.headers().lastHeader(KAFKA_ATTRIBUTE + "type") != null
+                || record.value() == null) {
+            return;
+        }
+        try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), record.value())) {
+            json.nextToken();
+            int added = 0;
+            for (String name = json.nextName(); name != null && added < MAX_HEADERS; name = json.nextName()) {
+                JsonToken value = json.nextToken();
+                if (value.isScalarValue() && value != JsonToken.VALUE_NULL && !DATA_MEMBERS.contains(name)) {
+                    record.headers()
+                            .add(KAFKA_ATTRIBUTE + name, json.getString().getBytes(UTF_8));
+                    added++;
+                }
+                json.skipChildren();
+            }
+        } catch (JacksonException _) {
+            // The body is delivered as it is, with the attributes that precede the error.
+        }
     }
 
     /** Returns the headers that HTTP can carry. Of several with one name, the last counts, as is usual in Kafka. */
@@ -140,15 +187,27 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
             }
             boolean isAttribute = name.startsWith(KAFKA_ATTRIBUTE);
             String value = isAttribute || !isPrintable(raw) ? encode(raw) : new String(raw, UTF_8).strip();
-            boolean isOwn = name.equals(CONTENT_TYPE)
-                    || (name.equals(ID) && VALID_ID.matcher(value).matches());
-            boolean fits = headers.size() < MAX_HEADERS && bytes + name.length() + value.length() <= MAX_HEADER_BYTES;
-            if (isOwn || (fits && !RESERVED_NAME.matcher(name).matches())) {
-                headers.put(isAttribute ? HTTP_ATTRIBUTE + name.substring(KAFKA_ATTRIBUTE.length()) : name, value);
-                bytes += name.length() + value.length();
+            name = httpName(name);
+            int size = name.length() + value.length();
+            boolean fits = headers.size() < MAX_HEADERS && bytes + size <= MAX_HEADER_BYTES;
+            if (fits || (UNPREFIXED.contains(name) && size <= MAX_SHORT_BYTES)) {
+                headers.put(name, value);
+                bytes += size;
             }
         }
         return headers;
+    }
+
+    /** The prefix keeps a producer from setting a header that frames, routes or authenticates the request. */
+    private static String httpName(String name) {
+        if (name.startsWith(KAFKA_ATTRIBUTE)) {
+            return HTTP_ATTRIBUTE + name.substring(KAFKA_ATTRIBUTE.length());
+        }
+        return name.startsWith(EVENT_PREFIX) || UNPREFIXED.contains(name) ? name : EVENT_PREFIX + name;
+    }
+
+    private static String take(Map<String, String> headers, String name) {
+        return Objects.requireNonNullElse(headers.remove(name), "");
     }
 
     /** A key only orders events, so a hash can stand for one that is binary or long. */
@@ -156,7 +215,7 @@ record KafkaRecords(long topicId, String topic, int maxEventBytes) {
         if (raw == null) {
             return "";
         }
-        return raw.length <= MAX_KEY_BYTES && isPrintable(raw) ? new String(raw, UTF_8) : hash(raw);
+        return raw.length <= MAX_SHORT_BYTES && isPrintable(raw) ? new String(raw, UTF_8) : hash(raw);
     }
 
     private static boolean isPrintable(byte[] raw) {

@@ -7,7 +7,8 @@
  * <ul>
  *   <li>{@code KafkaTail} long-polls the partitions at whose end a read is waiting.
  *   <li>{@code KafkaReader} fetches older records and looks up offsets.
- *   <li>{@code KafkaWriter} has an idempotent producer for single events, and a transactional one for batches.
+ *   <li>{@code KafkaWriter} has an idempotent {@code KafkaAppender} for single events, and a transactional one for
+ *       batches.
  * </ul>
  *
  * <p>Both consumers put what they fetch into the {@code RecordCache}, which serves all reads. {@code KafkaRecords}
