@@ -51,6 +51,21 @@ public record RoundMeasurement(
         return cpu.machineNanos() / 1e3 / load.completed();
     }
 
+    /** Returns the line that reports the end of this round, one of {@code rounds}. */
+    public String progress(int rounds) {
+        return String.format(
+                Locale.ROOT,
+                "%s %s round %d of %d: %.1f/s, p99 %.0f µs, CPU %.1f µs/op%s",
+                row,
+                subject,
+                round,
+                rounds,
+                load.requestsPerSecond(),
+                load.p99Micros(),
+                cpuMicros(),
+                isFigure() ? "" : ", void: " + problems);
+    }
+
     public String csv() {
         return String.format(
                 Locale.ROOT,

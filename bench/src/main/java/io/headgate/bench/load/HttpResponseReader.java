@@ -14,6 +14,7 @@ import java.util.Locale;
  */
 final class HttpResponseReader {
     private static final String SUCCESS = "HTTP/1.1 200 ";
+    private static final String ACCEPTED = "HTTP/1.1 202 ";
     private static final int CRLF_BYTES = 2;
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(16_384);
@@ -100,7 +101,7 @@ final class HttpResponseReader {
             throw new IOException(text + " (expected: gzip)");
         }
         hasMoreChunks = expectsGzip && length.isEmpty();
-        if (!text.startsWith(SUCCESS) || (length.isEmpty() && !hasMoreChunks)) {
+        if (!(text.startsWith(SUCCESS) || text.startsWith(ACCEPTED)) || (length.isEmpty() && !hasMoreChunks)) {
             throw new IOException(text + " (expected: a success with a length)");
         }
         return length.orElse(0);

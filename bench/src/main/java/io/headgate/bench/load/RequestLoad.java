@@ -109,6 +109,23 @@ public final class RequestLoad implements SlicedLoad {
         return new RequestLoad(url, requests, Manner.EAGER, new LoadPacing.Closed(), /* seed= */ 0).with(clients);
     }
 
+    /** Clients that keep their connections, and post the next JSON body at that pace. */
+    public static RequestLoad posting(URI url, int clients, Supplier<byte[]> bodies, LoadPacing pace, long seed)
+            throws IOException {
+        String start = "POST " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority()
+                + "\r\nContent-Type: application/json\r\nContent-Length: ";
+        Supplier<ByteBuffer> requests = () -> {
+            byte[] body = bodies.get();
+            byte[] head = (start + body.length + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII);
+            return ByteBuffer.allocate(head.length + body.length)
+                    .put(head)
+                    .put(body)
+                    .flip();
+        };
+        Manner manner = pace instanceof LoadPacing.Closed ? Manner.EAGER : Manner.NAPPING;
+        return new RequestLoad(url, requests, manner, pace, seed).with(clients);
+    }
+
     /** Clients that ask again at once, on a new connection. The time of a request includes connecting. */
     public static RequestLoad reconnecting(URI url, int clients) throws IOException {
         return new RequestLoad(url, Manner.RECONNECTING, new LoadPacing.Closed(), /* seed= */ 0).with(clients);

@@ -6,6 +6,7 @@ import io.headgate.bench.harness.BenchProgress;
 import io.headgate.bench.harness.BenchSubject;
 import io.headgate.bench.harness.Benchmark;
 import io.headgate.bench.harness.DiskProbe;
+import io.headgate.bench.harness.PeerReport;
 import io.headgate.bench.harness.Prerequisites;
 import io.headgate.bench.harness.RoundMeasurement;
 import io.headgate.bench.harness.RoundSummary;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -104,7 +104,7 @@ public final class SqlBenchmark {
             for (var each : contestants) {
                 var measurement = measure(round, row, each, number, seconds);
                 heap.ask(row, each.subject().name(), each.server());
-                say(measurement);
+                BenchProgress.say(measurement.progress(rounds));
                 measurements.add(measurement);
             }
         }
@@ -117,22 +117,8 @@ public final class SqlBenchmark {
                 contestant.subject().name(), contestant.server(), row, contestant.content(), number, seconds);
     }
 
-    private void say(RoundMeasurement measurement) {
-        BenchProgress.say(String.format(
-                Locale.ROOT,
-                "%s %s round %d of %d: %.1f/s, p99 %.0f µs, CPU %.1f µs/op%s",
-                measurement.row(),
-                measurement.subject(),
-                measurement.round(),
-                rounds,
-                measurement.load().requestsPerSecond(),
-                measurement.load().p99Micros(),
-                measurement.cpuMicros(),
-                measurement.isFigure() ? "" : ", void: " + measurement.problems()));
-    }
-
     private void report(List<String> versions) throws IOException {
-        var report = new SqlReport(rows.stream().map(SqlScenario::title).toList(), subjects, measurements);
+        var report = new PeerReport(rows.stream().map(SqlScenario::title).toList(), subjects, measurements);
         var tables = new ArrayList<>(List.of(report.table(), report.ratios()));
         VariantRatios.of(measurements).table(arguments).ifPresent(tables::add);
         if (!heap.isEmpty()) {

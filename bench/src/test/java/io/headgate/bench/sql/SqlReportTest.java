@@ -3,6 +3,7 @@ package io.headgate.bench.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.bench.harness.HeadgateBuild;
+import io.headgate.bench.harness.PeerReport;
 import io.headgate.bench.harness.RoundMeasurement;
 import io.headgate.bench.load.LoadResult;
 import io.headgate.bench.process.CpuTime;
@@ -18,7 +19,7 @@ final class SqlReportTest {
 
     @Test
     void headgateIsComparedWithEachPeerByTheMediansOfRoundsThatAreFigures() {
-        var report = new SqlReport(
+        var report = new PeerReport(
                 List.of("count"),
                 List.of(HEADGATE, POSTGRESQL, SQLITE),
                 List.of(
