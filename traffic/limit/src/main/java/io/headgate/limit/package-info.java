@@ -34,6 +34,8 @@
  * share.lease(new RateShare(40, 20), untilNanos, floor, now);  // until the lease expires, then the floor
  * }</pre>
  *
+ * <p>{@code MaxMinFairness} divides a limit among nodes by their demand.
+ *
  * <h2>Concurrency limits</h2>
  *
  * <p>A {@code ConcurrencyLimit} bounds the number of requests in flight, by a fixed number or adaptively from a pool's

@@ -3,8 +3,8 @@ package io.headgate.delivery.model;
 /**
  * A change that operators want to find in a log.
  *
- * @param subscription its name; empty if the notice concerns the whole sender
- * @param message a complete sentence that names the subscription. It may quote a subscriber's response
+ * @param subscription its name; empty if the notice concerns a topic or the whole sender
+ * @param message a complete sentence that names the subscription. It never quotes a response body
  */
 public record DeliveryNotice(Kind kind, String subscription, String message) {
     /** The kinds of change. */

@@ -10,7 +10,7 @@ import java.util.Optional;
  * byte, the mode's ordinal in one byte, the rate as a double, and the error as UTF-8.
  *
  * @param ratePerSecond the attempts that this sender currently allows itself
- * @param lastError the latest failure, or why the subscription is unresolved; empty for none. Untrusted text
+ * @param lastError the latest failure, or why the subscription is unresolved; empty for none. Never a response body
  */
 public record SubscriberReport(Mode mode, double ratePerSecond, String lastError) {
     /** Keeps a claim small: the store holds one for each subscription and sender. */

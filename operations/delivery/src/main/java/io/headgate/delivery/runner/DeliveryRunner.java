@@ -1,5 +1,8 @@
 package io.headgate.delivery.runner;
 
+import io.headgate.delivery.engine.DeliveryEngine;
+import io.headgate.delivery.engine.EngineEffect;
+import io.headgate.delivery.engine.EngineInput;
 import io.headgate.delivery.model.DeliveryNotice;
 import io.headgate.delivery.model.SenderSnapshot;
 import io.headgate.delivery.model.SubscriberClient;
@@ -7,15 +10,57 @@ import io.headgate.delivery.model.SubscriptionResolver;
 import io.headgate.delivery.model.TopicLog;
 import io.headgate.events.EventStore;
 import io.headgate.events.TopicEntry;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs one node's sender on a thread of its own. Thread-safe. It closes nothing that it is given. */
 public final class DeliveryRunner implements AutoCloseable {
-    private DeliveryRunner() {}
+    private static final Logger log = LoggerFactory.getLogger(DeliveryRunner.class);
+    private static final EngineInput TICK = new EngineInput.Tick();
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(5);
+
+    private final String node;
+    private final EventStore store;
+    private final Function<TopicEntry, Optional<TopicLog>> externalLogs;
+    private final SubscriberClient client;
+    private final SubscriptionResolver resolver;
+    private final Consumer<DeliveryNotice> listener;
+    private final AtomicBoolean isStopping = new AtomicBoolean();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** Bounded by the engine's open requests. Each engine has its own, because request numbers start again. */
+    private volatile BlockingQueue<EngineInput> inputs = new LinkedBlockingQueue<>();
+
+    /** Written by the sender's thread. */
+    private volatile SenderSnapshot snapshot = SenderSnapshot.IDLE;
+
+    private DeliveryRunner(
+            String node,
+            EventStore store,
+            Function<TopicEntry, Optional<TopicLog>> externalLogs,
+            SubscriberClient client,
+            SubscriptionResolver resolver,
+            Consumer<DeliveryNotice> listener) {
+        this.node = node;
+        this.store = store;
+        this.externalLogs = externalLogs;
+        this.client = client;
+        this.resolver = resolver;
+        this.listener = listener;
+    }
 
     /**
      * Starts a sender. The callbacks run on its thread and must not block.
@@ -29,26 +74,109 @@ public final class DeliveryRunner implements AutoCloseable {
             SubscriberClient client,
             SubscriptionResolver resolver,
             Consumer<DeliveryNotice> listener) {
-        return new DeliveryRunner();
+        var runner = new DeliveryRunner(node, store, externalLogs, client, resolver, listener);
+        Thread.ofPlatform().name("delivery-sender").daemon().start(runner::run);
+        return runner;
     }
 
     /** Resolves all subscriptions again, because the resolver's results may have changed. */
-    public void reconfigure() {}
+    public void reconfigure() {
+        inputs.add(new EngineInput.Reconfigure());
+    }
 
     /** Returns the sender's recent state. */
     public SenderSnapshot snapshot() {
-        return SenderSnapshot.IDLE;
+        return snapshot;
     }
 
     /**
      * Starts no more attempts, waits up to {@code timeout} for those in flight, commits, and releases the lease. The
-     * future never fails, and completes at most a few seconds after the timeout.
+     * future never fails, and completes at most a few seconds after the timeout. Only the first call's timeout counts.
      */
     public CompletableFuture<Void> stop(Duration timeout) {
-        return CompletableFuture.completedFuture(null);
+        if (isStopping.compareAndSet(false, true)) {
+            inputs.add(new EngineInput.Stop(timeout));
+        }
+        return stopped.copy();
     }
 
     /** Stops without waiting for attempts in flight, unless it is stopping already, and blocks until it has stopped. */
     @Override
-    public void close() {}
+    public void close() {
+        stop(Duration.ZERO).join();
+    }
+
+    private void run() {
+        try {
+            while (!runEngine()) {
+                snapshot = SenderSnapshot.IDLE;
+                inputs = new LinkedBlockingQueue<>();
+                if (!isStopping.get()) {
+                    inputs.poll(RESTART_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+                }
+                if (isStopping.get()) {
+                    return;
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            stopped.complete(null);
+        }
+    }
+
+    /** Returns true after a stop, and false after a bug. To the store, a new engine is a restarted process. */
+    private boolean runEngine() throws InterruptedException {
+        BlockingQueue<EngineInput> queue = inputs;
+        var random = new SplittableRandom(new SecureRandom().nextLong());
+        var engine = new DeliveryEngine(node, resolver, random, System.nanoTime());
+        try {
+            while (!engine.isStopped()) {
+                EngineInput input = queue.poll(engine.sleepNanos(System.nanoTime()), TimeUnit.NANOSECONDS);
+                engine.step(input == null ? TICK : input, System.nanoTime(), System.currentTimeMillis())
+                        .forEach(effect -> execute(effect, queue));
+                snapshot = engine.snapshot();
+            }
+            return true;
+        } catch (RuntimeException bug) {
+            log.error("The sender of events has failed, and restarts in {} s", RESTART_DELAY.toSeconds(), bug);
+            return false;
+        }
+    }
+
+    private void execute(EngineEffect effect, BlockingQueue<EngineInput> queue) {
+        switch (effect) {
+            case EngineEffect.Submit(var request, var command) -> await(request, queue, () -> store.submit(command));
+            case EngineEffect.Query(var request, var query) -> await(request, queue, () -> store.query(query));
+            case EngineEffect.ReadExternal(var request, var topic, var read) ->
+                await(
+                        request,
+                        queue,
+                        () -> externalLogs
+                                .apply(topic)
+                                .orElseThrow(
+                                        () -> new IllegalStateException("this node's configuration does not have it"))
+                                .read(read.partition(), read.from(), read.maxEvents(), read.maxBytes()));
+            case EngineEffect.Send(var request, var subscription, var settings, var id, var event) ->
+                await(request, queue, () -> client.send(subscription, settings, id, event));
+            case EngineEffect.Release(var subscription) -> client.release(subscription);
+            case EngineEffect.Notify(var notice) -> listener.accept(notice);
+        }
+    }
+
+    private static void await(long request, BlockingQueue<EngineInput> queue, Supplier<CompletableFuture<?>> call) {
+        try {
+            var _ = call.get()
+                    .whenComplete((result, failure) -> queue.add(
+                            failure == null
+                                    ? new EngineInput.Completed(request, result)
+                                    : new EngineInput.Failed(request, unwrap(failure))));
+        } catch (RuntimeException failure) {
+            queue.add(new EngineInput.Failed(request, failure));
+        }
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
 }

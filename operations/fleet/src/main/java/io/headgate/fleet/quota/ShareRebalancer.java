@@ -1,6 +1,7 @@
 package io.headgate.fleet.quota;
 
-import io.headgate.fleet.quota.MaxMinFairness.Claim;
+import io.headgate.limit.MaxMinFairness;
+import io.headgate.limit.MaxMinFairness.Claim;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 

@@ -1,8 +1,8 @@
 package io.headgate.fleet.simulation;
 
-import io.headgate.fleet.quota.MaxMinFairness;
-import io.headgate.fleet.quota.MaxMinFairness.Claim;
 import io.headgate.fleet.simulation.ShareSimulation.Second;
+import io.headgate.limit.MaxMinFairness;
+import io.headgate.limit.MaxMinFairness.Claim;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;

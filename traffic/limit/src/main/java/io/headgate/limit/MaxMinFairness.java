@@ -1,4 +1,4 @@
-package io.headgate.fleet.quota;
+package io.headgate.limit;
 
 import java.util.ArrayList;
 import java.util.Comparator;

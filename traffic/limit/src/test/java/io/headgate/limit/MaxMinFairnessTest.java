@@ -1,4 +1,4 @@
-package io.headgate.fleet.quota;
+package io.headgate.limit;
 
 import static io.headgate.property.Generators.composite;
 import static io.headgate.property.Generators.integers;
@@ -8,7 +8,7 @@ import static io.headgate.property.Generators.permutations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.headgate.fleet.quota.MaxMinFairness.Claim;
+import io.headgate.limit.MaxMinFairness.Claim;
 import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
