@@ -54,9 +54,11 @@ class HttpStatusesPageTest {
             "200 overloaded",
             "200 quota-exceeded",
             "200 respond",
+            "202 respond",
             "302 auth-required",
             "303 auth-callback",
             "400 bad-script-path",
+            "400 invalid-event",
             "401 auth-invalid",
             "401 auth-required",
             "403 auth-forbidden",
@@ -68,8 +70,12 @@ class HttpStatusesPageTest {
             "404 link-outside-root",
             "404 no-file",
             "404 no-script",
+            "404 unknown-topic",
             "405 auth-callback",
+            "405 method-not-allowed",
+            "415 unsupported-format",
             "421 client-auth-mismatch",
+            "422 idempotency-key-reused",
             "429 limited",
             "429 quota-exceeded",
             "500 auth-unavailable",
@@ -80,7 +86,9 @@ class HttpStatusesPageTest {
             "503 ingress-blocked",
             "503 invalid-backend",
             "503 invalid-route",
-            "503 not-applied");
+            "503 not-applied",
+            "503 storage-unavailable",
+            "507 quota-full");
 
     private static final Pattern PREFLIGHT_REJECTION = Pattern.compile("reject\\(request, \"(cors-[a-z-]+)\"\\)");
     private static final Pattern STATUS = Pattern.compile("\\b[2-5]\\d\\d\\b");

@@ -27,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  * each other's memory would never complete.
  */
 final class CollectedBody extends TimerWheel.Timer {
-    /** Each loop's part of an eighth of the heap, which leaves room for the copies that handlers make. */
-    static final long BUDGET_BYTES = Math.max(
-            2L * FilterResult.ReadBody.MAX_BYTES,
-            Runtime.getRuntime().maxMemory() / 8 / Runtime.getRuntime().availableProcessors());
+    /**
+     * The memory for the bodies of one loop: its part of an eighth of the heap, which leaves room for the copies that
+     * handlers make, but enough for one of the largest bodies beside others. More than 64 MiB would only add latency.
+     */
+    static final long BUDGET_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 8 / Runtime.getRuntime().availableProcessors(), 16 << 20, 64 << 20);
 
     /** The charge for a request beside its body, so that the number of requests with empty bodies is bounded too. */
-    private static final int REQUEST_BYTES = 2 << 10;
+    static final int REQUEST_BYTES = 2 << 10;
 
     /** The listener's timeout only bounds the gaps in a body, so a slow client could keep its memory forever. */
     private static final long READ_NANOS = TimeUnit.MINUTES.toNanos(2);

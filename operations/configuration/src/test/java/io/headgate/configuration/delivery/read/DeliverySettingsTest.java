@@ -1,0 +1,189 @@
+package io.headgate.configuration.delivery.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.TestConfigurations;
+import io.headgate.configuration.delivery.SubscriptionConfig;
+import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.DeliveryConfig;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Reads topics and subscriptions. The files in {@code broken/} have the messages of invalid values. */
+final class DeliverySettingsTest {
+    private static final String LISTENER = "listeners: { web: { bind: \"0.0.0.0:8080\" } }\n";
+    private static final String SERVER = LISTENER + "hosts: { \"*\": { routes: [{ respond: { body: ok } }] } }\n";
+    private static final String TOPIC = "topics: { orders: {} }\n";
+    private static final String HOOK = "\"topic\":\"orders\",\"url\":\"https://example.com/hook\"";
+
+    private static SubscriptionConfig fromApi(String more) {
+        SubscriptionReader.Result result = SubscriptionReader.readJson("billing", "{" + HOOK + more + "}");
+        assertThat(result.errors()).isEmpty();
+        return Objects.requireNonNull(result.config());
+    }
+
+    private static List<String> messages(String text) {
+        return TestConfigurations.problems(text).stream().map(ConfigProblem::message).toList();
+    }
+
+    private static ConfigResult read(SortedMap<ConfigObjectId, Member> objects, ReferencedFiles files) {
+        return ConfigReader.read(ConfigObjects.join(SourcePosition.wholeFile("shared"), objects), files);
+    }
+
+    private static ReferencedFiles files() {
+        return new ReferencedFiles(TestConfigurations.FOLDER, TestConfigurations.NOW, _ -> {}, new ConfigCache());
+    }
+
+    @Test
+    void onlyAConfigurationThatUsesDeliveryHasItsSettings() {
+        assertThat(TestConfigurations.valid(SERVER).frontDoor().delivery()).isNull();
+        assertThat(TestConfigurations.valid(SERVER + TOPIC).frontDoor().delivery()).isEqualTo(DeliveryConfig.DEFAULT);
+    }
+
+    @Test
+    void theApiAndTheConfigurationGiveTheSameSubscription() {
+        String more = ",\"rate\":\"10/4s\",\"filter\":{\"types\":\"order.*\",\"headers\":{\"Event-Region\":[\"eu\"]}}";
+        Configuration configuration = TestConfigurations.valid(
+                        SERVER + TOPIC + "subscriptions: { billing: {" + HOOK + more + "} }")
+                .frontDoor();
+
+        assertThat(configuration.all(ObjectKind.SUBSCRIPTIONS)).containsExactly(fromApi(more));
+        assertThat(fromApi(more).ratePerSecond()).isEqualTo(2.5);
+        assertThat(fromApi(more).filter().headers()).containsEntry("event-region", List.of("eu"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "rate":"1/m"                     |    1 |  1
+            "rate":"100/s"                   |   10 |  1
+            "rate":"1001/s"                  |  100 |  2
+            "rate":"50000/s"                 | 5000 | 16
+            "rate":"50000/s","burst":3       |    3 |  3
+            "rate":"10/s","senders":4        |    4 |  4
+            """)
+    void everySenderGetsAPartOfTheBurstAndTheConcurrency(String settings, int burst, int senders) {
+        assertThat(fromApi("," + settings))
+                .extracting(SubscriptionConfig::burst, SubscriptionConfig::senders)
+                .containsExactly(burst, senders);
+    }
+
+    @Test
+    void theDefaultMaxAgeOutlastsTheScheduleAndAWeekend() {
+        assertThat(fromApi(",\"retry-schedule\":[\"4d\",\"4d\"]").maxAge()).isEqualTo(Duration.ofDays(10));
+        assertThat(fromApi(",\"retry-schedule\":[]").maxAge()).isEqualTo(Duration.ofDays(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"topic":"a","url":"https://a.example","pool":"web"}         | pool: only a subscription in the
+            {"topic":"a","url":"https://a.example","secret-files":["a"]} | secret-files: only a subscription in the
+            {"topic":"a","url":"https://a.example/é"}                    | url: https://a.example/é (expected: an http
+            {"topic":"a","url":"https://a.example","rate":0}             | rate: 0 is a number (expected: a rate
+            {"topic":"a"}                                                | url: required key is missing
+            {"topic":"a","topic":"b"}                                    | the settings are not valid JSON
+            {"topic":                                                    | the settings are not valid JSON
+            ''                                                           | the settings are not valid JSON
+            []                                                           | found a list (expected: a mapping)
+            """)
+    void theApiRejects(String json, String error) {
+        SubscriptionReader.Result result = SubscriptionReader.readJson("billing", json);
+
+        assertThat(result.config()).isNull();
+        assertThat(result.errors()).singleElement().asString().startsWith(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            https://example.com   |             |
+            http://example.com    |             | events cross the Internet unencrypted
+            http://hooks.internal | 10.0.0.0/8  |
+            http://10.0.0.1       | 10.0.0.0/8  |
+            http://localhost:9000 | 10.0.0.0/8  | localhost is not a public address
+            https://[fd00::1]     |             | [fd00::1] is not a public address
+            """)
+    void aDoubtfulUrlGetsAWarning(String url, String allowed, String warning) {
+        String text = SERVER + TOPIC + (allowed == null ? "" : "delivery: { allow-networks: [" + allowed + "] }\n")
+                + "subscriptions: { a: { topic: orders, url: \"" + url + "\", secret-files: [] } }";
+
+        assertThat(messages(text)).hasSize(warning == null ? 0 : 1).allMatch(message -> message.startsWith(warning));
+    }
+
+    @Test
+    void anUnsignedSubscriptionGetsAWarning() {
+        assertThat(messages(SERVER + TOPIC + "subscriptions: { a: {" + HOOK + "} }"))
+                .singleElement()
+                .asString()
+                .startsWith("requests are not signed");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0.0.0.0   | name: open                      | 1
+            0.0.0.0   | access: { deny: [10.0.0.0/8] }  | 1
+            0.0.0.0   | access: { allow: [10.0.0.0/8] } | 0
+            127.0.0.1 | name: local                     | 0
+            """)
+    void aPublishRouteThatAnyClientCanUseGetsAWarning(String bind, String key, int warnings) {
+        String text = LISTENER.replace("0.0.0.0", bind) + TOPIC + "hosts: { a: { routes: [{ publish: orders, " + key + " }] } }";
+
+        assertThat(messages(text)).hasSize(warnings).allMatch(message -> message.startsWith("any client can publish"));
+    }
+
+    @Test
+    void removingTheTopicOfAnUnchangedRouteIsRejected() {
+        var objects = ConfigFiles.objects("shared", LISTENER + TOPIC + "hosts: { a: { routes: [{ publish: orders }] } }");
+        ReferencedFiles files = files();
+        assertThat(read(objects, files)).isInstanceOf(ConfigResult.Valid.class);
+
+        objects.remove(ConfigObjectId.parse("topics/orders"));
+
+        assertThat(read(objects, files)).asString().contains("unknown topic orders");
+    }
+
+    @Test
+    void aSharedConfigurationNamesOnlyFilesThatTheNodeAllows(@TempDir Path allowed) {
+        var objects = ConfigFiles.objects("shared", SERVER + """
+                delivery: { trust: partners.pem }
+                topics:
+                  orders:
+                    kafka:
+                      brokers: ["kafka:9093"]
+                      tls: { ca: partners.pem, cert: shop.pem, key: shop.key }
+                      sasl: { mechanism: PLAIN, user: a, password-file: eab.key }
+                subscriptions: { a: { topic: orders, url: "https://example.com", secret-files: [webhook.secret] } }
+                """);
+
+        ConfigResult result = read(objects, files().within(new AllowedDirectories(List.of(allowed), "node.yaml")));
+
+        assertThat(((ConfigResult.Invalid) result).problems())
+                .hasSize(6)
+                .allMatch(problem -> problem.message().contains("outside the directories that node.files allows"));
+    }
+
+    @Test
+    void noRouteMayServeASigningSecret() {
+        assertThat(messages(LISTENER + TOPIC + """
+                        hosts: { a: { routes: [{ files: . }] } }
+                        subscriptions: { a: { topic: orders, url: "https://example.com", secret-files: [webhook.secret] } }
+                        """)).anyMatch(message -> message.contains("download") && message.contains("webhook.secret"));
+    }
+}
