@@ -1,5 +1,6 @@
 package io.headgate.configuration.template;
 
+import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.ActionConfig.Forwarding;
 import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.model.PathRewriteConfig;
@@ -20,10 +21,14 @@ public final class TemplateFilters {
     /** Returns the filter for request headers and the rewrite, or null if they have no variables. */
     public static @Nullable HttpFilter request(RouteConfig route) {
         Forwarding forwarding = route.action().forwarding();
-        if (forwarding == null) {
-            return null;
-        }
         HeaderEditsConfig headers = route.headers().request().variable();
+        if (forwarding == null) {
+            // Of the actions without a pool, only publish passes request headers on.
+            boolean publishes = route.action() instanceof ActionConfig.ByFilter(var key) && key.equals("publish");
+            return publishes && !headers.isEmpty()
+                    ? new RequestTemplateFilter(compile(headers), /* path= */ null, /* query= */ null, /* host= */ null)
+                    : null;
+        }
         Template path = forwarding.path() instanceof PathRewriteConfig.Whole(var whole) ? variable(whole) : null;
         Template query = variable(forwarding.query());
         Template host = variable(forwarding.host());

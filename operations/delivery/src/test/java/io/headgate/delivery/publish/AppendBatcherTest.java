@@ -67,7 +67,11 @@ final class AppendBatcherTest {
     }
 
     private static long offset(CompletableFuture<PublicationOutcome> outcome) {
-        return ((PublicationOutcome.Accepted) outcome.join()).receipts().getFirst().position().offset();
+        return ((PublicationOutcome.Accepted) outcome.join())
+                .receipts()
+                .getFirst()
+                .position()
+                .offset();
     }
 
     private static boolean failedDefinitely(CompletableFuture<PublicationOutcome> outcome) {
@@ -82,7 +86,9 @@ final class AppendBatcherTest {
         applyAll();
 
         assertThat(submitted).map(each -> each.command.publications().size()).containsExactly(1, 1, 62);
-        assertThat(outcomes).map(AppendBatcherTest::offset).isEqualTo(LongStream.range(0, 64).boxed().toList());
+        assertThat(outcomes)
+                .map(AppendBatcherTest::offset)
+                .isEqualTo(LongStream.range(0, 64).boxed().toList());
     }
 
     @Test
@@ -93,12 +99,14 @@ final class AppendBatcherTest {
 
         assertThat(outcomes).allMatch(outcome -> outcome.resultNow() instanceof PublicationOutcome.Accepted);
         assertThat(submitted)
-                .allMatch(each -> each.command.publications().size() * PublishLimits.MAX_BATCH_EVENTS <= EventLimits.MAX_APPEND_EVENTS);
+                .allMatch(each -> each.command.publications().size() * PublishLimits.MAX_BATCH_EVENTS
+                        <= EventLimits.MAX_APPEND_EVENTS);
     }
 
     @Test
     void aFullQueueRejectsAtOnce() {
-        var outcomes = append(AppendBatcher.QUEUE_BYTES / AppendBatcher.BATCH_BYTES + 2, publication(1, AppendBatcher.BATCH_BYTES));
+        var outcomes = append(
+                AppendBatcher.QUEUE_BYTES / AppendBatcher.BATCH_BYTES + 2, publication(1, AppendBatcher.BATCH_BYTES));
 
         assertThat(outcomes).filteredOn(CompletableFuture::isDone).containsExactly(outcomes.getLast());
         assertThat(failedDefinitely(outcomes.getLast())).isTrue();
@@ -123,10 +131,16 @@ final class AppendBatcherTest {
         try (var threads = Executors.newFixedThreadPool(4)) {
             var offsets = IntStream.range(0, 4)
                     .mapToObj(_ -> CompletableFuture.supplyAsync(
-                            () -> Stream.generate(() -> direct.append(publication(1, 1))).limit(250).toList(), threads))
+                            () -> Stream.generate(() -> direct.append(publication(1, 1)))
+                                    .limit(250)
+                                    .toList(),
+                            threads))
                     .toList();
 
-            assertThat(offsets).allSatisfy(own -> assertThat(own.join()).map(AppendBatcherTest::offset).isSorted());
+            assertThat(offsets)
+                    .allSatisfy(own -> assertThat(own.join())
+                            .map(AppendBatcherTest::offset)
+                            .isSorted());
         }
     }
 }

@@ -52,13 +52,15 @@ final class CloudEventsPublishTest {
         List<String> headers = new ArrayList<>();
         var body = new AtomicReference<>(BodyPublishers.noBody());
         var writer = HttpMessageFactory.createWriter(
-                (name, value) -> headers.addAll(List.of(name, value)), bytes -> body.set(BodyPublishers.ofByteArray(bytes)));
+                (name, value) -> headers.addAll(List.of(name, value)),
+                bytes -> body.set(BodyPublishers.ofByteArray(bytes)));
         if (isStructured) {
             writer.writeStructured(event, FORMAT);
         } else {
             writer.writeBinary(event);
         }
-        return bed.send("POST", "/orders", body.getPlain(), headers.toArray(String[]::new)).body();
+        return bed.send("POST", "/orders", body.getPlain(), headers.toArray(String[]::new))
+                .body();
     }
 
     @ParameterizedTest
@@ -81,7 +83,11 @@ final class CloudEventsPublishTest {
         String first = new String(FORMAT.serialize(event("1")), UTF_8);
         String second = new String(FORMAT.serialize(event("2")), UTF_8);
 
-        bed.post("/orders", "[" + String.join(",", first, second, first) + "]", "Content-Type", "application/cloudevents-batch+json");
+        bed.post(
+                "/orders",
+                "[" + String.join(",", first, second, first) + "]",
+                "Content-Type",
+                "application/cloudevents-batch+json");
 
         assertThat(bed.stored()).map(CloudEventsPublishTest::read).containsExactly(event("1"), event("2"));
     }

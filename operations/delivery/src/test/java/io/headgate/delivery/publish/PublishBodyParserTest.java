@@ -55,10 +55,14 @@ final class PublishBodyParserTest {
     @HegelTest
     void theItemsOfABatchKeepTheirBytes(TestCase tc) throws PublishRejection {
         List<String> values = tc.draw(lists(sampledFrom(VALUES)), "values");
-        List<String> events = values.stream().map(value -> cloudEvent(", \"data\":" + value + " ")).toList();
+        List<String> events = values.stream()
+                .map(value -> cloudEvent(", \"data\":" + value + " "))
+                .toList();
         String newline = tc.draw(sampledFrom("\n", "\r\n", "\n\n"), "newline");
 
-        assertThat(parse(LINES, String.join(newline, values))).map(event -> event.body().text()).isEqualTo(values);
+        assertThat(parse(LINES, String.join(newline, values)))
+                .map(event -> event.body().text())
+                .isEqualTo(values);
         assertThat(parse(BATCH, newline + "[" + String.join("," + newline, events) + " ]"))
                 .map(event -> event.body().text())
                 .isEqualTo(events);
@@ -67,7 +71,8 @@ final class PublishBodyParserTest {
     @HegelTest(testCases = 1_000)
     void aDamagedBodyIsAcceptedOrRejectedButNeverFails(TestCase tc) {
         byte[] body = ("[" + cloudEvent(",\"data\":" + tc.draw(sampledFrom(VALUES))) + "]").getBytes(UTF_8);
-        body[tc.draw(integers(0, body.length - 1))] = tc.draw(integers(-128, 127)).byteValue();
+        body[tc.draw(integers(0, body.length - 1))] =
+                tc.draw(integers(-128, 127)).byteValue();
         try {
             parse(tc.draw(sampledFrom(BATCH, LINES)), body);
         } catch (PublishRejection e) {
@@ -84,7 +89,12 @@ final class PublishBodyParserTest {
         assertThat(event.headers())
                 .map(header -> header.name() + "=" + header.value())
                 .containsExactly(
-                        "ce-id=1", "ce-n=5", "ce-source=/s", "ce-specversion=1.0", "ce-subject=%C3%A9%20%22%25%0D%0A", "ce-type=t");
+                        "ce-id=1",
+                        "ce-n=5",
+                        "ce-source=/s",
+                        "ce-specversion=1.0",
+                        "ce-subject=%C3%A9%20%22%25%0D%0A",
+                        "ce-type=t");
     }
 
     @Test
@@ -144,6 +154,7 @@ final class PublishBodyParserTest {
         assertThatExceptionOfType(PublishRejection.class)
                 .isThrownBy(() -> parse(request.headers, request.body))
                 .withMessageContaining(request.message)
-                .satisfies(rejection -> assertThat(rejection.response().status()).isEqualTo(request.status));
+                .satisfies(
+                        rejection -> assertThat(rejection.response().status()).isEqualTo(request.status));
     }
 }

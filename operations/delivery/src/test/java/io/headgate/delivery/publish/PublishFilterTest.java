@@ -27,7 +27,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Publishes over HTTP/1.1 and HTTP/2. */
 @ParameterizedClass
-@EnumSource(value = HttpClient.Version.class, names = {"HTTP_1_1", "HTTP_2"})
+@EnumSource(
+        value = HttpClient.Version.class,
+        names = {"HTTP_1_1", "HTTP_2"})
 final class PublishFilterTest {
     private static final String LINES = "application/vnd.headgate.batch+ndjson";
 
@@ -65,8 +67,10 @@ final class PublishFilterTest {
         JsonNode receipt = json(202, bed.send("POST", "/orders", BodyPublishers.ofByteArray(body), headers));
 
         var passed = List.of(new Event.Header("content-encoding", "gzip"), new Event.Header("event-region", "eu"));
-        assertThat(bed.stored()).containsExactly(new Event("", "order.paid", "o-1", "image/png", passed, Bytes.wrap(body)));
-        assertThat(EventId.parse(receipt.path("id").asString()).map(EventId::position)).contains(EventPosition.FIRST);
+        assertThat(bed.stored())
+                .containsExactly(new Event("", "order.paid", "o-1", "image/png", passed, Bytes.wrap(body)));
+        assertThat(EventId.parse(receipt.path("id").asString()).map(EventId::position))
+                .contains(EventPosition.FIRST);
         assertThat(List.of(bed.count(Counter.EVENTS), bed.count(Counter.BYTES))).containsExactly(1L, 5L);
     }
 
@@ -115,7 +119,8 @@ final class PublishFilterTest {
         assertThat(error(404, bed.post("/topics/refunds", "a"))).isEqualTo("unknown topic refunds");
         assertThat(error(413, bed.post("/orders", "x".repeat(1_025)))).contains("1024 bytes", "max-event-size");
         assertThat(error(413, bed.send("POST", "/orders", unsized))).contains("max-event-size");
-        assertThat(error(400, bed.post("/orders", "1\n{\n3", "Content-Type", LINES))).startsWith("line 2: invalid JSON");
+        assertThat(error(400, bed.post("/orders", "1\n{\n3", "Content-Type", LINES)))
+                .startsWith("line 2: invalid JSON");
         assertThat(bed.stored()).isEmpty();
         assertThat(bed.count(Counter.REJECTED)).isEqualTo(4);
     }
@@ -166,7 +171,8 @@ final class PublishFilterTest {
         json(202, bed.post("/topics/clicks", "1\n".repeat(4), "Content-Type", LINES, "Event-Key", "abc"));
 
         // The first eight bytes of SHA-256("abc") end in 0xea, which selects partition 2 in every release.
-        assertThat(IntStream.range(0, 4).map(partition -> bed.stored("clicks", partition).size()))
+        assertThat(IntStream.range(0, 4)
+                        .map(partition -> bed.stored("clicks", partition).size()))
                 .containsExactly(1, 1, 5, 1);
     }
 

@@ -76,7 +76,10 @@ final class PublishTestbed implements AutoCloseable {
     private long revision;
 
     PublishTestbed(HttpClient.Version version) throws Exception {
-        client = HttpClient.newBuilder().version(version).sslContext(TrustingTls.context()).build();
+        client = HttpClient.newBuilder()
+                .version(version)
+                .sslContext(TrustingTls.context())
+                .build();
         setQuota(1 << 30);
         var batcher = new AppendBatcher(store);
         for (TopicEntry topic : store.read(new EventQuery.ReadCatalog(0)).topics()) {
@@ -88,7 +91,10 @@ final class PublishTestbed implements AutoCloseable {
 
     void setQuota(long bytes) {
         store.apply(new EventCommand.Configure(
-                1, bytes, List.of(topic("orders", 1), topic("clicks", 4)), List.of(new SubscriptionDefinition("billing", "orders"))));
+                1,
+                bytes,
+                List.of(topic("orders", 1), topic("clicks", 4)),
+                List.of(new SubscriptionDefinition("billing", "orders"))));
     }
 
     private static TopicDefinition topic(String name, int partitions) {
@@ -123,7 +129,8 @@ final class PublishTestbed implements AutoCloseable {
     }
 
     HttpResponse<String> send(String method, String path, BodyPublisher body, String... headers) throws Exception {
-        var request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + path)).method(method, body);
+        var request = HttpRequest.newBuilder(URI.create("https://localhost:" + port + path))
+                .method(method, body);
         if (headers.length > 0) {
             request.headers(headers);
         }
@@ -141,7 +148,12 @@ final class PublishTestbed implements AutoCloseable {
 
     List<Event> stored(String topic, int partition) {
         List<Event> events = new ArrayList<>();
-        log(topic).join().read(partition, 0, 4_096, 2 << 20).join().events().forEach(event -> events.add(EventCodec.decode(event.data())));
+        log(topic)
+                .join()
+                .read(partition, 0, 4_096, 2 << 20)
+                .join()
+                .events()
+                .forEach(event -> events.add(EventCodec.decode(event.data())));
         return events;
     }
 

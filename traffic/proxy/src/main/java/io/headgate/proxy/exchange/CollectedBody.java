@@ -31,7 +31,8 @@ final class CollectedBody extends TimerWheel.Timer {
      * The memory for the bodies of one loop: its part of an eighth of the heap, which leaves room for the copies that
      * handlers make, but enough for one of the largest bodies beside others. More than 64 MiB would only add latency.
      */
-    static final long BUDGET_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 8 / Runtime.getRuntime().availableProcessors(), 16 << 20, 64 << 20);
+    static final long BUDGET_BYTES = Math.clamp(
+            Runtime.getRuntime().maxMemory() / 8 / Runtime.getRuntime().availableProcessors(), 16 << 20, 64 << 20);
 
     /** The charge for a request beside its body, so that the number of requests with empty bodies is bounded too. */
     static final int REQUEST_BYTES = 2 << 10;

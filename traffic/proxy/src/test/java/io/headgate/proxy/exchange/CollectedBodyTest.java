@@ -170,7 +170,8 @@ final class CollectedBodyTest {
         proxy.serve(SnapshotBuilder.to()
                 .filters(reading(5))
                 .listenerTimeouts(Await.LIMIT, Await.LIMIT, /* body= */ Duration.ofMillis(50)));
-        assertThat(proxy.exchange(POST + "Content-Length: 5\r\n\r\nab").status()).isEqualTo(408);
+        assertThat(proxy.exchange(POST + "Content-Length: 5\r\n\r\nab").status())
+                .isEqualTo(408);
         assertThat(next(completedStatuses)).isEqualTo(408);
         try (RawHttp1Connection client = proxy.connect()) {
             client.send(POST + "Content-Length: 5\r\n\r\nab");
@@ -184,7 +185,9 @@ final class CollectedBodyTest {
         InetSocketAddress address = serve(reading(MAX_BYTES));
         gate = new CompletableFuture<>();
         String body = "x".repeat(MAX_BYTES);
-        for (long fitting = CollectedBody.BUDGET_BYTES / (MAX_BYTES + CollectedBody.REQUEST_BYTES); fitting > 0; fitting--) {
+        for (long fitting = CollectedBody.BUDGET_BYTES / (MAX_BYTES + CollectedBody.REQUEST_BYTES);
+                fitting > 0;
+                fitting--) {
             TestClient client = TestClient.Version.HTTP1.connect(address).post(body);
             next(handledLengths);
             client.leave(TestClient.Leaving.RESET);

@@ -42,7 +42,9 @@ final class DeliverySettingsTest {
     }
 
     private static List<String> messages(String text) {
-        return TestConfigurations.problems(text).stream().map(ConfigProblem::message).toList();
+        return TestConfigurations.problems(text).stream()
+                .map(ConfigProblem::message)
+                .toList();
     }
 
     private static ConfigResult read(SortedMap<ConfigObjectId, Member> objects, ReferencedFiles files) {
@@ -56,7 +58,8 @@ final class DeliverySettingsTest {
     @Test
     void onlyAConfigurationThatUsesDeliveryHasItsSettings() {
         assertThat(TestConfigurations.valid(SERVER).frontDoor().delivery()).isNull();
-        assertThat(TestConfigurations.valid(SERVER + TOPIC).frontDoor().delivery()).isEqualTo(DeliveryConfig.DEFAULT);
+        assertThat(TestConfigurations.valid(SERVER + TOPIC).frontDoor().delivery())
+                .isEqualTo(DeliveryConfig.DEFAULT);
     }
 
     @Test
@@ -143,14 +146,16 @@ final class DeliverySettingsTest {
             127.0.0.1 | name: local                     | 0
             """)
     void aPublishRouteThatAnyClientCanUseGetsAWarning(String bind, String key, int warnings) {
-        String text = LISTENER.replace("0.0.0.0", bind) + TOPIC + "hosts: { a: { routes: [{ publish: orders, " + key + " }] } }";
+        String text = LISTENER.replace("0.0.0.0", bind) + TOPIC + "hosts: { a: { routes: [{ publish: orders, " + key
+                + " }] } }";
 
         assertThat(messages(text)).hasSize(warnings).allMatch(message -> message.startsWith("any client can publish"));
     }
 
     @Test
     void removingTheTopicOfAnUnchangedRouteIsRejected() {
-        var objects = ConfigFiles.objects("shared", LISTENER + TOPIC + "hosts: { a: { routes: [{ publish: orders }] } }");
+        var objects =
+                ConfigFiles.objects("shared", LISTENER + TOPIC + "hosts: { a: { routes: [{ publish: orders }] } }");
         ReferencedFiles files = files();
         assertThat(read(objects, files)).isInstanceOf(ConfigResult.Valid.class);
 
@@ -183,7 +188,8 @@ final class DeliverySettingsTest {
     void noRouteMayServeASigningSecret() {
         assertThat(messages(LISTENER + TOPIC + """
                         hosts: { a: { routes: [{ files: . }] } }
-                        subscriptions: { a: { topic: orders, url: "https://example.com", secret-files: [webhook.secret] } }
-                        """)).anyMatch(message -> message.contains("download") && message.contains("webhook.secret"));
+                        subscriptions: { a: { topic: orders, url: "https://a.test", secret-files: [webhook.secret] } }
+                        """))
+                .anyMatch(message -> message.contains("download") && message.contains("webhook.secret"));
     }
 }
