@@ -19,13 +19,11 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -100,7 +98,7 @@ public final class PrivateMember implements EventStore, AutoCloseable {
                             failure::set)
                     .join();
             return new PrivateMember(directory, group, disk, member, failure);
-        } catch (IOException | UncheckedIOException | CompletionException e) {
+        } catch (IOException | RuntimeException e) {
             StoreMember.end(group, loop, disk, /* peerTls= */ null);
             Throwable cause = e instanceof IOException || e.getCause() == null ? e : e.getCause();
             throw new IOException("cannot open the event store: " + cause.getMessage(), e);

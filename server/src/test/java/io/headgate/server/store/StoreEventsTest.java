@@ -108,7 +108,14 @@ final class StoreEventsTest {
                 assertThat(node.submit(CONFIGURE).join()).isEmpty();
             }
             String backup = folder.resolve("backup").toString();
-            assertThat(store.run("backup", backup, "--events", "--user", "node", "--password-file", password.toString())
+            assertThat(store.run(
+                                    "backup",
+                                    backup,
+                                    "--events",
+                                    "--store-user",
+                                    "node",
+                                    "--store-password-file",
+                                    password.toString())
                             .err())
                     .contains("needs the root role");
             for (String path : List.of("/headgate.v1.Events/Call", "/v3/events/call")) {
@@ -223,7 +230,9 @@ final class StoreEventsTest {
                 LeaseHold lease = keys.lease(Duration.ofSeconds(10));
                 var publishers = Executors.newSingleThreadExecutor()) {
             EventStore events = cluster.first();
-            events.submit(EventCluster.configure(200 << 20)).join();
+            events.submit(EventCluster.configure(32 << 20)).join();
+            events.submit(EventCluster.append(new byte[1 << 20])).join();
+            keys.put(Bytes.of("key"), Bytes.of("value"), lease.id());
             long sender = events.submit(new EventCommand.Join("node", 1)).join();
             var publishing = publishers.submit(() -> {
                 while (!isDone.get()) {
@@ -231,7 +240,7 @@ final class StoreEventsTest {
                 }
             });
             try {
-                for (long sequence = 1; fullQuotas.get() < 1_000 && !publishing.isDone(); sequence++) {
+                for (long sequence = 1; fullQuotas.get() < 200 && !publishing.isDone(); sequence++) {
                     keys.put(Bytes.of("key"), Bytes.of("value"), lease.id());
                     events.submit(new EventCommand.Sync(sender, sequence, List.of(), List.of(), List.of()))
                             .join();

@@ -48,6 +48,7 @@ public final class EtcdServer implements AutoCloseable {
      * What serves beside gRPC.
      *
      * @param tls null: it speaks plain text
+     * @param events null if the member has no event store
      */
     private record Parts(
             EtcdEventLoops loops,
@@ -61,7 +62,8 @@ public final class EtcdServer implements AutoCloseable {
             WaitingCalls waiting,
             GrpcCallCounter calls,
             HealthStatusManager health,
-            MetricsEndpoint metrics)
+            MetricsEndpoint metrics,
+            @Nullable EventsService events)
             implements AutoCloseable {
         @Nullable
         String tlsProblem() {
@@ -161,7 +163,8 @@ public final class EtcdServer implements AutoCloseable {
                 new WaitingCalls(EtcdLimits.WAITING_CALLS),
                 new GrpcCallCounter(),
                 new HealthStatusManager(),
-                new MetricsEndpoint());
+                new MetricsEndpoint(),
+                member instanceof EventMember events ? new EventsService(events) : null);
         try {
             var headers = new EtcdResponseHeaders(member);
             var snapshots = new SnapshotHandler(member, headers, loops);
@@ -175,9 +178,9 @@ public final class EtcdServer implements AutoCloseable {
             NettyServerBuilder builder = NettyServerBuilder.forAddress(settings.listen());
             limit(builder, settings.limits());
             GrpcWarningFilter.ofGrpc();
-            if (member instanceof EventMember events) {
+            if (parts.events != null) {
                 builder.addService(parts.calls.count(
-                        ServerInterceptors.intercept(new EventsService(events).definition(snapshots), parts.auth)));
+                        ServerInterceptors.intercept(parts.events.definition(snapshots), parts.auth)));
             }
             Server server = builder.addServices(services)
                     .addService(ServerInterceptors.intercept(parts.health.getHealthService(), parts.auth))
@@ -327,6 +330,9 @@ public final class EtcdServer implements AutoCloseable {
             server.shutdown();
         }
         parts.waiting.stopAll();
+        if (parts.events != null) {
+            parts.events.endQueries();
+        }
         parts.connections.dismiss();
     }
 

@@ -13,6 +13,10 @@ import io.headgate.events.member.EventCall;
 import io.headgate.events.member.EventMember;
 import io.headgate.events.member.MemberEventStore;
 import io.headgate.store.Unavailable;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -39,6 +43,9 @@ final class EventsService {
     private final EventMember member;
     private final AtomicLong bufferedBytes = new AtomicLong();
 
+    /** The queries in flight. The thread that removes one sends its reply. */
+    private final Set<Upload> queries = ConcurrentHashMap.newKeySet();
+
     EventsService(EventMember member) {
         this.member = member;
     }
@@ -48,6 +55,19 @@ final class EventsService {
                 .addMethod(CALL, (call, _) -> new Upload(call))
                 .addMethod(EtcdMethods.BACKUP_WITH_EVENTS, snapshots.of(member::backupWithEvents))
                 .build();
+    }
+
+    /** Sends the clients of queries to another member, so that long polls do not delay a shutdown or a handover. */
+    void endQueries() {
+        for (Upload query : List.copyOf(queries)) {
+            if (queries.remove(query)) {
+                query.reply(notApplied(Unavailable.Reason.STOPPED, "the store member is stopping"));
+            }
+        }
+    }
+
+    private static byte[] notApplied(Unavailable.Reason reason, String message) {
+        return EventCall.failure(Unavailable.answer(reason, /* definite= */ true, message));
     }
 
     /** One call. Confined to its event loop, except for the reply. */
@@ -87,15 +107,26 @@ final class EventsService {
                 // The client tries another member, instead of waiting for one that may be cut off.
                 reject(Unavailable.Reason.NO_LEADER, "the store member has no leader");
             } else {
-                var _ = EventCall.serve(new MemberEventStore(member), request.asReadOnlyByteBuffer())
-                        .thenAccept(this::reply);
+                serve(request.asReadOnlyByteBuffer());
             }
             release();
         }
 
+        private void serve(ByteBuffer complete) {
+            boolean isQuery = EventCall.isQuery(complete);
+            if (isQuery) {
+                queries.add(this);
+            }
+            var _ = EventCall.serve(new MemberEventStore(member), complete).thenAccept(reply -> {
+                if (!isQuery || queries.remove(this)) {
+                    reply(reply);
+                }
+            });
+        }
+
         private void reject(Unavailable.Reason reason, String message) {
             isRejected = true;
-            reply(EventCall.failure(Unavailable.answer(reason, /* definite= */ true, message)));
+            reply(notApplied(reason, message));
         }
 
         private void reply(byte[] reply) {

@@ -26,6 +26,8 @@
  *       cached, and otherwise on a worker ({@code EntryApplier}). Checkpoints and state transfers use workers too.
  *   <li><b>The log is the only log.</b> A commit of the page file records the applied slot, and the log is dropped only
  *       behind a durable commit ({@code LogRetention}).
+ *   <li><b>The event store shares the log and the page file</b> ({@code io.headgate.events.member}). {@code
+ *       EventTraffic} bounds its commands in flight, because all others wait behind them.
  *   <li><b>A damaged page costs a state transfer</b> ({@code DamageRepair}). Fetching one page would need identical
  *       files on all members, and so would tie merges, which depend on each member's cache and disk, to the log.
  *   <li><b>Batches have ids, and their origin resends them.</b> The usual table of client sessions in the replicated

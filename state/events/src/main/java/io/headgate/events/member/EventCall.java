@@ -66,7 +66,11 @@ public final class EventCall<R> {
 
     /** Returns whether the request has no effect, so that it may be repeated after any failure. */
     public boolean isQuery() {
-        return request[0] == QUERY;
+        return isQuery(request());
+    }
+
+    public static boolean isQuery(ByteBuffer request) {
+        return request.hasRemaining() && request.get(request.position()) == QUERY;
     }
 
     /** Returns the result in a reply, or throws its {@link EventStoreRejection} or {@link Unavailable}. */
