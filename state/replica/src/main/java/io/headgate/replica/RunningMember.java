@@ -445,16 +445,23 @@ public final class RunningMember implements EventMember, AutoCloseable {
             }
             threads.workers().execute(() -> {
                 try {
-                    T result = task.get();
-                    soon(() -> completion.accept(result));
+                    soon(complete(task, completion));
                 } catch (RejectedExecutionException _) {
                     // The loop has ended, and the member with it.
-                } catch (RuntimeException | OutOfMemoryError e) {
-                    soon(() -> {
-                        throw e;
-                    });
                 }
             });
+        }
+
+        /** Runs a task, and returns what the loop is to do with its result or its failure. */
+        private static <T> Runnable complete(Supplier<T> task, Consumer<T> completion) {
+            try {
+                T result = task.get();
+                return () -> completion.accept(result);
+            } catch (RuntimeException | OutOfMemoryError e) {
+                return () -> {
+                    throw e;
+                };
+            }
         }
 
         /** Drops all further tasks and completions. */
