@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Starts the baseline: one Kafka broker, and a {@link KafkaRelay} in a second JVM.
@@ -43,7 +44,9 @@ record KafkaDelivery(String name, long flushMessages) implements DeliverySubject
                                 broker, ports.get(1), directory.resolve("data")))
                 .toString();
         ExternalCommand.output(
-                "kafka", "kafka.tools.StorageTool", "format", "--standalone", "-t", CLUSTER_ID, "-c", settings);
+                List.of("kafka", "kafka.tools.StorageTool", "format", "--standalone", "-t", CLUSTER_ID, "-c", settings),
+                Map.of(),
+                (int) START_LIMIT.toSeconds());
         var relay = ServerLaunch.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
