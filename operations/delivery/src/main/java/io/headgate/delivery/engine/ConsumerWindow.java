@@ -44,7 +44,7 @@ final class ConsumerWindow {
     /** The highest offset that has been attempted or updated. The log can be read again only after it. */
     private long highestTouched = -1;
 
-    /** The waiting deliveries, including those that are not committed yet. Only an estimate after an operator's retry. */
+    /** The waiting deliveries, committed or not. It is too low after an operator has retried dead letters. */
     private long waiting;
 
     private long copies;

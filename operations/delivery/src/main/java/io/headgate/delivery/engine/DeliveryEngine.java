@@ -55,6 +55,7 @@ public final class DeliveryEngine {
             context.forgetAll();
             if (!isStopping) {
                 session = new SenderSession(context, node, resolver);
+                session.lease.followLoss();
             }
         }
         return context.takeEffects();

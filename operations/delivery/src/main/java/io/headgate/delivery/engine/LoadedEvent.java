@@ -23,7 +23,7 @@ record LoadedEvent(long offset, long timeMillis, Event event, long key, int size
         return new LoadedEvent(stored.offset(), stored.timeMillis(), event, hash(event.key()), size);
     }
 
-    /** FNV-1a over the characters. The store keeps the result, so it must not change. Keys that collide share an order. */
+    /** FNV-1a. The store keeps the result, so it must not change. Keys that collide share one order. */
     private static long hash(String key) {
         long hash = 0xCBF29CE484222325L;
         for (int i = 0; i < key.length(); i++) {

@@ -38,6 +38,7 @@ final class SenderLease {
     private static final long REPEAT_NANOS = 3 * SECOND;
 
     private static final long RETRY_NANOS = 250 * MILLISECOND;
+    private static final long JOIN_RETRY_NANOS = SECOND;
 
     private final EngineContext context;
     private final EventCommand.Join join;
@@ -122,6 +123,13 @@ final class SenderLease {
         }
     }
 
+    /** Marks this lease as the successor of a lost one. The delay keeps a store that rejects it from a busy loop. */
+    void followLoss() {
+        isLossReported = true;
+        wakeup.cancel();
+        wakeup.within(JOIN_RETRY_NANOS);
+    }
+
     void end() {
         hasEnded = true;
     }
@@ -138,7 +146,7 @@ final class SenderLease {
             return;
         }
         if (sender == 0) {
-            context.submit(join, this::joined, failure -> retry(failure, RENEWAL_NANOS / 2));
+            context.submit(join, this::joined, failure -> retry(failure, JOIN_RETRY_NANOS));
             return;
         }
         if (sequence > 1 && !isValid()) {

@@ -9,7 +9,7 @@ import java.util.List;
  * fair part, then an equal part of what no sender wants. Concurrency and burst follow the rate, with at least one each.
  *
  * <p>Worked example: of 1,000 a second, a sender with a backlog and an idle one get 990 and 10. With demands of 800 and
- * 0 they get 900 and 100.
+ * 0 they get 895 and 105.
  */
 public final class ShareDivision {
     /** The sum of all floors. It lets an idle sender start, and costs a sender with a backlog less than 2%. */

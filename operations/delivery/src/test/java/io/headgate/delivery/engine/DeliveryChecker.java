@@ -62,7 +62,7 @@ final class DeliveryChecker {
         sent.set(number);
     }
 
-    /** Checks that each accepted event is acknowledged or dead, or else still to be delivered according to the store. */
+    /** Checks that each accepted event is acknowledged or dead, or else pending in the store. */
     void checkNothingIsLost(IntPredicate isPending) {
         assertThat(expected.stream().filter(number -> !isFinished(number) && !isPending.test(number)))
                 .as("events that %s has lost", subscription.name)

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,7 +33,7 @@ final class DeliveryFaultSimulationTest {
     private static final int FAULTY_SECONDS = 60;
 
     static LongStream seeds() {
-        int runs = Integer.getInteger("headgate.delivery.runs", TestLevel.isFull() ? 300 : 8);
+        int runs = Integer.getInteger("headgate.delivery.runs", TestLevel.isFull() ? 300 : 4);
         return LongStream.range(0, runs).map(run -> TestLevel.seed() + run);
     }
 
@@ -43,6 +44,7 @@ final class DeliveryFaultSimulationTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aSeedDeterminesEveryAttempt() {
         assertThat(new Run(TestLevel.seed()).execute()).isEqualTo(new Run(TestLevel.seed()).execute());
     }

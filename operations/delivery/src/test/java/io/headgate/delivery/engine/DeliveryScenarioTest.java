@@ -66,11 +66,11 @@ final class DeliveryScenarioTest {
         hook.senders = 2;
         SimulatedSenders fleet = fleet(Storage.EMBEDDED, 2, 2);
         for (String active : List.of("0", "1")) {
-            for (int tick = 0; tick < 60; tick++) {
+            for (int tick = 0; tick < 100; tick++) {
                 fleet.publish(20, _ -> active, _ -> "created");
                 fleet.run(ofMillis(250));
             }
-            // An equal split would leave (80 - 50) × 15 events.
+            // An equal split would leave (80 - 50) × 25 events.
             assertThat(fleet.progress(hook).backlog()).isLessThan(40);
         }
         fleet.publish(1_500, _ -> "0", _ -> "created");
