@@ -64,7 +64,7 @@ final class InstallationBuilder {
                 unpack(jar.getValue(), name -> CompressionLibraries.isLibraryFor(system, name), libraries);
             }
         }
-        return home(classPath, name -> !CompressionLibraries.isLibrary(name))
+        return home(classPath, CompressionLibraries::belongsInCompleteJar)
                 .folder("lib", libraries)
                 .folder("runtime", runtime);
     }

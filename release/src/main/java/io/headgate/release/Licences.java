@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * the licence texts.
  */
 final class Licences {
-    private static final Pattern TEXT = Pattern.compile("META-INF/(?:license/)?(?<name>(?:LICENSE|NOTICE)[^/]*)");
+    private static final Pattern TEXT = Pattern.compile("(?:META-INF/(?:license/)?)?(?<name>(?:LICENSE|NOTICE)[^/]*)");
 
     private final Path root;
     /** By what a jar's name begins with. */

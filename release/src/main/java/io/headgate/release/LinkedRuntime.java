@@ -19,6 +19,7 @@ final class LinkedRuntime {
             "java.naming", // names in certificates
             "java.net.http", // Prometheus, Kubernetes and Patroni
             "java.security.jgss", // whoever signs in to PostgreSQL by Kerberos
+            "java.security.sasl", // logins to Kafka
             "java.sql", // PostgreSQL's driver; Gson and Jackson know its dates
             "java.transaction.xa", // a part of java.sql
             "java.xml", // Jackson reads it, when it is asked to

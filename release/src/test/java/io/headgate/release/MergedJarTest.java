@@ -70,6 +70,10 @@ class MergedJarTest {
     void thePortableJarHasTheCompressionLibrariesOfSupportedSystemsOnly() throws Exception {
         jar("a.jar", Map.of("lib/osx-aarch64/libbrotli.dylib", "", "lib/linux-s390x/libbrotli.so", ""));
         jar("b.jar", Map.of("b/B.class", "", "linux/amd64/libzstd-jni-1.so", "", "win/x86/libzstd-jni-1.dll", ""));
+        String lz4 = "net/jpountz/util/linux/%s/liblz4-java.so";
+        jar("c.jar", Map.of(lz4.formatted("amd64"), "", lz4.formatted("s390x"), ""));
+        String snappy = "org/xerial/snappy/native/Linux/%s/libsnappyjava.so";
+        jar("d.jar", Map.of(snappy.formatted("x86_64"), "", snappy.formatted("x86"), ""));
         Path one = folder.resolve("one");
         MergedJar.write(one, jars, "1.2.3", CompressionLibraries::belongsInPortableJar);
         try (var made = new JarFile(one.toFile())) {
@@ -78,7 +82,9 @@ class MergedJarTest {
                             JarFile.MANIFEST_NAME,
                             "b/B.class",
                             "lib/osx-aarch64/libbrotli.dylib",
-                            "linux/amd64/libzstd-jni-1.so");
+                            "linux/amd64/libzstd-jni-1.so",
+                            lz4.formatted("amd64"),
+                            snappy.formatted("x86_64"));
         }
     }
 
