@@ -285,6 +285,14 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         }
     }
 
+    /** Reports the ids of this node's sealing keys to the other nodes; null if it has none. */
+    public void reportSealingKeys(@Nullable List<String> keyIds) {
+        NodeReport before = follower.report();
+        if (!Objects.equals(before.sealingKeys(), keyIds)) {
+            follower.report(before.sealingWith(keyIds));
+        }
+    }
+
     /** Has the node's loops look at once. Does not wait. */
     public void lookAround() {
         follower.lookAround();

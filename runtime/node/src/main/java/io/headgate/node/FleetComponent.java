@@ -1,5 +1,6 @@
 package io.headgate.node;
 
+import io.headgate.certificates.storage.SealingKeys;
 import io.headgate.drill.PracticeController;
 import io.headgate.drill.run.ReadinessStatus;
 import io.headgate.fleet.SharedConfigSource;
@@ -10,6 +11,7 @@ import io.headgate.fleet.quota.QuotaSyncRow;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.component.StatusRows;
+import io.headgate.node.config.NodeConfigWatcher;
 import io.headgate.node.config.NodeFile;
 import io.headgate.ratelimit.RateLimits;
 import io.headgate.telemetry.EventLog;
@@ -26,11 +28,13 @@ final class FleetComponent implements NodeComponent {
     static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
 
     private final @Nullable SharedConfigSource shared;
+    private final @Nullable NodeConfigWatcher nodeFile;
     private final @Nullable QuotaSyncLoop shares;
     private final PracticeController practice;
 
     FleetComponent(NodeContext context, RateLimits limits) {
         shared = context.shared();
+        nodeFile = context.nodeFile();
         practice = context.practice();
         NodeFile node = context.node();
         shares = node == null ? null : follow(context, node, limits.share());
@@ -50,6 +54,14 @@ final class FleetComponent implements NodeComponent {
                         "the clock of " + other
                                 + " or of this node drifts by more than 0.1%, so global rate limits may admit too many"
                                 + " requests. Check time synchronisation on both."));
+    }
+
+    @Override
+    public void maintain() {
+        if (shared != null && nodeFile != null) {
+            SealingKeys keys = nodeFile.now().sealingKeys();
+            shared.reportSealingKeys(keys == null ? null : keys.ids());
+        }
     }
 
     @Override

@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  * @param entriesByKey the number of stored entries for each key that has any
  * @param keysByNode the keys of each live node
  */
-record SealingKeyChoice(List<String> own, Map<String, Long> entriesByKey, Map<String, Set<String>> keysByNode) {
+public record SealingKeyChoice(List<String> own, Map<String, Long> entriesByKey, Map<String, Set<String>> keysByNode) {
 
     /** Returns the keys without which this node must not write. */
-    List<String> missing() {
+    public List<String> missing() {
         List<String> needed = needed();
         return entriesByKey.isEmpty() && needed.stream().anyMatch(own::contains)
                 ? List.of()
@@ -46,14 +46,14 @@ record SealingKeyChoice(List<String> own, Map<String, Long> entriesByKey, Map<St
     }
 
     /** Returns the key for new entries; empty if this node has none that qualifies. */
-    Optional<String> active() {
+    public Optional<String> active() {
         List<String> needed = needed();
         return own.reversed().stream()
                 .filter(id -> needed.contains(id) || nodesWithout(id).isEmpty())
                 .findFirst();
     }
 
-    List<SealingKeyRow> rows() {
+    public List<SealingKeyRow> rows() {
         int active = active().map(own::indexOf).orElse(-1);
         return Stream.concat(own.stream(), missing().stream())
                 .map(id ->

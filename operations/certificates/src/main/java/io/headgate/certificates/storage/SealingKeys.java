@@ -28,7 +28,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys in the file of {@code node.sealing-keys}, which encrypt private keys in the store. Immutable. No message or
+ * The keys in the file of {@code node.sealing-keys}, which encrypt secrets in the store. Immutable. No message or
  * string form contains a key.
  *
  * <p>A secret is sealed with AES-256-GCM and a random 96-bit nonce, which is safe for 2^32 secrets per key (NIST SP
@@ -61,8 +61,8 @@ public final class SealingKeys {
      *
      * @param data the nonce, the ciphertext and the tag, in base64
      */
-    record Sealed(String keyId, String data) {
-        Sealed {
+    public record Sealed(String keyId, String data) {
+        public Sealed {
             Objects.requireNonNull(keyId, "keyId");
             Objects.requireNonNull(data, "data");
         }
@@ -184,7 +184,7 @@ public final class SealingKeys {
     }
 
     /** Encrypts a secret so that it can be unsealed only with the same {@code context}. */
-    Sealed seal(String keyId, Secret secret, String context) {
+    public Sealed seal(String keyId, Secret secret, String context) {
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         try {
@@ -201,7 +201,7 @@ public final class SealingKeys {
     }
 
     /** Decrypts a secret; empty if its key is not here, or if the data or the context differs from what was sealed. */
-    Optional<Secret> unseal(Sealed sealed, String context) {
+    public Optional<Secret> unseal(Sealed sealed, String context) {
         SecretKeySpec key = keys.get(sealed.keyId());
         try {
             byte[] data = Base64.getDecoder().decode(sealed.data());

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param secrets null: it is of a release that learns no other secret while it runs
  * @param answers where it answers what other nodes ask, as {@code HOST:PORT}; null: it does not
  * @param sqlFormat the newest format of SQL tables that it reads; null: the first one
+ * @param sealingKeys the ids of its sealing keys; null: it has none, or its release does not report them
  */
 public record NodeReport(
         String node,
@@ -48,7 +49,8 @@ public record NodeReport(
         @Nullable Integer layout,
         FleetSecrets.@Nullable Known secrets,
         @Nullable String answers,
-        @Nullable Integer sqlFormat)
+        @Nullable Integer sqlFormat,
+        @Nullable List<String> sealingKeys)
         implements FleetSecrets.Holder {
     /** The newest format of SQL tables that this release reads. */
     public static final int SQL_FORMAT = 2;
@@ -97,7 +99,8 @@ public record NodeReport(
                 ConfigRepository.LAYOUT,
                 null,
                 null,
-                SQL_FORMAT);
+                SQL_FORMAT,
+                null);
     }
 
     public NodeReport serving(ConfigRevision now, Instant since) {
@@ -116,7 +119,8 @@ public record NodeReport(
                 layout,
                 secrets,
                 answers,
-                sqlFormat);
+                sqlFormat,
+                sealingKeys);
     }
 
     /** The same, with other versions of its zones. */
@@ -136,7 +140,8 @@ public record NodeReport(
                 layout,
                 secrets,
                 answers,
-                sqlFormat);
+                sqlFormat,
+                sealingKeys);
     }
 
     public NodeReport refusing(ConfigRevision newer, List<String> why) {
@@ -155,7 +160,8 @@ public record NodeReport(
                 layout,
                 secrets,
                 answers,
-                sqlFormat);
+                sqlFormat,
+                sealingKeys);
     }
 
     /** Returns the same report with other problems. */
@@ -175,7 +181,8 @@ public record NodeReport(
                 layout,
                 secrets,
                 answers,
-                sqlFormat);
+                sqlFormat,
+                sealingKeys);
     }
 
     /** The same, with what it says of its secrets. */
@@ -195,7 +202,8 @@ public record NodeReport(
                 layout,
                 known,
                 answers,
-                sqlFormat);
+                sqlFormat,
+                sealingKeys);
     }
 
     /** The same, with where it answers other nodes. */
@@ -215,7 +223,29 @@ public record NodeReport(
                 layout,
                 secrets,
                 address,
-                sqlFormat);
+                sqlFormat,
+                sealingKeys);
+    }
+
+    /** Returns the same report with other ids of sealing keys. */
+    public NodeReport sealingWith(@Nullable List<String> keyIds) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                revision,
+                time,
+                refused,
+                problems,
+                revisionId,
+                refusedId,
+                zones,
+                layout,
+                secrets,
+                answers,
+                sqlFormat,
+                keyIds);
     }
 
     public Bytes key() {

@@ -213,10 +213,7 @@ final class CertificateService implements AutoCloseable {
         if (storage instanceof FleetStorage fleet) {
             status.putAll(
                     SealingKeyStatus.RELATION,
-                    fleet.sealingKeys().stream()
-                            .map(key ->
-                                    new SealingKeyStatus(key.id(), key.state().word(), key.entries(), key.missingOn()))
-                            .toList());
+                    fleet.sealingKeys().stream().map(SealingKeyStatus::of).toList());
         }
     }
 

@@ -6,8 +6,12 @@ import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.items;
 import static io.headgate.telemetry.StatusColumn.text;
 
+import io.headgate.certificates.storage.SealingKeyRow;
 import io.headgate.telemetry.Relation;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** The status row of a sealing key that the node has, or that entries in the store need. */
 public record SealingKeyStatus(String id, String state, long entries, List<String> missingOn) {
@@ -34,4 +38,29 @@ public record SealingKeyStatus(String id, String state, long entries, List<Strin
                             String.class,
                             SealingKeyStatus::missingOn,
                             shown("MISSING ON")));
+
+    /** A key's state for one kind of secret takes precedence over the later ones for another. */
+    private static final List<String> PRECEDENCE = List.of("missing", "active", "pending", "retiring", "removable");
+
+    public static SealingKeyStatus of(SealingKeyRow key) {
+        return new SealingKeyStatus(key.id(), key.state().word(), key.entries(), key.missingOn());
+    }
+
+    /** Combines the keys of two kinds of secrets, so that a key is removable only if neither needs it. */
+    public static List<SealingKeyStatus> merge(List<SealingKeyStatus> some, List<SealingKeyStatus> others) {
+        Map<String, SealingKeyStatus> byId = new LinkedHashMap<>();
+        Stream.concat(some.stream(), others.stream()).forEach(key -> byId.merge(key.id, key, SealingKeyStatus::plus));
+        return List.copyOf(byId.values());
+    }
+
+    private SealingKeyStatus plus(SealingKeyStatus other) {
+        return new SealingKeyStatus(
+                id,
+                PRECEDENCE.indexOf(state) <= PRECEDENCE.indexOf(other.state) ? state : other.state,
+                entries + other.entries,
+                Stream.concat(missingOn.stream(), other.missingOn.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
 }
