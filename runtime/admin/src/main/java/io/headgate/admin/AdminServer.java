@@ -138,11 +138,12 @@ public final class AdminServer implements AutoCloseable {
      * @param parameters of the query, which the route has
      * @param accept the Accept field, null when there is none
      * @param by whose token was shown; {@code anybody} without tokens
+     * @param role of that token; {@code read} without tokens
      * @param body what was sent along
      */
     @SuppressWarnings("ArrayRecordComponent") // read once
     public record Request(
-            Map<String, String> parameters, @Nullable String accept, String by, byte[] body) {
+            Map<String, String> parameters, @Nullable String accept, String by, AdminRole role, byte[] body) {
         /** Empty if it is not there. */
         public String parameter(String name) {
             return parameters.getOrDefault(name, "");
@@ -188,11 +189,22 @@ public final class AdminServer implements AutoCloseable {
 
         private final int status;
         private final List<String> expected;
+        private final String logged;
 
         public Refused(int status, String error, List<String> expected) {
+            this(status, error, expected, error);
+        }
+
+        private Refused(int status, String error, List<String> expected, String logged) {
             super(error, null, false, false);
+            this.logged = logged;
             this.status = status;
             this.expected = List.copyOf(expected);
+        }
+
+        /** Returns the same refusal with another reason for the audit log, which every role can read. */
+        public Refused loggedAs(String reason) {
+            return new Refused(status, String.valueOf(getMessage()), expected, reason);
         }
 
         private Answer answer() {
@@ -430,11 +442,12 @@ public final class AdminServer implements AutoCloseable {
                 });
     }
 
-    /** Gives who asks. */
-    private String authorized(AdminRoute route, AdminConfig current, HttpExchange exchange) {
+    private record Caller(String name, AdminRole role) {}
+
+    private Caller authorized(AdminRoute route, AdminConfig current, HttpExchange exchange) {
         AdminRole needed = route.role();
         if (needed == null || (current.tokens().isEmpty() && needed == AdminRole.READ)) {
-            return ANYBODY;
+            return new Caller(ANYBODY, AdminRole.READ);
         }
         if (current.tokens().isEmpty()) {
             throw new Refused(
@@ -462,7 +475,7 @@ public final class AdminServer implements AutoCloseable {
                             + token.role().word(),
                     List.of(needed.word()));
         }
-        return token.name();
+        return new Caller(token.name(), token.role());
     }
 
     /**
@@ -487,7 +500,8 @@ public final class AdminServer implements AutoCloseable {
                 fields(entry("by", by), entry("from", from), entry("request", what), entry("outcome", outcome)));
     }
 
-    private Answer answer(AdminRoute route, HttpExchange exchange, String by) throws IOException {
+    private Answer answer(AdminRoute route, HttpExchange exchange, Caller caller) throws IOException {
+        String by = caller.name();
         Map<String, String> parameters = route.parameters(query(exchange.getRequestURI()));
         byte[] body = route.body() == null ? new byte[0] : body(exchange);
         String what = route.path() + (parameters.isEmpty() ? "" : " " + parameters);
@@ -496,13 +510,14 @@ public final class AdminServer implements AutoCloseable {
         boolean isRefused = false;
         try {
             Answer answer = route.page()
-                    .answer(new Request(parameters, exchange.getRequestHeaders().getFirst("Accept"), by, body));
+                    .answer(new Request(
+                            parameters, exchange.getRequestHeaders().getFirst("Accept"), by, caller.role(), body));
             outcome = "done";
             return answer;
         } catch (Refused refused) {
             // What the store has not answered may have been done, too.
             isRefused = refused.status < 500;
-            outcome = (isRefused ? "refused: " : "failed: ") + refused.getMessage();
+            outcome = (isRefused ? "refused: " : "failed: ") + refused.logged;
             throw refused;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
