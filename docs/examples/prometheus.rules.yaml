@@ -156,3 +156,33 @@ groups:
         annotations:
           summary: "Store member {{ $labels.instance }} reports errors or alarms"
           do: "Run headgate store status for details."
+
+      # One node exports the series of topics and subscriptions, and another may take over. "max by" hides the move.
+      - alert: HeadgateBacklogOld
+        expr: max by (job, topic) (headgate_topic_oldest_age_seconds) > 3600
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "An event of topic {{ $labels.topic }} has been undelivered for {{ $value | humanizeDuration }}"
+          do: "Run headgate delivery list --topic {{ $labels.topic }} to see which subscriber is behind."
+      - alert: HeadgateDeadLetters
+        expr: max by (job, topic) (headgate_topic_dead_letters) > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Topic {{ $labels.topic }} has {{ $value }} dead letters"
+          do: "Run headgate delivery dead-letters SUBSCRIPTION, then retry or discard them."
+      - alert: HeadgateEventStoreFillsUp
+        expr: max by (job) (headgate_delivery_pinned_bytes / headgate_delivery_quota_bytes) > 0.8
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "Undelivered events use {{ $value | humanizePercentage }} of delivery.quota"
+          do: "Run headgate status to see which subscription has them. Publishers are rejected at 100%."
+      - alert: HeadgateNotDelivering
+        expr: headgate_delivery_lease == 0 or headgate_delivery_store_up == 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the event store, so it delivers no events"
+          do: "Run headgate status for the reason."

@@ -32,6 +32,8 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-certificates</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-events</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-delivery</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-kubernetes</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-systables</artifactId></dependency>

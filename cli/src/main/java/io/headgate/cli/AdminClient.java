@@ -30,6 +30,7 @@ public final class AdminClient {
     private final EndpointAddress address;
     private final @Nullable SSLContext tls;
     private final @Nullable String token;
+    private final int responseTimeoutMillis;
 
     /**
      * Asks nobody yet.
@@ -39,9 +40,20 @@ public final class AdminClient {
      * @throws IllegalArgumentException if others could read the token on its way: without TLS it stays on this machine
      */
     public AdminClient(EndpointAddress address, @Nullable SSLContext tls, @Nullable String token) {
-        this.address = token == null || tls != null ? address : onLoopback(address);
+        this(token == null || tls != null ? address : onLoopback(address), tls, token, TIMEOUT_MILLIS);
+    }
+
+    private AdminClient(
+            EndpointAddress address, @Nullable SSLContext tls, @Nullable String token, int responseTimeoutMillis) {
+        this.address = address;
         this.tls = tls;
         this.token = token;
+        this.responseTimeoutMillis = responseTimeoutMillis;
+    }
+
+    /** Returns the same client with another timeout for responses. */
+    public AdminClient withTimeout(Duration timeout) {
+        return new AdminClient(address, tls, token, Math.toIntExact(timeout.toMillis()));
     }
 
     /** By its number, so that the name cannot stand for another machine when it is asked for again. */
@@ -105,7 +117,7 @@ public final class AdminClient {
                 .openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
         connection.setConnectTimeout(TIMEOUT_MILLIS);
-        connection.setReadTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(responseTimeoutMillis);
         connection.setRequestProperty("Connection", "close");
         if (token != null) {
             connection.setRequestProperty("Authorization", "Bearer " + token);
@@ -153,6 +165,10 @@ public final class AdminClient {
 
     /** Returns the error message for a request that failed. */
     public String describe(IOException failure) {
+        if (failure instanceof ConnectException) {
+            return "cannot connect to " + address + ". Check that a node is running with admin: { bind: \"" + address
+                    + "\" }.";
+        }
         return failure instanceof TlsExpectedException
                 ? String.valueOf(failure.getMessage())
                 : address + ": " + failure.getMessage() + ". Check that this is a node's admin address.";
@@ -180,11 +196,6 @@ public final class AdminClient {
                             address + " responded to /status with " + reply.status()
                                     + ". Check that this is a node's admin address.");
             };
-        } catch (ConnectException _) {
-            return CommandError.say(
-                    spec,
-                    "cannot connect to " + address + ". Check that a node is running with admin: { bind: \"" + address
-                            + "\" }.");
         } catch (IOException e) {
             return CommandError.say(spec, describe(e));
         }

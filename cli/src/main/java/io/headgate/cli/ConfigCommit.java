@@ -10,6 +10,7 @@ import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.RolloutStatus;
+import io.headgate.node.delivery.BacklogGuard;
 import io.headgate.process.HostName;
 import io.headgate.store.Store;
 import java.nio.file.Path;
@@ -45,8 +46,8 @@ public final class ConfigCommit {
 
     @Option(
             names = "--force",
-            description = "Apply the change even if it leaves a host without endpoints for new clients or drains"
-                    + " the last site.")
+            description = "Apply the change even if it leaves a host without endpoints for new clients, drains the"
+                    + " last site, or removes a subscription with undelivered events, which are then discarded.")
     private boolean force;
 
     @Option(
@@ -62,6 +63,12 @@ public final class ConfigCommit {
 
     public boolean force() {
         return force;
+    }
+
+    /** Returns an editor that protects backlogs. Files that the configuration names may be in {@code folder}. */
+    public ConfigEditor editor(ConfigRepository shared, Path folder) {
+        return new ConfigEditor(
+                shared, ConfigFiles.elsewhere(folder), new BacklogGuard(client.access(), client.timeout()));
     }
 
     Attribution signature(String otherwise) {
@@ -89,7 +96,7 @@ public final class ConfigCommit {
         client.check("--wait", wait, WAIT);
         return client.withStore(store -> {
             var shared = new ConfigRepository(store);
-            var editor = new ConfigEditor(shared, ConfigFiles.elsewhere(folder));
+            var editor = editor(shared, folder);
             Outcome outcome = change.apply(editor, signature(message));
             outcome.warnings().forEach(warning -> client.warn(warning.toString()));
             if (outcome.after().number() == outcome.before().number()) {

@@ -16,6 +16,7 @@ import io.headgate.cli.config.SiteDrainCommand;
 import io.headgate.cli.config.WaitCommand;
 import io.headgate.cli.config.WhyCommand;
 import io.headgate.cli.coordination.CoordinationCommand;
+import io.headgate.cli.delivery.DeliveryCommand;
 import io.headgate.cli.dns.DnsCommand;
 import io.headgate.cli.drill.CanaryCommand;
 import io.headgate.cli.drill.DrillCommand;
@@ -55,6 +56,7 @@ public final class Main {
             entry("completion", () -> new CommandLine(new CompletionCommand())),
             entry("context", () -> new CommandLine(new ContextCommand())),
             entry("coordination", () -> new CommandLine(new CoordinationCommand())),
+            entry("delivery", () -> new CommandLine(new DeliveryCommand())),
             entry("demo", () -> new CommandLine(new DemoCommand())),
             entry(DemoNodeCommand.NAME, () -> new CommandLine(new DemoNodeCommand())),
             entry(DemoShopCommand.NAME, () -> new CommandLine(new DemoShopCommand())),

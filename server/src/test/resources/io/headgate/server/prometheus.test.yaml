@@ -97,3 +97,14 @@ tests:
       - expr: count by (alertname, scaling) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{ labels: '{alertname="HeadgateScalingBlocked",scaling="api"}', value: 1 }]
+
+  - name: an old backlog keeps firing when another node takes over its series
+    interval: 1m
+    input_series:
+      - { series: 'headgate_topic_oldest_age_seconds{job="headgate",instance="a",topic="orders"}', values: 4000x9 stale }
+      - { series: 'headgate_topic_oldest_age_seconds{job="headgate",instance="b",topic="orders"}', values: _x10 4600x9 }
+      - { series: 'headgate_topic_oldest_age_seconds{job="headgate",instance="a",topic="audit"}', values: 2x20 }
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{ labels: '{alertname="HeadgateBacklogOld",topic="orders"}', value: 1 }]

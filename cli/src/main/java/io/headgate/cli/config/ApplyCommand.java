@@ -5,7 +5,6 @@ import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjectId;
-import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
 import io.headgate.fleet.config.ConfigRepository;
@@ -80,7 +79,7 @@ public final class ApplyCommand implements Callable<Integer> {
         }
         return commit.client().withStore(store -> {
             Outcome outcome =
-                    new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(read.folder())).preview(wish);
+                    commit.editor(new ConfigRepository(store), read.folder()).preview(wish);
             outcome.warnings().forEach(warning -> commit.client().warn(warning.toString()));
             commit.client().print(ConfigDiff.text(outcome.diffs()), outcome.diffs());
             return 0;

@@ -13,7 +13,6 @@ import io.headgate.node.api.LimitApi;
 import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.function.Function;
@@ -70,11 +69,6 @@ final class LimitClient {
             out.print(output.format() == OutputOption.Format.JSON ? new String(reply.body(), UTF_8) : table);
             out.flush();
             return CommandLine.ExitCode.OK;
-        } catch (ConnectException _) {
-            return CommandError.say(
-                    spec,
-                    "cannot connect to " + admin.address() + ". Check that a node is running with admin: { bind: \""
-                            + admin.address() + "\" }.");
         } catch (IOException e) {
             return CommandError.say(spec, admin.describe(e));
         }

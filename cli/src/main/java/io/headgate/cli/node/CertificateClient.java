@@ -11,7 +11,6 @@ import io.headgate.node.certificates.CertificateApi;
 import io.headgate.node.certificates.ManagedCertificateRow;
 import io.headgate.telemetry.RowCells;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,11 +62,6 @@ record CertificateClient(AdminClient admin) {
         Reply reply;
         try {
             reply = method.send(admin, path);
-        } catch (ConnectException e) {
-            throw new IOException(
-                    "cannot connect to " + admin.address() + ". Check that a node is running with admin: { bind: \""
-                            + admin.address() + "\" }.",
-                    e);
         } catch (IOException e) {
             throw new IOException(admin.describe(e), e);
         }

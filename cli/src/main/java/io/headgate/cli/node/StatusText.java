@@ -1,6 +1,7 @@
 package io.headgate.cli.node;
 
 import io.headgate.admin.CertificateExpiry;
+import io.headgate.cli.delivery.DeliveryText;
 import io.headgate.configuration.filter.FilterTypes;
 import io.headgate.configuration.filter.spi.FilterRow;
 import io.headgate.configuration.filter.spi.RouteFilterType;
@@ -58,6 +59,10 @@ public final class StatusText {
         section(text, "LIMITS ON CONCURRENCY", TextTable.of(status.rows("concurrencyLimits")));
         section(text, "QUOTAS", TextTable.of(status.rows("quotas")));
         section(text, "SCALING", TextTable.of(status.rows("scaling")));
+        RowCells delivery = status.part("delivery");
+        if (delivery != null) {
+            text.append("\nDELIVERY\n").append(DeliveryText.status(delivery));
+        }
         section(text, "DRILLS", TextTable.of(status.rows("drills")));
         RowCells dns = status.part("dns");
         if (dns != null) {

@@ -60,13 +60,19 @@ public final class RelationTables {
      */
     public static <R> List<SystemTableDefinition> of(
             String name, String comment, Relation<R> relation, Function<Request, List<R>> rows) {
+        return streaming(name, comment, relation, request -> rows.apply(request).stream());
+    }
+
+    /** Like {@link #of}, for rows that need not fit in memory. */
+    public static <R> List<SystemTableDefinition> streaming(
+            String name, String comment, Relation<R> relation, Function<Request, Stream<R>> rows) {
         var made = new RelationTables();
         made.add(
                 name,
                 comment,
                 relation,
                 List.of(),
-                request -> rows.apply(request).stream().map(row -> new Held<>(new LinkedHashMap<>(), row)));
+                request -> rows.apply(request).map(row -> new Held<>(new LinkedHashMap<>(), row)));
         return List.copyOf(made.tables);
     }
 

@@ -58,6 +58,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
         PANIC_LEFT,
         /** A pool gets more or fewer replicas, or should have them. */
         SCALING,
+        /** A subscriber fails or recovers, or a problem of event delivery has ended. */
+        DELIVERY,
         /** A failover is practised, or that is over. */
         DRILL,
         /** A limit refuses somebody all the time, or has too many keys. */

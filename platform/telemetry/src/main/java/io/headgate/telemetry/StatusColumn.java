@@ -101,6 +101,12 @@ public record StatusColumn<R>(String name, String help, ColumnValue<R> value, Li
         return of(name, help, new ColumnValue.Decimal<>(of, ColumnUnit.SECONDS), appearances);
     }
 
+    /** A number without a unit, such as a rate. */
+    public static <R> StatusColumn<R> decimal(
+            String name, String help, ToDoubleFunction<R> of, ColumnOutput... appearances) {
+        return of(name, help, new ColumnValue.Decimal<>(of, ColumnUnit.NONE), appearances);
+    }
+
     /** A part of something, 0 to 100. Scrapes have 0 to 1. */
     public static <R> StatusColumn<R> percent(
             String name, String help, ToDoubleFunction<R> of, ColumnOutput... appearances) {

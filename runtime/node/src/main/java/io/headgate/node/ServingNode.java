@@ -16,6 +16,7 @@ import io.headgate.node.component.NodeComponents;
 import io.headgate.node.component.NodeComponents.ProxySwap;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.config.NodeConfigWatcher;
+import io.headgate.node.delivery.DeliveryComponent;
 import io.headgate.node.dns.DnsNode;
 import io.headgate.node.kernel.KernelListeners;
 import io.headgate.node.kubernetes.KubernetesComponent;
@@ -57,6 +58,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     private final AuthComponent auth;
     private final RateLimits limits;
     private final QuotaComponent quotas;
+    private final DeliveryComponent delivery;
     private final KernelListeners kernel;
     private final NodeTables tables;
     private final SqlListener sql;
@@ -94,8 +96,9 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             limits = components
                     .add(new RateLimitComponent(context, quotas.admin()))
                     .limits();
+            delivery = components.add(new DeliveryComponent(context));
             kernel = components.add(new KernelListeners(context.file(), proxy.health(), events));
-            tables = components.add(new NodeTables(context, this::admin));
+            tables = components.add(new NodeTables(context, this::admin, delivery::tables));
             sql = components.add(new SqlListener(context.name(), tables::cancel, tables::engine, events));
             admin = components.add(new NodeAdmin(context, components, InstantSource.system()));
             components.add(ConfigApi.of(context.node(), context.file()));
@@ -134,6 +137,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         List<FilterProvider> providers = new ArrayList<>(limits.providers());
         providers.add(auth.provider());
         providers.add(quotas.provider());
+        providers.add(delivery.provider());
         providers.add(capacity.filterProvider());
         return providers;
     }

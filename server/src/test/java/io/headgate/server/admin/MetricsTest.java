@@ -15,6 +15,7 @@ import io.headgate.node.status.NodeStatus;
 import io.headgate.process.JvmRow;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.telemetry.MetricDescriptor;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -85,9 +86,12 @@ final class MetricsTest {
                 error-pages: [{ status: 404, internal-redirect: /hello }]
               - { name: moved, match: { path: /moved }, internal-redirect: /hello }
               - { name: private, match: { path: /private }, pool: api, auth: sso }
+              - { name: orders, match: { path: /orders }, publish: orders }
               - { name: dropped, match: { path: /dropped }, drop: true }
               - { name: php, match: { path: /php }, pool: php, cgi: { root: /nonexistent } }
               - { name: all, pool: api, limits: [all, live, monthly] }
+        topics: { orders: {} }
+        subscriptions: { billing: { topic: orders, pool: api } }
         authenticators: { sso: { forward: { pool: api, path: /auth } } }
         limits:
           all: { rate: 10/s }
@@ -178,6 +182,7 @@ final class MetricsTest {
         });
         node.apply(TWO_POOLS.replace("hosts:\n", "hosts:\n" + MANAGED_HOST), RunningNode.ANY_PORT);
         sendAMalformedRequest();
+        Await.until("the first poll of the event store", () -> scrape().contains("headgate_subscription_backlog{"));
         String text = scrape();
 
         Map<String, String> help = pairs(HELP, text);

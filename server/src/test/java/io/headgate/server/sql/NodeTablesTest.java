@@ -3,6 +3,7 @@ package io.headgate.server.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.node.config.NodeFile;
+import io.headgate.node.delivery.DeliveryComponent;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.server.testing.RunningNode;
@@ -78,7 +79,8 @@ final class NodeTablesTest {
     /** @param own the node's own file; null: its configuration is a file */
     private List<SystemTable> tables(@Nullable NodeFile own) throws IOException {
         Path file = Files.writeString(folder.resolve("front.yaml"), FRONT);
-        tables = new NodeTables(node.context(file, own), () -> node.admin);
+        tables = new NodeTables(
+                node.context(file, own), () -> node.admin, new DeliveryComponent(node.context(file, own))::tables);
         return tables.all();
     }
 

@@ -4,6 +4,7 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.ConfigRisks;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
@@ -38,12 +39,19 @@ public final class ConfigEditor {
 
     private final ConfigRepository shared;
     private final ReferencedFiles files;
+    private final RemovalGuard guard;
 
     /** Objects that have been read, by where they are kept: those never change. */
     private final Map<String, Piece> known = new HashMap<>();
 
     /** @param files looks for what the configuration names; it may be on the nodes only */
     public ConfigEditor(ConfigRepository shared, ReferencedFiles files) {
+        this(shared, files, RemovalGuard.NONE);
+    }
+
+    /** Creates an editor that may remove any object. */
+    public ConfigEditor(ConfigRepository shared, ReferencedFiles files, RemovalGuard guard) {
+        this.guard = guard;
         this.shared = shared;
         this.files = files;
     }
@@ -97,9 +105,17 @@ public final class ConfigEditor {
         }
     }
 
-    /** What would become of a revision. */
+    /**
+     * What would become of a revision.
+     *
+     * @param forced the new configuration if the change is forced; otherwise null
+     */
     private record Plan(
-            ConfigRevision current, Difference difference, List<ConfigDiff> diffs, List<ConfigProblem> warnings) {}
+            ConfigRevision current,
+            Difference difference,
+            List<ConfigDiff> diffs,
+            List<ConfigProblem> warnings,
+            @Nullable Configuration forced) {}
 
     /**
      * Fulfils a wish, whole or not at all. Who else has changed one of its objects since {@code base} is not
@@ -189,7 +205,16 @@ public final class ConfigEditor {
             last[0] = planner.of(current);
             return last[0].difference;
         });
-        return new Outcome(last[0].current, after, last[0].diffs, last[0].warnings);
+        Plan plan = last[0];
+        List<ConfigProblem> warnings = new ArrayList<>(plan.warnings);
+        if (plan.forced != null) {
+            var at = SourcePosition.wholeFile("revision " + after.number());
+            for (String note : guard.discard(changed(plan.difference), plan.forced, after.number())) {
+                warnings.add(new ConfigProblem(
+                        ConfigProblem.Severity.WARNING, ConfigProblem.Kind.CONFLICT, at, "", note, List.of()));
+            }
+        }
+        return new Outcome(plan.current, after, plan.diffs, warnings);
     }
 
     /** What a wish was made from: what it says, or else what is there when it is first looked at. */
@@ -323,7 +348,18 @@ public final class ConfigEditor {
         }
         List<ConfigProblem> warnings = new ArrayList<>(notes);
         warnings.addAll(valid.warnings());
-        return new Plan(current, difference(before, next), diffs(before, next), warnings);
+        Difference difference = difference(before, next);
+        List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.frontDoor());
+        if (!objections.isEmpty()) {
+            throw new ConfigRejectedException(objections);
+        }
+        return new Plan(current, difference, diffs(before, next), warnings, force ? valid.frontDoor() : null);
+    }
+
+    private static Set<ConfigObjectId> changed(Difference difference) {
+        Set<ConfigObjectId> changed = new HashSet<>(difference.written().keySet());
+        changed.addAll(difference.removed());
+        return changed;
     }
 
     private static Difference difference(

@@ -35,6 +35,7 @@ import io.headgate.fleet.membership.RolloutStatus;
 import io.headgate.fleet.secrets.SecretRotation;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.config.NodeFile;
+import io.headgate.node.delivery.BacklogGuard;
 import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
@@ -71,8 +72,8 @@ public final class ConfigApi implements NodeComponent {
     private static final Parameter FORCE = Parameter.optional(
             "force",
             Form.FLAG,
-            "Apply the change even if a host loses its last endpoint for new clients, or the last"
-                    + " site is drained.");
+            "Apply the change even if a host loses its last endpoint for new clients, the last site is"
+                    + " drained, or a removed subscription has undelivered events, which are then discarded.");
     private static final Parameter SITE =
             Parameter.required("site", Form.TEXT, "Name of a site in the shared configuration.");
 
@@ -314,7 +315,10 @@ public final class ConfigApi implements NodeComponent {
     }
 
     private ConfigEditor editor(Store store) {
-        return new ConfigEditor(new ConfigRepository(store), ConfigFiles.elsewhere(folder));
+        return new ConfigEditor(
+                new ConfigRepository(store),
+                ConfigFiles.elsewhere(folder),
+                new BacklogGuard(Objects.requireNonNull(node).store(), PATIENCE));
     }
 
     /** Whose token it was, and by which node. */

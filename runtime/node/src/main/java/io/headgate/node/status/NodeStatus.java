@@ -27,6 +27,7 @@ import io.headgate.node.certificates.ManagedCertificateRow;
 import io.headgate.node.certificates.SealingKeyStatus;
 import io.headgate.node.component.StatusRows;
 import io.headgate.node.config.EmbeddedMemberRow;
+import io.headgate.node.delivery.DeliveryRow;
 import io.headgate.node.dns.DnsRow;
 import io.headgate.node.kernel.KernelEndpointRow;
 import io.headgate.node.kubernetes.KubernetesRow;
@@ -187,7 +188,7 @@ public record NodeStatus(
                             IssuanceRow.RELATION),
                     reportedRows(
                             "sealingKeys",
-                            "Keys that encrypt the private keys of managed certificates in the store.",
+                            "Keys that encrypt private keys and signing secrets in the store.",
                             SealingKeyStatus.RELATION),
                     reportedRows("authenticators", "Authenticators of the configuration.", AuthenticatorRow.RELATION),
                     part(
@@ -241,6 +242,7 @@ public record NodeStatus(
                     reportedRows("quotas", "Quotas, in configuration order.", UsageRow.RELATION),
                     reportedRows(
                             "scaling", "Autoscaling state of pools, in configuration order.", ScalingStatus.RELATION),
+                    reportedPart("delivery", "State of event delivery; null if it is unused.", DeliveryRow.RELATION),
                     reportedRows("drills", "Drill plans whose readiness has been checked.", ReadinessStatus.RELATION),
                     reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
                     reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION))

@@ -47,6 +47,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,7 @@ public final class NodeTables implements NodeComponent {
 
     private final Path file;
     private final Supplier<NodeAdmin> admin;
+    private final Supplier<List<SystemTableDefinition>> delivery;
     private final EventLog events;
     /** Null: the configuration is a file, and there are no other nodes. */
     private final @Nullable NodeFile node;
@@ -91,8 +93,10 @@ public final class NodeTables implements NodeComponent {
      * Starts counting requests and recording the history of metrics.
      *
      * @param admin supplies the node's status; first called when a table is read or the history begins
+     * @param delivery supplies the tables of the event store
      */
-    public NodeTables(NodeContext context, Supplier<NodeAdmin> admin) {
+    public NodeTables(NodeContext context, Supplier<NodeAdmin> admin, Supplier<List<SystemTableDefinition>> delivery) {
+        this.delivery = delivery;
         file = context.file();
         node = context.node();
         shared = context.shared();
@@ -130,6 +134,7 @@ public final class NodeTables implements NodeComponent {
         String self = node == null ? HostName.local() : node.name();
         List<SystemTable> tables = new ArrayList<>(new FleetTables(self, own(), others()).tables());
         tables.addAll(ofStore());
+        tables.addAll(delivery.get());
         return List.copyOf(tables);
     }
 
@@ -143,7 +148,9 @@ public final class NodeTables implements NodeComponent {
                     "Nodes, with their versions and state.",
                     NodeStatus.RELATION,
                     _ -> List.of(admin.get().status())));
-            known.removeIf(table -> table.name().equals("events"));
+            // The status has only some rows of these tables.
+            Set<String> partial = Set.of("events", "topics", "topics_states", "subscriptions");
+            known.removeIf(table -> partial.contains(table.name()));
             known.addAll(known.stream()
                     .filter(table -> table.name().equals("endpoints"))
                     .map(endpoints -> endpoints.only(
