@@ -7,13 +7,18 @@ import io.headgate.delivery.policy.EventMatcher;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Checks the guarantees for one subscription from outside, in true time. */
 final class DeliveryChecker {
     private final TestSubscription subscription;
-    private final BitSet expected = new BitSet();
+
+    /** All accepted events by number. The simulation appends to it. */
+    private final List<Event> accepted;
+
     private final BitSet sent = new BitSet();
 
     /** For each key, the events that are not yet known to be acknowledged or dead. */
@@ -24,23 +29,16 @@ final class DeliveryChecker {
     /** One bucket for the whole fleet. It stays above zero exactly if no window exceeds rate × window + burst. */
     private double tokens;
 
+    private int queuedEvents;
     private double rate;
     private long refilledNanos;
 
-    DeliveryChecker(TestSubscription subscription, IntPredicate isOrWasDead) {
+    DeliveryChecker(TestSubscription subscription, List<Event> accepted, IntPredicate isOrWasDead) {
+        this.accepted = accepted;
         this.subscription = subscription;
         this.isOrWasDead = isOrWasDead;
         tokens = subscription.burst;
         rate = subscription.rate;
-    }
-
-    void accepted(int number, Event event) {
-        if (EventMatcher.matches(subscription.filter, event)) {
-            expected.set(number);
-            if (subscription.isOrdered && !event.key().isEmpty()) {
-                unfinished.computeIfAbsent(event.key(), _ -> new ArrayDeque<>()).add(number);
-            }
-        }
     }
 
     void allow(double rate, long nowNanos) {
@@ -53,7 +51,13 @@ final class DeliveryChecker {
         allow(rate, nowNanos);
         tokens--;
         check(tokens > -1e-6, "attempts exceed rate × window + burst", number);
-        check(expected.get(number), "the filter does not match", number);
+        check(isExpected(number), "the filter does not match", number);
+        for (; subscription.isOrdered && queuedEvents < accepted.size(); queuedEvents++) {
+            String key = accepted.get(queuedEvents).key();
+            if (isExpected(queuedEvents) && !key.isEmpty()) {
+                unfinished.computeIfAbsent(key, _ -> new ArrayDeque<>()).add(queuedEvents);
+            }
+        }
         ArrayDeque<Integer> earlier = unfinished.get(event.key());
         while (!sent.get(number) && earlier != null && !earlier.isEmpty() && earlier.getFirst() < number) {
             int previous = earlier.removeFirst();
@@ -64,9 +68,14 @@ final class DeliveryChecker {
 
     /** Checks that each accepted event is acknowledged or dead, or else pending in the store. */
     void checkNothingIsLost(IntPredicate isPending) {
-        assertThat(expected.stream().filter(number -> !isFinished(number) && !isPending.test(number)))
+        assertThat(IntStream.range(0, accepted.size())
+                        .filter(number -> isExpected(number) && !isFinished(number) && !isPending.test(number)))
                 .as("events that %s has lost", subscription.name)
                 .isEmpty();
+    }
+
+    private boolean isExpected(int number) {
+        return EventMatcher.matches(subscription.filter, accepted.get(number));
     }
 
     private boolean isFinished(int number) {

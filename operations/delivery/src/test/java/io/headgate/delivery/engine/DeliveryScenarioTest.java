@@ -268,14 +268,17 @@ final class DeliveryScenarioTest {
     void aDeadLetterReleasesItsKeyOnlyOnceItIsDurable() {
         hook.isOrdered = true;
         hook.retryDelays = List.of();
+        // The slow first event, of another key, delays the commit of the dead letter.
+        hook.latency = event -> numberOf(event) == 0 ? ofSeconds(5) : ofMillis(5);
+        hook.response = event -> numberOf(event) == 1 ? status(400) : OK;
         SimulatedSenders fleet = fleet(Storage.EMBEDDED, 1, 1);
-        hook.response = _ -> {
-            fleet.senderOf(hook).isCutOff = true;
-            return status(400);
-        };
-        fleet.publish(2, _ -> "0", _ -> "created");
-        fleet.run(ofSeconds(5));
-        assertThat(hook.attempts).hasSize(1);
+        fleet.publish(2, Integer::toString, _ -> "created");
+        fleet.run(ofMillis(100));
+        fleet.publish(1, _ -> "1", _ -> "created");
+        fleet.run(ofMillis(500));
+        assertThat(hook.attemptsAt(2)).isZero();
+        drain(fleet);
+        assertThat(hook.attemptsAt(2)).isEqualTo(1);
     }
 
     @ParameterizedTest

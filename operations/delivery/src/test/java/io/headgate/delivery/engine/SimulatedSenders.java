@@ -74,6 +74,7 @@ final class SimulatedSenders {
     private final Map<String, TestSubscription> subscriptions = new LinkedHashMap<>();
     private final Map<String, DeliveryChecker> checkers = new LinkedHashMap<>();
     private final Map<String, BitSet> retriedOrReplayed = new HashMap<>();
+    private final List<Event> events = new ArrayList<>();
     private final List<EventPosition> positions = new ArrayList<>();
     private final TopicDefinition definition;
     private final long topic;
@@ -98,7 +99,8 @@ final class SimulatedSenders {
         random = new SplittableRandom(seed);
         for (TestSubscription subscription : subscribers) {
             subscriptions.put(subscription.name, subscription);
-            checkers.put(subscription.name, new DeliveryChecker(subscription, n -> isOrWasDead(subscription, n)));
+            checkers.put(
+                    subscription.name, new DeliveryChecker(subscription, events, n -> isOrWasDead(subscription, n)));
         }
         Duration month = Duration.ofDays(30);
         definition =
@@ -191,9 +193,7 @@ final class SimulatedSenders {
         for (int number = positions.size(); items.size() < count; number++) {
             Bytes body = Bytes.wrap(ByteBuffer.allocate(4).putInt(number).array());
             var event = new Event("", types.apply(number), keys.apply(number), "", List.of(), body);
-            for (DeliveryChecker checker : checkers.values()) {
-                checker.accepted(number, event);
-            }
+            events.add(event);
             long spread = event.key().isEmpty() ? number : Long.parseLong(event.key());
             items.add(new Publication.Item(spread, Bytes.EMPTY, 0, EventCodec.encode(event)));
         }
@@ -340,11 +340,11 @@ final class SimulatedSenders {
         var page = new CompletableFuture<EventPage>();
         Runnable complete = () -> {
             long from = Math.max(read.from(), externalStart);
-            List<StoredEvent> events = external.get(read.partition()).tailMap(from).values().stream()
+            List<StoredEvent> found = external.get(read.partition()).tailMap(from).values().stream()
                     .limit(read.maxEvents())
                     .toList();
-            long next = events.isEmpty() ? from : events.getLast().offset() + 1;
-            page.complete(new EventPage(events, externalStart, next, end(read.partition())));
+            long next = found.isEmpty() ? from : found.getLast().offset() + 1;
+            page.complete(new EventPage(found, externalStart, next, end(read.partition())));
         };
         if (read.from() < end(read.partition())) {
             complete.run();
