@@ -76,7 +76,8 @@ class ArchitectureTest {
             log               | disk                            | ''
             pages             | disk                            | ''
             store             | pages                           | ''
-            replica           | pki consensus log store pages disk libc | com.sun.management io.netty javax.net org.slf4j
+            events            | pages store                     | ''
+            replica           | pki consensus log store events pages disk libc | com.sun.management io.netty javax.net org.slf4j
             grpcjson          | ''                              | com.google io.grpc io.netty org.slf4j tools.jackson
             bbolt             | ''                              | ''
             sql               | store libc                      | ''
@@ -114,6 +115,7 @@ class ArchitectureTest {
             etcd                                   | consensus log replica
             fleet ratelimit autoscale certificates | consensus log replica etcd
             auth                                   | consensus log replica etcd
+            delivery                               | consensus log replica etcd fleet
             failover sandbox probe                 | drill configuration fleet
             autoscale.metrics autoscale.kubernetes | configuration fleet proxy store
             """)
@@ -139,10 +141,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void consensusLogAndStoreUseNoSocketOrFile() {
+    void consensusLogAndStoresUseNoSocketOrFile() {
         noClasses()
                 .that()
-                .resideInAnyPackage(headgate("consensus log pages store"))
+                .resideInAnyPackage(headgate("consensus log pages store events"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.net..", "java.nio.file..", "java.nio.channels..")
@@ -207,6 +209,17 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.bouncycastle..")
+                .check(PRODUCT);
+    }
+
+    @Test
+    void onlyTopicsInKafkaUseItsClient() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(headgate("delivery.kafka"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.kafka..")
                 .check(PRODUCT);
     }
 

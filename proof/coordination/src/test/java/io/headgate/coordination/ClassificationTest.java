@@ -32,7 +32,7 @@ class ClassificationTest {
 
     @Test
     void theDocumentHasWhatIsFound() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/internals/coordination.md")))
+        assertThat(Files.readString(Path.of("../../docs/reference/coordination.md")))
                 .contains(Classified.table());
     }
 

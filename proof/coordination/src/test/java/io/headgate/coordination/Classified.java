@@ -146,7 +146,7 @@ record Classified(String name, CoordinationSearch<?, ?> search, int operations, 
                 name, specification, CoordinationMechanism.leader(), CoordinationSearch.Question.COORDINATION, 0, 0);
     }
 
-    /** The rows of docs/internals/coordination.md. */
+    /** The rows of docs/reference/coordination.md. */
     static String table() {
         return Stream.concat(
                         published().stream().map(each -> each.row(each.operations == 0 ? "free" : "needs it")),

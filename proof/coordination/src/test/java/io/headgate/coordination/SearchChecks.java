@@ -35,7 +35,7 @@ final class SearchChecks {
     private static String mistakeInCounts() {
         try {
             String table = Classified.table();
-            return Files.readString(Path.of("../../docs/internals/coordination.md"))
+            return Files.readString(Path.of("../../docs/reference/coordination.md"))
                             .contains(table)
                     ? ""
                     : table;
