@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param speedUpBelow the highest ratio of failures at which the rate rises
  * @param slowDownAbove the ratio of failures above which it falls
  * @param probeInterval the time between attempts while most of them fail
- * @param startsSlowly whether a new subscription starts at the lowest rate, instead of its full rate
+ * @param startsSlowly whether a sender starts at the lowest rate, instead of the full rate
  */
 public record PaceConfig(
         Duration period,

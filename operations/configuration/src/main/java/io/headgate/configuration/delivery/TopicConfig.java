@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions of an embedded topic
  * @param maxEventBytes the limit of an event's body
  * @param retention how long delivered events and their attempts are kept
- * @param deadLetterRetention how long a dead letter is kept after its last attempt
+ * @param deadLetterRetention how long a dead letter is kept after it has become one
  * @param idempotencyWindow how long an idempotency key is remembered
  * @param kafka null for an embedded topic
  */
