@@ -96,7 +96,9 @@ class SecurityPageTest {
             entry("An OIDC login", "OidcLoginTest aLoginNeverReturnsToAnotherHost"),
             entry("The store holds only", "QuotasTest usageAndResetsSurviveARestartAndNoKeyIsStored"),
             entry("A subscriber's URL", "UrlDeliveryTest aForbiddenAddressGetsNoConnectionAndIsNotRevealed"),
-            entry("An allowed network", "AddressPolicyTest anAllowedNetworkDoesNotOpenTheFleetLoopbackOrMetadataServices"),
+            entry(
+                    "An allowed network",
+                    "AddressPolicyTest anAllowedNetworkDoesNotOpenTheFleetLoopbackOrMetadataServices"),
             entry("A subscriber's redirect", "UrlDeliveryTest aRedirectIsAFailureAndIsNotFollowed"),
             entry("A subscription of the API", "DeliverySettingsTest theApiRejects"),
             entry("A publisher's", "PublishFilterTest anEventIsStoredByteForByteWithOnlyItsOwnHeaders"),
@@ -107,7 +109,9 @@ class SecurityPageTest {
             entry("A rehearsal delivers", "DeliveryLifecycleTest aRehearsalAcceptsEventsWithoutKafkaAndHasNoSender"),
             entry("With `tls`, Kafka", "KafkaFaultsTest tlsVerifiesTheBrokerAndPresentsTheClientsCertificate"),
             entry("A failed Kafka", "KafkaFaultsTest everyMechanismLogsInAndAWrongPasswordIsReportedWithoutBeingShown"),
-            entry("A Kafka producer", "KafkaRecordsTest otherHeadersGetAPrefixAndThoseThatHttpCannotCarryAreEncodedOrDropped"),
+            entry(
+                    "A Kafka producer",
+                    "KafkaRecordsTest otherHeadersGetAPrefixAndThoseThatHttpCannotCarryAreEncodedOrDropped"),
             entry("A kubeconfig that", "CredentialPluginRightsTest aSharedConfigurationUsesPluginsOnlyFromNodeFiles"),
             entry("Such a kubeconfig", "CredentialPluginRightsTest aSharedConfigurationReadsFilesOnlyFromNodeFiles"),
             entry("Stopping a replica", "ProcessFamilyTest aReusedPidOrSessionNumberIsNoMember"),
