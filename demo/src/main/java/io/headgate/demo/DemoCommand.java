@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = "Run two sites and a witness on this machine under load, and watch a site fail and recover.",
-        subcommands = DemoDrillCommand.class,
+        subcommands = {DemoDeliveryCommand.class, DemoDrillCommand.class},
         mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
     private static final IntRange PORTS = new IntRange(0, 65_535);
@@ -49,7 +49,7 @@ public final class DemoCommand implements Callable<Integer> {
      * Backends' ports are below those that systems give to clients: such a client might take the port of a dead
      * backend.
      */
-    private static final IntRange BACKEND_PORTS = new IntRange(9_001, 9_999);
+    static final IntRange BACKEND_PORTS = new IntRange(9_001, 9_999);
 
     private static final Pattern CONTROL = Pattern.compile("/(?<part>[a-z]+(-[0-9])?)/(?<order>start|stop)");
 

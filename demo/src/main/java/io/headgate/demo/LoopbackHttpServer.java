@@ -2,6 +2,7 @@ package io.headgate.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.net.InetSocketAddress;
  */
 public final class LoopbackHttpServer implements AutoCloseable {
     /** A request; {@code path} includes the query. */
-    public record Request(String method, String path) {}
+    public record Request(String method, String path, Headers headers) {}
 
     /** A response with a plain-text body. */
     public record Response(int status, String body) {}
@@ -57,8 +58,8 @@ public final class LoopbackHttpServer implements AutoCloseable {
     private static void serve(HttpExchange exchange, Handler handler) throws IOException {
         try (exchange) {
             String method = exchange.getRequestMethod();
-            Response response =
-                    handler.answer(new Request(method, exchange.getRequestURI().toString()));
+            Response response = handler.answer(
+                    new Request(method, exchange.getRequestURI().toString(), exchange.getRequestHeaders()));
             byte[] body = method.equals("HEAD") ? new byte[0] : response.body().getBytes(UTF_8);
             exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
             exchange.sendResponseHeaders(response.status(), body.length == 0 ? -1 : body.length);

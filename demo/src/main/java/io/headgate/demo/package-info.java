@@ -1,9 +1,10 @@
 /**
- * {@code headgate demo} and {@code headgate demo drill}: self-contained demonstrations on loopback addresses.
+ * {@code headgate demo} and its subcommands: self-contained demonstrations on loopback addresses.
  *
  * <p>{@code DemoCommand} starts backends, a load generator and real nodes in child processes. {@code DemoRunner} then
  * kills and restarts them by a script, and checks that each step has the expected outcome. {@code DemoDrillCommand}
- * rehearses the failover of a sample shop whose standby site has a hidden fault.
+ * rehearses the failover of a sample shop whose standby site has a hidden fault. {@code DemoDeliveryCommand} sends
+ * events to a subscriber that slows down, dies and recovers.
  */
 @NullMarked
 package io.headgate.demo;

@@ -78,6 +78,8 @@ class DemoTest {
                 .isEqualTo(new Run(2, "", "--duration: 1s (expected: 15s..1h)\n"));
         assertThat(Run.of("demo", "--rate", "0")).isEqualTo(new Run(2, "", "--rate: 0 (expected: 50..5000)\n"));
         assertThat(Run.of("demo", "--port", "65536")).isEqualTo(new Run(2, "", "--port: 65536 (expected: 0..65535)\n"));
+        assertThat(Run.of("demo", "delivery", "--duration", "1s"))
+                .isEqualTo(new Run(2, "", "--duration: 1s (expected: 5s..10m)\n"));
         assertThat(Run.of("demo", "--duration", "soon").exitCode()).isEqualTo(2);
     }
 }
