@@ -46,8 +46,11 @@ final class DemoDeliveryCommand implements Callable<Integer> {
     private static final int MAX_PER_SECOND = 100;
     private static final int HEALTHY_CAPACITY = 1_000;
 
-    /** Above half of the published rate: a subscriber that fails most requests counts as down, not as slow. */
-    private static final int SLOW_CAPACITY = 35;
+    /**
+     * The slow subscriber's capacity, as a part of the rate that the publisher reaches on this machine. Above half,
+     * because a subscriber that fails most requests counts as down, not as slow.
+     */
+    private static final double SLOW_PART = 0.7;
 
     private static final String PACE = "pace: { period: 1s, probe-interval: 2s }";
     private static final String RETRY_DELAY = "5s";
@@ -195,8 +198,9 @@ final class DemoDeliveryCommand implements Callable<Integer> {
             announce("1. The subscriber is healthy.");
             step(10, "no event was delivered", () -> subscriber.accepted() > 0);
 
-            announce("2. It slows down, and responds with 503 above " + SLOW_CAPACITY + " events/s. The pace follows.");
-            subscriber.serve(SLOW_CAPACITY);
+            int capacity = Math.clamp(Math.round(SLOW_PART * table.publishedPerSecond()), 1, PUBLISHED_PER_SECOND);
+            announce("2. It slows down, and responds with 503 above " + capacity + " events/s. The pace follows.");
+            subscriber.serve(capacity);
             step(25, "the pace did not fall", () -> hasState("slowed") || hasState("down"));
 
             announce("3. It dies. Headgate only probes it, and keeps accepting events.");

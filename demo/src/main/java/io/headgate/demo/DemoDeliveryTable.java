@@ -18,6 +18,7 @@ final class DemoDeliveryTable {
 
     private final long startNanos;
     private Totals last;
+    private double publishedPerSecond;
 
     DemoDeliveryTable(long startNanos) {
         this.startNanos = startNanos;
@@ -28,14 +29,20 @@ final class DemoDeliveryTable {
         return nowNanos - last.nanos >= INTERVAL.toNanos();
     }
 
+    /** Returns the publisher's rate in the latest row. */
+    double publishedPerSecond() {
+        return publishedPerSecond;
+    }
+
     /** Returns the next row, with the rates since the previous one. */
     String row(Totals now, String state, double pacePerSecond, long backlog) {
         double seconds = (now.nanos - last.nanos) / 1e9;
+        publishedPerSecond = (now.published - last.published) / seconds;
         String row = String.format(
                 Locale.ROOT,
                 "%4d s  %11.0f  %11.0f  %5.0f  %-6s  %6.1f  %7d %s",
                 Duration.ofNanos(now.nanos - startNanos).toSeconds(),
-                (now.published - last.published) / seconds,
+                publishedPerSecond,
                 (now.delivered - last.delivered) / seconds,
                 (now.rejected - last.rejected) / seconds,
                 state,

@@ -55,7 +55,7 @@ final class DemoSubscriber implements AutoCloseable {
     private synchronized Response receive(Request request) {
         long nowNanos = System.nanoTime();
         double seconds = (nowNanos - refilledNanos) / 1e9;
-        tokens = Math.min(capacityPerSecond * BURST_SECONDS, tokens + capacityPerSecond * seconds);
+        tokens = Math.min(1 + capacityPerSecond * BURST_SECONDS, tokens + capacityPerSecond * seconds);
         refilledNanos = nowNanos;
         if (tokens < 1) {
             rejected++;

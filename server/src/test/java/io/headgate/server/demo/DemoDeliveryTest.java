@@ -16,6 +16,6 @@ final class DemoDeliveryTest {
         assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
         assertThat(run.out())
                 .containsSubsequence("1. The subscriber is healthy", "2. It slows", "3. It dies", " down ", "4. It")
-                .containsPattern("[1-9][0-9]+ events were acknowledged, and the subscriber has them all: 0 lost");
+                .containsPattern("[1-9][0-9]* events were acknowledged, and the subscriber has them all: 0 lost");
     }
 }
