@@ -11,6 +11,8 @@ import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +102,25 @@ class DeliveryLifecycleTest {
                 "a full quota", () -> node.post("orders", "x".repeat(100_000)).statusCode() == 507);
         node.awaitIn("/status", "most of it by subscription billing");
         node.awaitLog("problem: the event store is nearly full");
+    }
+
+    @Test
+    void theStatusListsTheSubscriptionsThatAreFurthestBehindAndCountsAll() throws Exception {
+        inbox.fail("billing");
+        String idle = IntStream.range(0, 250)
+                .mapToObj(i -> "a" + i + ": { topic: idle, url: \"" + inbox.url("idle") + "\" }, ")
+                .collect(Collectors.joining());
+        node.write(OperatedNode.topics("orders", "idle")
+                + billing(", retry-schedule: []").replace("{ billing:", "{ " + idle + "billing:"));
+        node.start();
+        node.publish("orders", "dies");
+        node.awaitIn("/metrics", "headgate_subscription_dead_letters{subscription=\"billing\",topic=\"orders\"} 1.0");
+        assertThat(node.get("/metrics").lines())
+                .contains("headgate_topic_subscriptions{state=\"active\",topic=\"idle\"} 250.0")
+                .filteredOn(line -> line.startsWith("headgate_subscription_backlog{"))
+                .hasSize(200);
+        assertThat(node.run(AdminRole.READ, "status").out()).contains("billing", "and 231 more");
+        assertThat(node.delivery("list")).hasLineCount(1 + 251);
     }
 
     @Test

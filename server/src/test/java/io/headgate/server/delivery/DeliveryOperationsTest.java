@@ -30,8 +30,10 @@ class DeliveryOperationsTest {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         node = new OperatedNode(directory);
-        node.write(OperatedNode.topics("signed", "updated", "removed", "dead", "replayed", "secret", "paged"));
-        node.start();
+        node.write(OperatedNode.topics("signed", "updated", "removed", "dead", "replayed", "secret", "paged")
+                        .replace("127.0.0.0/8", "127.0.0.0/8, 192.0.2.0/24")
+                + "sites: { east: { addresses: [192.0.2.10] } }\n");
+        node.start("--site", "east");
     }
 
     @AfterAll
@@ -104,6 +106,13 @@ class DeliveryOperationsTest {
         assertThat(node.rejected("show invalid")).contains("subscription invalid not found");
         assertThat(node.rejected("payload evt_1")).contains("id: evt_1 (expected: an event ID");
         assertThat(node.rejected("remove-topic paged")).contains("is part of the configuration");
+    }
+
+    /** Nothing is ever published to this topic. */
+    @Test
+    void aUrlCannotLeadToTheFleetEvenInAnAllowedNetwork() {
+        assertThat(node.rejected("create own --topic paged --url http://192.0.2.10/"))
+                .contains("url: ", "fleet");
     }
 
     @Test

@@ -37,6 +37,10 @@ class DeliveryProcessTest {
         inbox.close();
     }
 
+    private static void awaitLog(NodeProcess process, String pattern) throws Exception {
+        Await.until(OperatedNode.START_TIMEOUT, process::said, () -> process.said().matches("(?s).*(" + pattern + ").*"));
+    }
+
     private String orders() {
         return OperatedNode.topics("orders") + "subscriptions: { billing: { topic: orders, rate: 10000/s, url: \""
                 + inbox.url("billing") + "\" } }\n";
@@ -49,7 +53,7 @@ class DeliveryProcessTest {
             node.write("hosts: { \"*\": { routes: [{ respond: { body: plain } }] } }\n");
             try (var process = new NodeProcess(
                     directory, Map.of("JAVA_TOOL_OPTIONS", "-Xlog:class+load:file=" + classes), node.arguments())) {
-                process.await("ready: ");
+                awaitLog(process, "ready:");
                 assertThat(node.run(AdminRole.READ, "status").out())
                         .contains("serving")
                         .doesNotContain("DELIVERY");
@@ -61,7 +65,7 @@ class DeliveryProcessTest {
                         .noneMatch(line -> line.matches(".* (io.headgate.(delivery|events)|org.apache.kafka)\\..*"));
 
                 node.write(orders());
-                process.await("applied: revision 2");
+                awaitLog(process, "applied: revision 2");
                 node.publish("orders", "first");
                 inbox.await("billing", 1);
                 assertThat(Files.readString(classes)).doesNotContain("org.apache.kafka");
@@ -128,9 +132,9 @@ class DeliveryProcessTest {
         var isDone = new AtomicBoolean();
         try (var process = new NodeProcess(directory, Map.of(), node.arguments());
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Await.until(process::said, () -> process.said().matches("(?s).*(no configuration yet|ready:).*"));
+            awaitLog(process, "no configuration yet|ready:");
             configure.run();
-            process.await("ready:");
+            awaitLog(process, "ready:");
             var publishers = IntStream.range(0, 4)
                     .mapToObj(_ -> threads.submit(() -> {
                         while (!isDone.get()) {

@@ -34,6 +34,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class OperatedNode implements AutoCloseable {
     static final JsonMapper JSON = new JsonMapper();
 
+    /** The first node of a JVM loads the proxy, the store and delivery. */
+    static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
     final int port = FreePorts.next();
     final int adminPort = FreePorts.next();
     final Path directory;
@@ -93,8 +96,7 @@ final class OperatedNode implements AutoCloseable {
     void start(String... options) throws Exception {
         running = LiveCommand.start(
                 Stream.concat(arguments().stream(), Stream.of(options)).toArray(String[]::new));
-        // The first node of a JVM loads the proxy, the store and delivery.
-        Await.until(Duration.ofMinutes(3), this::log, () -> log().contains("ready:"));
+        Await.until(START_TIMEOUT, this::log, () -> log().contains("ready:"));
     }
 
     void stop() {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -156,6 +157,20 @@ class SharedDeliveryTest {
         assertThat(storedSettings()).contains(newKey).doesNotContain(oldKey);
         a.publish("orders", "resealed");
         assertThat(inbox.await("partner", 1).getFirst().isSignedWith(secret)).isTrue();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void withoutItsStoreANodeReportsThatAndRejectsPublishers() throws Exception {
+        assertSucceeded(apply(OperatedNode.topics("orders"), ""));
+        OperatedNode node = start("a", directory.resolve("none"), "");
+        node.publish("orders", "stored");
+        store.close();
+        node.awaitIn("/status", "the event store is unavailable");
+        assertThat(node.get("/metrics"))
+                .contains("headgate_delivery_store_up 0.0")
+                .doesNotContain("headgate_topic_");
+        assertThat(node.post("orders", "rejected").statusCode()).isEqualTo(503);
     }
 
     private String storedSettings() {

@@ -121,8 +121,9 @@ final class NodeTablesTest {
         assertThat(names).doesNotContainAnyElementsOf(RESERVED);
         Set<String> wanted = new HashSet<>();
         collect(NodeStatus.RELATION, wanted);
-        // The table has more of them than /status.
+        // The tables have more of them than /status.
         wanted.remove("Recent events, oldest first.");
+        wanted.remove("At most 200 subscriptions, with the oldest backlog first.");
         assertThat(wanted).allMatch(help -> told.stream().anyMatch(each -> each.endsWith(help)));
     }
 

@@ -57,7 +57,7 @@ public record DeliveryRow(
                             Usage.RELATION,
                             DeliveryRow::store),
                     part("sender", "This node's sender.", Sender.RELATION, DeliveryRow::sender),
-                    rows("topics", "All topics.", TopicRow.RELATION, DeliveryRow::topics),
+                    rows("topics", "Topics of event delivery.", TopicRow.RELATION, DeliveryRow::topics),
                     rows(
                             "subscriptions",
                             "At most 200 subscriptions, with the oldest backlog first.",
