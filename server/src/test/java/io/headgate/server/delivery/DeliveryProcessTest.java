@@ -38,7 +38,8 @@ class DeliveryProcessTest {
     }
 
     private static void awaitLog(NodeProcess process, String pattern) throws Exception {
-        Await.until(OperatedNode.START_TIMEOUT, process::said, () -> process.said().matches("(?s).*(" + pattern + ").*"));
+        Await.until(
+                OperatedNode.START_TIMEOUT, process::said, () -> process.said().matches("(?s).*(" + pattern + ").*"));
     }
 
     private String orders() {

@@ -34,6 +34,7 @@ class SharedDeliveryTest {
     private final List<OperatedNode> nodes = new ArrayList<>();
     private final int sqlPort = FreePorts.next();
     private RunningStore store;
+    private boolean isStoreClosed;
 
     @BeforeEach
     void startStore() throws IOException {
@@ -44,7 +45,9 @@ class SharedDeliveryTest {
     void stop() {
         try (inbox) {
             nodes.forEach(OperatedNode::close);
-            store.close();
+            if (!isStoreClosed) {
+                store.close();
+            }
         }
     }
 
@@ -166,6 +169,7 @@ class SharedDeliveryTest {
         OperatedNode node = start("a", directory.resolve("none"), "");
         node.publish("orders", "stored");
         store.close();
+        isStoreClosed = true;
         node.awaitIn("/status", "the event store is unavailable");
         assertThat(node.get("/metrics"))
                 .contains("headgate_delivery_store_up 0.0")
