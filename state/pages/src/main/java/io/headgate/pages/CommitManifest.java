@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class CommitManifest {
+    /** Empty trees after these are not listed, so a file that uses no others opens in a build that has only these. */
+    private static final int MIN_LISTED_TREES = 8;
+
     final @Nullable ChildPointer[] roots;
     final BitSet pages;
     final byte[] metadata;
@@ -31,17 +34,21 @@ final class CommitManifest {
 
     /** Writes a manifest and its index, and returns the index's extent. */
     static PageExtent write(TreeGeneration generation, byte[] metadata, PageWriter writer) {
-        byte[][] fields = new byte[PageFile.TREES + 2][];
-        for (int tree = 0; tree < PageFile.TREES; tree++) {
+        int trees = PageFile.TREES;
+        while (trees > MIN_LISTED_TREES && generation.root(trees - 1) == null) {
+            trees--;
+        }
+        byte[][] fields = new byte[trees + 2][];
+        for (int tree = 0; tree < trees; tree++) {
             ChildPointer root = generation.root(tree);
             fields[tree] = root == null ? new byte[0] : root.encode();
         }
-        fields[PageFile.TREES] = generation.pages().toByteArray();
-        fields[PageFile.TREES + 1] = metadata;
+        fields[trees] = generation.pages().toByteArray();
+        fields[trees + 1] = metadata;
         int size = Arrays.stream(fields)
                 .mapToInt(field -> Integer.BYTES + field.length)
                 .sum();
-        ByteBuffer manifest = ByteBuffer.allocate(Integer.BYTES + size).putInt(PageFile.TREES);
+        ByteBuffer manifest = ByteBuffer.allocate(Integer.BYTES + size).putInt(trees);
         for (byte[] field : fields) {
             manifest.putInt(field.length).put(field);
         }

@@ -135,8 +135,8 @@ final class PageFileTest {
     @Test
     void streamRejectsAnUnknownTreeAndAnOverlongKey() {
         new OpenPages(PageSettings.DEFAULT).edit(editor -> {
-            assertThatThrownBy(() -> EntryStream.load(ByteBuffer.wrap(new byte[] {8, 0, 0, 0}), editor))
-                    .hasMessage("tree: 8 (expected: 0..7)");
+            assertThatThrownBy(() -> EntryStream.load(ByteBuffer.wrap(new byte[] {32, 0, 0, 0}), editor))
+                    .hasMessage("tree: 32 (expected: 0..31)");
             assertThatThrownBy(() -> EntryStream.load(ByteBuffer.wrap(new byte[] {0, 9, 0, 0}), editor))
                     .hasMessage("length: 9 (expected: 0..2)");
         });
