@@ -28,6 +28,8 @@ final class MisspeltKeyTest {
             "hosts",
             "pools",
             "issuers",
+            "topics",
+            "subscriptions",
             "authenticators",
             "claims",
             "plans",
