@@ -149,6 +149,7 @@ class SharedDeliveryTest {
         a.awaitIn("/metrics", "headgate_subscription_backlog{");
         assertThat(b.get("/metrics")).doesNotContain("headgate_subscription_backlog{", "headgate_topic_backlog{");
 
+        a.awaitIn("/status", "\"missingOn\" : [ \"b\" ]");
         Files.delete(keys);
         Files.copy(a.directory.resolve("keys"), keys);
         String newKey = SealingKeys.append(keys);
