@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -86,7 +88,7 @@ final class ProbeClient {
             try (var channel = SocketChannel.open(probe.listener().address())) {
                 OutputStream out = Channels.newOutputStream(channel);
                 sendProxyHeader(probe, id, out);
-                return exchange(probe, id, bytesToSend, Channels.newInputStream(channel), out);
+                return exchange(probe, id, bytesToSend, Channels.newInputStream(channel), out, channel::shutdownOutput);
             }
         } catch (SocketTimeoutException _) {
             return new Response("timeout", new TreeMap<>(), "");
@@ -111,7 +113,8 @@ final class ProbeClient {
             socket.connect(address, TIMEOUT_MILLIS);
             sendProxyHeader(probe, id, socket.getOutputStream());
             Socket stream = probe.listener().tls() ? handshake(socket, probe) : socket;
-            return exchange(probe, id, bytesToSend, stream.getInputStream(), stream.getOutputStream());
+            return exchange(
+                    probe, id, bytesToSend, stream.getInputStream(), stream.getOutputStream(), stream::shutdownOutput);
         }
     }
 
@@ -142,7 +145,8 @@ final class ProbeClient {
         return secure;
     }
 
-    private static Response exchange(ImportProbe probe, int id, int bytesToSend, InputStream in, OutputStream out)
+    private static Response exchange(
+            ImportProbe probe, int id, int bytesToSend, InputStream in, OutputStream out, Closeable halfClose)
             throws IOException {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.putAll(Map.of("User-Agent", "probe", "Accept", "*/*", "Accept-Encoding", "identity"));
@@ -155,10 +159,21 @@ final class ProbeClient {
                 "%s %s HTTP/1.1\r\nHost: %s\r\n".formatted(probe.method(), probe.target(), probe.authority()));
         headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
         out.write((head + "\r\n").getBytes(ISO_8859_1));
-        if (bytesToSend > 0) {
-            Thread.startVirtualThread(() -> sendBody(out, bytesToSend));
+        if (probe.bodyBytes() == 0) {
+            return read(new BufferedInputStream(in), probe.method(), () -> {});
         }
-        return read(new BufferedInputStream(in), probe.method());
+        // After an early response, HAProxy closes only when it has drained the request's body. It sometimes misses the
+        // end of a large one, and a second attempt sends none. A half-close ends its wait in both cases.
+        var sent = CompletableFuture.runAsync(() -> sendBody(out, bytesToSend), Thread::startVirtualThread);
+        return read(new BufferedInputStream(in), probe.method(), () -> sent.thenRun(() -> endRequest(halfClose)));
+    }
+
+    private static void endRequest(Closeable halfClose) {
+        try {
+            halfClose.close();
+        } catch (IOException _) {
+            // The server has closed first.
+        }
     }
 
     private static void sendBody(OutputStream out, int bytes) {
@@ -169,7 +184,8 @@ final class ProbeClient {
         }
     }
 
-    private static Response read(InputStream in, String method) throws IOException {
+    /** @param beforeReadingToEnd runs if only the end of the connection delimits the response's body */
+    private static Response read(InputStream in, String method, Runnable beforeReadingToEnd) throws IOException {
         String status = line(in).replaceFirst("^HTTP/\\S+ (\\d+).*", "$1");
         SortedMap<String, String> headers = new TreeMap<>();
         for (String line = line(in); !line.isEmpty(); line = line(in)) {
@@ -178,6 +194,9 @@ final class ProbeClient {
         }
         if (method.equals("HEAD") || status.matches("101|204|304")) {
             return new Response(status, headers, "");
+        }
+        if (!headers.containsKey("transfer-encoding") && !headers.containsKey("content-length")) {
+            beforeReadingToEnd.run();
         }
         byte[] body = headers.containsKey("transfer-encoding")
                 ? chunks(in)
