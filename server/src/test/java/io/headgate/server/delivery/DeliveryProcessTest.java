@@ -75,6 +75,7 @@ class DeliveryProcessTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void aHandoverOfAPrivateStoreFailsNoPublisherAndRepeatsNoDelivery() throws Exception {
         try (var node = new OperatedNode(directory)) {
             node.write(orders());

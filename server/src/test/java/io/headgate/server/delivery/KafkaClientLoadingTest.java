@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("exhaustive")
 @Tag("system-delivery")
 class KafkaClientLoadingTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the delivery demo with its real node. */
+@Tag("exhaustive")
 @Tag("system-delivery")
 final class DemoDeliveryTest {
     @Test

@@ -23,7 +23,7 @@ public final class LiveCommand implements AutoCloseable {
 
     private void run(String... arguments) {
         try {
-            exitCode.complete(Main.commandLine()
+            exitCode.complete(Main.commandLine(arguments)
                     .setOut(new PrintWriter(said))
                     .setErr(new PrintWriter(said))
                     .setExecutionExceptionHandler((failure, line, result) -> {
