@@ -77,7 +77,8 @@ class ArchitectureTest {
             pages             | disk                            | ''
             store             | pages                           | ''
             events            | pages store                     | ''
-            replica           | pki consensus log store events pages disk libc | com.sun.management io.netty javax.net org.slf4j
+            replica           | pki consensus log store events pages disk libc | com.sun.management \
+                                                                  io.netty javax.net org.slf4j
             grpcjson          | ''                              | com.google io.grpc io.netty org.slf4j tools.jackson
             bbolt             | ''                              | ''
             sql               | store libc                      | ''
@@ -90,7 +91,8 @@ class ArchitectureTest {
             handover          | libc                            | ''
             nftables          | balance pki                     | ''
             dns               | handover libc                   | javax.crypto io.netty org.slf4j
-            proxy             | http preamble handover balance pki libc dns subprocess | javax.net javax.security io.netty org.slf4j
+            proxy             | http preamble handover balance pki libc dns subprocess | javax.net \
+                                                                  javax.security io.netty org.slf4j
             autoscale.forecast | ''                             | ''
             autoscale.recommend | autoscale.forecast            | ''
             sandbox           | telemetry pki preamble dns      | javax.net io.netty
@@ -116,6 +118,7 @@ class ArchitectureTest {
             fleet ratelimit autoscale certificates | consensus log replica etcd
             auth                                   | consensus log replica etcd
             delivery                               | consensus log replica etcd fleet
+            kubernetes                             | delivery configuration.delivery configuration.filter.publish
             failover sandbox probe                 | drill configuration fleet
             autoscale.metrics autoscale.kubernetes | configuration fleet proxy store
             """)

@@ -10,6 +10,7 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -60,7 +61,11 @@ final class StubSubscriber implements AutoCloseable {
     }
 
     StubSubscriber(@Nullable CertifiedKey certificate) throws IOException, GeneralSecurityException {
-        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        this(InetAddress.ofLiteral("127.0.0.1"), certificate);
+    }
+
+    StubSubscriber(InetAddress loopback, @Nullable CertifiedKey certificate)
+            throws IOException, GeneralSecurityException {
         if (certificate == null) {
             server = new ServerSocket(0, 1024, loopback);
         } else {
@@ -76,7 +81,8 @@ final class StubSubscriber implements AutoCloseable {
     }
 
     String url() {
-        return "http://127.0.0.1:" + port() + "/";
+        String host = server.getInetAddress() instanceof Inet6Address ? "[::1]" : "127.0.0.1";
+        return "http://" + host + ":" + port() + "/";
     }
 
     void responds(String text) {

@@ -5,6 +5,7 @@ import static io.headgate.delivery.send.SendFixture.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.standardwebhooks.Webhook;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
@@ -19,7 +20,9 @@ import io.headgate.pki.CertificateIssuer;
 import io.headgate.store.Bytes;
 import io.headgate.testkit.FreePorts;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +37,7 @@ import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -204,6 +208,36 @@ class UrlDeliveryTest {
         assertThat(fixture.send(named("Hooks.Test."))).isEqualTo(SUCCESS);
         assertThat(fixture.send("http://127.0.0.1:" + FreePorts.next()).detail())
                 .isEqualTo("cannot connect: Connection refused");
+    }
+
+    /** Waits for {@link SendLimits#NEXT_ADDRESS_NANOS}. */
+    @Test
+    @Tag("exhaustive")
+    void theNextAddressIsTriedIfOneIsSilent() throws Exception {
+        InetAddress first = InetAddress.ofLiteral("127.0.0.2");
+        // Linux queues one connection more than the backlog, and then drops each SYN.
+        try (var silent = new ServerSocket(subscriber.port(), /* backlog= */ 1, first);
+                var _ = new Socket(first, silent.getLocalPort());
+                var _ = new Socket(first, silent.getLocalPort())) {
+            fixture.resolves("hooks.test", "127.0.0.2", "127.0.0.1");
+            assertThat(fixture.send(named("hooks.test"))).isEqualTo(SUCCESS);
+        }
+    }
+
+    @Test
+    void anIpv6SubscriberIsReachedByAddressAndByNameOnceItIsAllowed() throws Exception {
+        InetAddress loopback = InetAddress.ofLiteral("::1");
+        assumeTrue(NetworkInterface.getByInetAddress(loopback) != null, "no IPv6 loopback address");
+        try (var six = new StubSubscriber(loopback, /* certificate= */ null)) {
+            assertThat(fixture.send(six.url()).detail()).contains("is not an allowed address");
+            assertThat(six.connections).hasValue(0);
+
+            fixture.client.reconfigure(config(null, "::1/128"), Set.of());
+            assertThat(fixture.send(six.url())).isEqualTo(SUCCESS);
+            assertThat(six.take().header("host")).isEqualTo("[::1]:" + six.port());
+            fixture.resolves("hooks.test", "::1");
+            assertThat(fixture.send("http://hooks.test:" + six.port())).isEqualTo(SUCCESS);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.headgate.node.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.events.EventActivity;
 import io.headgate.events.EventCommand;
 import io.headgate.events.EventQuery;
 import io.headgate.events.EventStore;
@@ -11,6 +12,8 @@ import io.headgate.events.PublicationOutcome;
 import io.headgate.events.SubscriptionDefinition;
 import io.headgate.events.TopicDefinition;
 import io.headgate.store.Bytes;
+import io.headgate.store.Unavailable;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +83,30 @@ final class NodeEventStoreTest {
             assertThat(other.problem()).isNull();
         }
         assertThat(NodeEventStore.abandoned(directory)).isNull();
+    }
+
+    @Test
+    void aLongPollEndsWhenTheNodeStops(@TempDir Path directory) throws IOException {
+        CompletableFuture<EventActivity> polling;
+        try (NodeEventStore store = in(directory, /* isSuccessor= */ false)) {
+            store.open();
+            store.submit(CONFIGURE).join();
+            polling = pollUntilFailure(store);
+            // The poll is waiting for a change once a later query has returned.
+            store.query(new EventQuery.ReadUsage()).join();
+            assertThat(polling).isNotDone();
+        }
+        assertThat(polling)
+                .failsWithin(Await.LIMIT)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOfSatisfying(
+                        Unavailable.class,
+                        failure -> assertThat(failure.reason()).isEqualTo(Unavailable.Reason.STOPPED));
+    }
+
+    private static CompletableFuture<EventActivity> pollUntilFailure(EventStore store) {
+        return store.query(new EventQuery.AwaitActivity(Long.MAX_VALUE)).thenCompose(_ -> pollUntilFailure(store));
     }
 
     @Test

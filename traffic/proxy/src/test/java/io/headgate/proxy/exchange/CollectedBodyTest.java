@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -177,6 +178,20 @@ final class CollectedBodyTest {
             client.send(POST + "Content-Length: 5\r\n\r\nab");
         }
         next(completedStatuses);
+        assertThat(handledLengths).isEmpty();
+    }
+
+    /** Waits for the fixed limit of two minutes. */
+    @Test
+    @Tag("exhaustive")
+    void aBodyHasATimeLimitEvenIfNoGapReachesTheListenersTimeout() throws Exception {
+        Duration never = Duration.ofHours(1);
+        proxy.serve(SnapshotBuilder.to().filters(reading(5)).listenerTimeouts(never, never, /* body= */ never));
+        try (RawHttp1Connection client = proxy.connect()) {
+            client.send(POST + "Content-Length: 5\r\n\r\nab");
+            assertThat(completedStatuses.take()).isEqualTo(408);
+            assertThat(client.read().body()).contains("body-timeout");
+        }
         assertThat(handledLengths).isEmpty();
     }
 
