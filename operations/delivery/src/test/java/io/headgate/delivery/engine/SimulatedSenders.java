@@ -87,7 +87,7 @@ final class SimulatedSenders {
     private long nowNanos;
     private long lastTask;
 
-    /** Where the topic's events are. */
+    /** The storage of the topic's events. */
     enum Storage {
         EMBEDDED,
         EXTERNAL

@@ -106,7 +106,7 @@ public final class ConfigEditor {
     }
 
     /**
-     * What would become of a revision.
+     * The outcome of an edit, before it is written.
      *
      * @param forced the new configuration if the change is forced; otherwise null
      */

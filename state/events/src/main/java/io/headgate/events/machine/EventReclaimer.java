@@ -58,7 +58,7 @@ final class EventReclaimer {
     private final EventRows rows;
     private final long targetBytes;
 
-    /** What the current job may still spend. */
+    /** The remaining budget of the current job. */
     private long budget;
 
     private long freed;
