@@ -102,7 +102,7 @@ class SecurityPageTest {
             entry("A subscriber's redirect", "UrlDeliveryTest aRedirectIsAFailureAndIsNotFollowed"),
             entry("A subscription of the API", "DeliverySettingsTest theApiRejects"),
             entry("A publisher's", "PublishFilterTest anEventIsStoredByteForByteWithOnlyItsOwnHeaders"),
-            entry("Signing secrets", "SharedDeliveryTest secretsFollowARotationOfTheSealingKeyOnceEveryNodeHasIt"),
+            entry("Signing secrets", "SharedDeliveryTest aSigningSecretIsStoredSealed"),
             entry("The admin API shows", "DeliveryOperationsTest onlyAdminsSeePayloadsResponsesSecretsAndQueries"),
             entry("A store user", "StoreEventsTest onlyAUserWithTheRightsOfANodeReachesTheEvents"),
             entry("A backup without", "StoreEventsTest aBackupHasSubscriptionsAlwaysAndEventsOnRequest"),

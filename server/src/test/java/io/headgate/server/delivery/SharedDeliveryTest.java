@@ -133,13 +133,22 @@ class SharedDeliveryTest {
     }
 
     @Test
+    void aSigningSecretIsStoredSealed() throws Exception {
+        Path keys = directory.resolve("keys");
+        String key = SealingKeys.append(keys);
+        assertSucceeded(apply(OperatedNode.topics("orders"), ""));
+        String secret = start("a", keys, "").create("partner", "orders", inbox.url("partner"), "");
+        assertThat(storedSettings()).contains(key).doesNotContain(secret.substring("whsec_".length()));
+    }
+
+    @Test
+    @Tag("exhaustive")
     void secretsFollowARotationOfTheSealingKeyOnceEveryNodeHasIt() throws Exception {
         Path keys = directory.resolve("keys");
         String oldKey = SealingKeys.append(keys);
         assertSucceeded(apply(OperatedNode.topics("orders"), ""));
         OperatedNode a = start("a", keys, "");
         String secret = a.create("partner", "orders", inbox.url("partner"), "");
-        assertThat(storedSettings()).contains(oldKey).doesNotContain(secret.substring("whsec_".length()));
         a.awaitIn("/metrics", "headgate_delivery_lease 1.0");
 
         OperatedNode b = start("b", directory.resolve("none"), "");
