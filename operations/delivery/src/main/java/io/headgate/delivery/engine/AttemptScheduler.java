@@ -39,6 +39,7 @@ final class AttemptScheduler {
     private int inFlight;
     private int turn;
     private boolean wasDown;
+    private boolean isReportedDown;
     private boolean isPausing;
     private String lastError = "";
     private long unreportedDeadLetters;
@@ -107,8 +108,10 @@ final class AttemptScheduler {
         pace.advance(context.nowNanos);
         limit();
         if (wasDown != pace.isDown()) {
-            changeHealth(consumers);
+            wasDown = pace.isDown();
+            consumers.forEach(PartitionConsumer::changeHealth);
         }
+        reportHealth();
         consumers.forEach(PartitionConsumer::fill);
         // Consumers take turns. The loop ends when none has an event, or a limit is reached.
         for (int idle = 0; idle < consumers.size(); ) {
@@ -180,14 +183,14 @@ final class AttemptScheduler {
         subscription.wake();
     }
 
-    private void changeHealth(List<PartitionConsumer> consumers) {
-        wasDown = pace.isDown();
-        if (wasDown) {
+    private void reportHealth() {
+        if (!isReportedDown && pace.hasFailedProbe()) {
+            isReportedDown = true;
             notice(DeliveryNotice.Kind.SUBSCRIBER_DOWN, "is down (" + lastError + "), and gets only probes.");
-        } else {
+        } else if (isReportedDown && !pace.isDown()) {
+            isReportedDown = false;
             notice(DeliveryNotice.Kind.SUBSCRIBER_BACK, "is back, and its rate is recovering.");
         }
-        consumers.forEach(PartitionConsumer::changeHealth);
     }
 
     private void pause() {

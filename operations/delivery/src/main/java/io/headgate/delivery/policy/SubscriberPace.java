@@ -86,14 +86,19 @@ public final class SubscriberPace {
         return pace.mode() != DeliveryPace.Mode.NORMAL;
     }
 
+    /** Returns whether a probe has confirmed the outage. On a quiet subscription, one failure is a bad period. */
+    public boolean hasFailedProbe() {
+        return pace.mode() == DeliveryPace.Mode.HEARTBEAT;
+    }
+
     public SubscriberReport.Mode mode(long nowNanos) {
-        if (isDown()) {
+        if (hasFailedProbe()) {
             return SubscriberReport.Mode.DOWN;
         }
         if (nowNanos < heldUntilNanos) {
             return SubscriberReport.Mode.RETRY_AFTER;
         }
-        return part() < 1 ? SubscriberReport.Mode.SLOWED : SubscriberReport.Mode.NORMAL;
+        return isDown() || part() < 1 ? SubscriberReport.Mode.SLOWED : SubscriberReport.Mode.NORMAL;
     }
 
     /** Returns the earliest time of the next attempt, as far as {@code Retry-After} and probing are concerned. */

@@ -151,6 +151,22 @@ final class DeliveryScenarioTest {
         assertThat(hook.acknowledged.cardinality()).isEqualTo(4);
     }
 
+    @ParameterizedTest
+    @CsvSource({"500, 0", "429, 6000"})
+    void oneFailureOfAQuietSubscriptionIsNotReportedAsAnOutage(int status, long retryAfterMillis) {
+        hook.retryDelays = List.of(ofSeconds(5));
+        hook.response = _ -> hook.attempts.size() == 1 ? new AttemptResult(status, retryAfterMillis, "") : OK;
+        SimulatedSenders fleet = fleet(Storage.EMBEDDED, 1, 1);
+        fleet.publish(1);
+        for (int second = 0; second < 20; second++) {
+            fleet.run(ofSeconds(1));
+            assertThat(fleet.report(hook).mode()).isNotEqualTo(SubscriberReport.Mode.DOWN);
+        }
+        assertThat(hook.attempts).hasSize(2);
+        assertThat(fleet.isDrained()).isTrue();
+        assertThat(kinds(fleet)).isEmpty();
+    }
+
     @Test
     void aPoisonEventDoesNotKeepASubscriberDown() {
         hook.response = event -> numberOf(event) == 0 ? status(503) : OK;
