@@ -6,7 +6,7 @@ subscriptions:
     topic: orders
     url: https://example.com/
     secret-files: []
-    filter: { types: ["*.paid"], headers: { "a b": x, region: [], Tier: a, tier: b } }
+    filter: { types: ["*.paid"], headers: { "a b": x, ce-tag: [], Ce-x: a, ce-x: b, region: eu } }
     rate: unlimited
     concurrency: 1
     senders: 2
@@ -16,8 +16,9 @@ subscriptions:
     pace: { step: 0%, speed-up-below: 10% }
 #> 9:23 subscriptions.billing.filter.types[0]: *.paid (expected: a type such as order.paid, or a prefix such as order.*)
 #> 9:45 subscriptions.billing.filter.headers.a b: a b (expected: up to 128 letters, digits and !#$%&'*+-.^_`|~)
-#> 9:63 subscriptions.billing.filter.headers.region: 0 values (expected: 1..256)
-#> 9:76 subscriptions.billing.filter.headers.tier: the filter has the header tier twice. List its values.
+#> 9:63 subscriptions.billing.filter.headers.ce-tag: 0 values (expected: 1..256)
+#> 9:76 subscriptions.billing.filter.headers.ce-x: the filter has the header ce-x twice. List its values.
+#> 9:85 subscriptions.billing.filter.headers.region: region (expected: a name that starts with event- or ce-). Events have no other headers.
 #> 10:11 subscriptions.billing.rate: unlimited (expected: a rate such as 100/s, 30/m, 1000/h, 1/d or 10/30s, with a number in 1..10000000 and a period of at most 30d)
 #> 12:5 subscriptions.billing.senders: 2 (expected: at most burst and concurrency, here 1)
 #> 12:14 subscriptions.billing.senders: warning: each sender needs a partition, and topic orders has only 1. Raise its partitions.

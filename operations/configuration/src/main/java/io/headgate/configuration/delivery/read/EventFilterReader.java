@@ -45,6 +45,11 @@ final class EventFilterReader {
             if (!TextRule.TOKEN.accepts(entry.name())) {
                 entry.refuseName(
                         Kind.VALUE, YamlValue.shown(entry.name()) + " (expected: " + TextRule.TOKEN.expected() + ")");
+            } else if (!name.startsWith("event-") && !name.startsWith("ce-")) {
+                entry.refuseName(
+                        Kind.VALUE,
+                        entry.name()
+                                + " (expected: a name that starts with event- or ce-). Events have no other headers.");
             } else if (values != null && headers.put(name, values) != null) {
                 entry.refuseName(Kind.DUPLICATE, "the filter has the header " + name + " twice. List its values.");
             }
