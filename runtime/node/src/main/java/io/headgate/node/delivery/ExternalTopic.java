@@ -10,6 +10,7 @@ import io.headgate.events.TopicEntry;
 import io.headgate.store.Unavailable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The log of a topic in Kafka, and a thread that reports its end offsets to the event store. Thread-safe. */
@@ -29,7 +30,7 @@ final class ExternalTopic implements AutoCloseable {
     /** Whether the store has end offsets. Until then, a subscription would skip the events that are appended. */
     private volatile boolean isReady;
 
-    private volatile @Nullable String problem;
+    private volatile @Nullable RuntimeException failure;
 
     // Confined to the thread.
     private List<Long> reported = List.of();
@@ -59,13 +60,13 @@ final class ExternalTopic implements AutoCloseable {
                 reported = ends;
                 reportedNanos = System.nanoTime();
             }
-            problem = null;
+            failure = null;
             if (!isReady) {
                 isReady = true;
                 becameReady.run();
             }
-        } catch (Unavailable | EventStoreRejection failure) {
-            problem = failure.getMessage();
+        } catch (Unavailable | EventStoreRejection e) {
+            failure = e;
         }
         return POLL_INTERVAL;
     }
@@ -90,7 +91,16 @@ final class ExternalTopic implements AutoCloseable {
     /** Returns why the latest poll failed, or null. */
     @Nullable
     String problem() {
-        return problem;
+        RuntimeException latest = failure;
+        return latest == null ? null : latest.getMessage();
+    }
+
+    /** Returns the failure of the latest poll, if that was because the topic does not exist. */
+    Optional<EventStoreRejection> notFound() {
+        return failure instanceof EventStoreRejection rejection
+                        && rejection.reason() == EventStoreRejection.Reason.NOT_FOUND
+                ? Optional.of(rejection)
+                : Optional.empty();
     }
 
     @Override

@@ -249,10 +249,18 @@ final class TopicRegistry implements AutoCloseable {
                 .map(ExternalTopic::log);
     }
 
-    /** Returns a topic's log for publishing. The future fails if the topic is not ready in time. */
+    /** Returns a topic's log for publishing. The future fails if Kafka lacks the topic, or it is not ready in time. */
     CompletableFuture<TopicLog> log(String topic) {
         CompletableFuture<TopicLog> log = ready.get(topic);
-        return log == null ? await(topic) : log;
+        if (log != null) {
+            return log;
+        }
+        return external.values().stream()
+                .filter(each -> each.config().name().equals(topic))
+                .flatMap(each -> each.notFound().stream())
+                .findFirst()
+                .map(CompletableFuture::<TopicLog>failedFuture)
+                .orElseGet(() -> await(topic));
     }
 
     private synchronized CompletableFuture<TopicLog> await(String topic) {
