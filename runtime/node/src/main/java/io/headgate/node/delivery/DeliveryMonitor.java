@@ -41,6 +41,8 @@ final class DeliveryMonitor implements AutoCloseable {
     /** Written by the thread. */
     private volatile Poll latest;
 
+    private volatile boolean isStopping;
+
     /** @param survey null if there was none yet, or the latest one failed */
     private record Poll(long startNanos, @Nullable DeliverySurvey survey, List<DeliveryProblem> problems) {}
 
@@ -64,6 +66,11 @@ final class DeliveryMonitor implements AutoCloseable {
         thread.wake();
     }
 
+    /** Stops logging problems as ended: a sender that stops withdraws its reports, although nothing has recovered. */
+    void beginStop() {
+        isStopping = true;
+    }
+
     private Duration poll() throws InterruptedException {
         long startNanos = System.nanoTime();
         DeliverySurvey survey = null;
@@ -80,7 +87,7 @@ final class DeliveryMonitor implements AutoCloseable {
         problems.addAll(topicProblems.get());
         var poll = new Poll(
                 startNanos, survey, problems.stream().limit(MAX_PROBLEMS).toList());
-        logChanges(latest.problems, poll.problems);
+        logChanges(latest.problems, poll);
         latest = poll;
 
         if (survey != null) {
@@ -102,15 +109,17 @@ final class DeliveryMonitor implements AutoCloseable {
         }
     }
 
-    private void logChanges(List<DeliveryProblem> before, List<DeliveryProblem> now) {
+    private void logChanges(List<DeliveryProblem> before, Poll now) {
         Set<String> ended =
                 before.stream().map(DeliveryProblem::summary).collect(Collectors.toCollection(TreeSet::new));
-        for (DeliveryProblem problem : now) {
+        for (DeliveryProblem problem : now.problems) {
             if (!ended.remove(problem.summary())) {
                 events.publish(NodeEvent.Kind.PROBLEM, problem.text());
             }
         }
-        ended.forEach(summary -> events.publish(NodeEvent.Kind.DELIVERY, "no longer a problem: " + summary));
+        if (now.survey != null && !isStopping) {
+            ended.forEach(summary -> events.publish(NodeEvent.Kind.DELIVERY, "no longer a problem: " + summary));
+        }
     }
 
     /** Returns whether a survey that began after a {@link System#nanoTime} found nothing in the store. */

@@ -245,6 +245,7 @@ final class DeliveryService implements AutoCloseable {
     void stopSending() {
         DeliveryRunner running = runner;
         if (running != null && senderStopped == null) {
+            monitor.beginStop();
             senderStopped = running.stop(active.drain());
         }
     }
