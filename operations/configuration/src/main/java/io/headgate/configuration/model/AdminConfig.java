@@ -40,8 +40,16 @@ public record AdminConfig(
         }
     }
 
-    public AdminConfig {
-        tokens = List.copyOf(tokens);
+    // Not compact, because the class file would then lack the parameter's @Nullable, which NullAway reads.
+    public AdminConfig(
+            SourcePosition source,
+            InetSocketAddress bind,
+            ListenerConfig.@Nullable Certificate certificate,
+            List<Token> tokens) {
+        this.source = source;
+        this.bind = bind;
+        this.certificate = certificate;
+        this.tokens = List.copyOf(tokens);
         if (!bind.getAddress().isLoopbackAddress() && (certificate == null || tokens.isEmpty())) {
             throw new IllegalArgumentException(
                     "bind: " + bind + " (expected: a loopback address, or a certificate and tokens)");
