@@ -1,11 +1,11 @@
 package io.headgate.delivery.publish;
 
 import io.headgate.configuration.delivery.TopicConfig;
-import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.delivery.model.Event;
 import io.headgate.delivery.model.PublishedEvent;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.store.Bytes;
+import io.headgate.telemetry.DisplayText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,7 +49,7 @@ final class PublishBodyParser {
             String where =
                     e.getLocation() == null ? "" : " at byte " + e.getLocation().getByteOffset();
             throw parser.located(
-                    PublishRejection.invalid("invalid JSON" + where + ": " + YamlValue.shown(e.getOriginalMessage())));
+                    PublishRejection.invalid("invalid JSON" + where + ": " + DisplayText.text(e.getOriginalMessage())));
         }
         return parser.events;
     }

@@ -1,6 +1,7 @@
 package io.headgate.delivery.publish;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.http.RequestHead;
@@ -91,7 +92,9 @@ record PublishRequest(Format format, SortedMap<String, String> headers, String i
     private static void add(SortedMap<String, String> headers, String name, String value) throws PublishRejection {
         for (int i = 0; i < value.length(); i++) {
             if (value.charAt(i) < ' ' || value.charAt(i) > '~') {
-                throw PublishRejection.invalid(YamlValue.shown(name) + ": " + YamlValue.shown(value)
+                // A header arrives as one character for each byte, and its author has most likely written UTF-8.
+                String text = new String(value.getBytes(ISO_8859_1), UTF_8);
+                throw PublishRejection.invalid(YamlValue.shown(name) + ": " + YamlValue.shown(text)
                         + " (expected: printable ASCII). Percent-encode other characters.");
             }
         }

@@ -116,7 +116,7 @@ final class PublishBodyParserTest {
         String kilobytes = "x".repeat(5_000);
         return Stream.of(
                 new Invalid(400, "Event-Type: a\r\nevent-type: b", "", "the request has the header event-type twice"),
-                new Invalid(400, "Event-Key: é", "", "event-key: é (expected: printable ASCII)"),
+                new Invalid(400, "Event-Key: Ã©", "", "event-key: é (expected: printable ASCII)"),
                 new Invalid(400, "Event-Key: " + "k".repeat(257), "", "at most 256 characters"),
                 new Invalid(400, "Idempotency-Key:", "", "idempotency-key is empty"),
                 new Invalid(400, "Event-A: " + kilobytes + "\r\nEvent-B: " + kilobytes, "", "2 headers and attributes"),
@@ -135,6 +135,7 @@ final class PublishBodyParserTest {
                 new Invalid(400, BATCH, "[\0" + event, "expected: UTF-8"),
                 new Invalid(400, BATCH, "[" + event + ",{}]", "event at index 1: the required"),
                 new Invalid(400, BATCH, "[" + event, "event at index 1: invalid JSON"),
+                new Invalid(400, LINES, "{bad}", "to start property name"),
                 new Invalid(400, LINES, "1\n\n1 2", "line 3: invalid JSON"),
                 new Invalid(400, LINES, "[".repeat(2_000), "line 1: invalid JSON"),
                 new Invalid(413, LINES, "1\n\"" + kilobytes.repeat(2) + "\"", "line 2: the event is larger than 8192"),
