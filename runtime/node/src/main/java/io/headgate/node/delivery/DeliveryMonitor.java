@@ -4,15 +4,11 @@ import io.headgate.delivery.model.SenderSnapshot;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.store.Unavailable;
 import io.headgate.telemetry.EventLog;
-import io.headgate.telemetry.NodeEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Polls the event store for the status, and logs problems when they begin and end. Thread-safe. */
@@ -34,7 +30,7 @@ final class DeliveryMonitor implements AutoCloseable {
     private final String node;
     private final DeliverySurveyor surveyor;
     private final Supplier<List<DeliveryProblem>> topicProblems;
-    private final EventLog events;
+    private final DeliveryProblemLog log;
     private final Consumer<DeliverySurvey> listener;
     private final PollingThread thread = new PollingThread("headgate-delivery-status", this::poll);
 
@@ -56,8 +52,8 @@ final class DeliveryMonitor implements AutoCloseable {
         this.node = node;
         this.surveyor = surveyor;
         this.topicProblems = topicProblems;
-        this.events = events;
         this.listener = listener;
+        log = new DeliveryProblemLog(events::publish);
         latest = new Poll(System.nanoTime(), /* survey= */ null, List.of());
     }
 
@@ -87,7 +83,7 @@ final class DeliveryMonitor implements AutoCloseable {
         problems.addAll(topicProblems.get());
         var poll = new Poll(
                 startNanos, survey, problems.stream().limit(MAX_PROBLEMS).toList());
-        logChanges(latest.problems, poll);
+        log.update(poll.problems, /* mayHaveEnded= */ survey != null && !isStopping, startNanos);
         latest = poll;
 
         if (survey != null) {
@@ -106,19 +102,6 @@ final class DeliveryMonitor implements AutoCloseable {
             listener.accept(survey);
         } catch (Unavailable | EventStoreRejection _) {
             // The next survey repeats the work, or reports the store's failure.
-        }
-    }
-
-    private void logChanges(List<DeliveryProblem> before, Poll now) {
-        Set<String> ended =
-                before.stream().map(DeliveryProblem::summary).collect(Collectors.toCollection(TreeSet::new));
-        for (DeliveryProblem problem : now.problems) {
-            if (!ended.remove(problem.summary())) {
-                events.publish(NodeEvent.Kind.PROBLEM, problem.text());
-            }
-        }
-        if (now.survey != null && !isStopping) {
-            ended.forEach(summary -> events.publish(NodeEvent.Kind.DELIVERY, "no longer a problem: " + summary));
         }
     }
 
