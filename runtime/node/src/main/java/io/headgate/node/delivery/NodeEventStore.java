@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event store of a node: its fleet's, or else a private one  in its data directory. A
- * rehearsal gets an empty temporary one. While the store changes hands, requests wait for it. Thread-safe.
+ * The event store of a node: its fleet's, or else a private one in its data directory. A rehearsal gets an empty
+ * temporary one. While the store changes hands, requests wait for it. Thread-safe.
  */
 public final class NodeEventStore implements EventStore, AutoCloseable {
 

@@ -42,7 +42,6 @@ public final class EventCall<R> {
     private final Function<ByteBuffer, R> decoder;
 
     private EventCall(byte kind, byte[] body, Function<ByteBuffer, R> decoder) {
-
         request = tagged(kind, body);
         this.decoder = decoder;
     }
