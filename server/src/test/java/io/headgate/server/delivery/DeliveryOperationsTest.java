@@ -30,7 +30,16 @@ class DeliveryOperationsTest {
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
         node = new OperatedNode(directory);
-        node.write(OperatedNode.topics("signed", "updated", "removed", "dead", "replayed", "secret", "paged")
+        node.write(OperatedNode.topics(
+                                "signed",
+                                "updated",
+                                "removed",
+                                "dead",
+                                "replayed",
+                                "secret",
+                                "paged",
+                                "gone",
+                                "filtered")
                         .replace("127.0.0.0/8", "127.0.0.0/8, 192.0.2.0/24")
                 + "sites: { east: { addresses: [192.0.2.10] } }\n");
         node.start("--site", "east");
@@ -171,6 +180,25 @@ class DeliveryOperationsTest {
         assertThat(inbox.await("replayed", 3))
                 .map(Webhook::body)
                 .containsExactlyInAnyOrder("after it", "before the subscription", "after it");
+    }
+
+    @Test
+    void aPauseByTheSubscriberIsAProblemUntilAnOperatorConfirmsIt() throws Exception {
+        inbox.fail("gone", 410);
+        node.create("gone", "gone", inbox.url("gone"), "");
+        node.publish("gone", "one");
+        node.awaitLog("subscribers have paused their subscriptions: gone (status 410)");
+        assertThat(node.delivery("show gone")).containsPattern("state: +paused").contains("status 410");
+
+        node.delivery("pause gone");
+        node.awaitLog("no longer a problem: subscribers have paused their subscriptions");
+    }
+
+    @Test
+    void anEventThatTheFilterRejectsIsShownAsFiltered() throws Exception {
+        node.create("filtered", "filtered", inbox.url("filtered"), "filter: { types: [order.created] }");
+        String id = node.publish("filtered", "without a type");
+        assertThat(node.delivery("event filtered " + id)).containsPattern("state: +filtered");
     }
 
     @Test

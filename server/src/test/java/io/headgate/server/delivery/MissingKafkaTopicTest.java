@@ -23,14 +23,17 @@ final class MissingKafkaTopicTest {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     @Test
-    void aPublisherGets404(@TempDir Path directory) throws Exception {
+    void aPublisherGets404AndSubscriptionsAreUnresolved(@TempDir Path directory) throws Exception {
         try (var broker = KafkaBroker.start(directory.resolve("kafka"))) {
             int port = FreePorts.next();
-            Path file = Files.writeString(directory.resolve("front.yaml"), """
+            Path file = Files.writeString(
+                    directory.resolve("front.yaml"), """
                     listeners: { web: { bind: "127.0.0.1:%d" } }
                     hosts: { "*": { routes: [{ publish: orders }] } }
                     topics: { orders: { kafka: { brokers: ["%s"] } } }
-                    """.formatted(port, broker.address()));
+                    delivery: { allow-networks: [127.0.0.0/8] }
+                    subscriptions: { audit: { topic: orders, url: "http://127.0.0.1:%d/" } }
+                    """.formatted(port, broker.address(), FreePorts.next()));
             var publish = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port))
                     .version(HttpClient.Version.HTTP_1_1)
                     .POST(HttpRequest.BodyPublishers.ofString("{}"))
@@ -48,6 +51,7 @@ final class MissingKafkaTopicTest {
                         () -> http.send(publish, HttpResponse.BodyHandlers.discarding())
                                         .statusCode()
                                 == 404);
+                Await.until(LIMIT, node::said, () -> node.said().contains("subscriptions cannot be delivered: audit"));
             }
         }
     }

@@ -13,7 +13,6 @@ import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -27,7 +26,7 @@ final class WebhookInbox implements AutoCloseable {
 
     private final HttpServer server;
     private final Map<String, List<Webhook>> received = new ConcurrentHashMap<>();
-    private final Set<String> failing = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> failing = new ConcurrentHashMap<>();
 
     /** One request. */
     record Webhook(String id, String timestamp, String signatures, String body) {
@@ -61,9 +60,10 @@ final class WebhookInbox implements AutoCloseable {
                     header.apply("webhook-timestamp"),
                     header.apply("webhook-signature"),
                     new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-            if (failing.contains(name)) {
+            Integer status = failing.get(name);
+            if (status != null) {
                 byte[] body = FAILURE.getBytes(StandardCharsets.UTF_8);
-                exchange.sendResponseHeaders(500, body.length);
+                exchange.sendResponseHeaders(status, body.length);
                 exchange.getResponseBody().write(body);
             } else {
                 accepted(name).add(webhook);
@@ -77,7 +77,11 @@ final class WebhookInbox implements AutoCloseable {
     }
 
     void fail(String name) {
-        failing.add(name);
+        fail(name, 500);
+    }
+
+    void fail(String name, int status) {
+        failing.put(name, status);
     }
 
     void recover(String name) {

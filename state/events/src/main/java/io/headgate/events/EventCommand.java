@@ -41,7 +41,7 @@ public sealed interface EventCommand<R> {
             implements EventCommand<SubscriptionEntry> {}
 
     /** Replaces a subscription's settings and pauses or resumes it, if it still has {@code version}. */
-    record UpdateSubscription(long subscription, long version, Bytes settings, boolean isPaused)
+    record UpdateSubscription(long subscription, long version, Bytes settings, SubscriptionEntry.Pause pause)
             implements EventCommand<SubscriptionEntry> {}
 
     /**

@@ -17,12 +17,23 @@ public record SubscriptionEntry(
         long topic,
         Origin origin,
         Bytes settings,
-        boolean isPaused,
+        Pause pause,
         boolean isOrphan,
         long createdMillis) {
     /** The owner of a subscription's definition. The order is part of the stored format. */
     public enum Origin {
         CONFIGURATION,
         API
+    }
+
+    /** Whether a subscription is paused, and at whose request. The order is part of the stored format. */
+    public enum Pause {
+        NONE,
+        BY_OPERATOR,
+        BY_SUBSCRIBER
+    }
+
+    public boolean isPaused() {
+        return pause != Pause.NONE;
     }
 }

@@ -13,6 +13,7 @@ import io.headgate.delivery.policy.SubscriberPace;
 import io.headgate.events.EventCommand;
 import io.headgate.events.SenderShare;
 import io.headgate.events.SubscriptionEntry;
+import io.headgate.events.SubscriptionEntry.Pause;
 import java.util.List;
 
 /** Starts the attempts of one subscription, as its lease, share and pace allow, and reacts to their results. */
@@ -68,6 +69,10 @@ final class AttemptScheduler {
 
     boolean isDown() {
         return pace.isDown();
+    }
+
+    boolean hasSucceeded() {
+        return pace.hasSucceeded();
     }
 
     /** Returns the number of events that each consumer should have ready. */
@@ -168,6 +173,11 @@ final class AttemptScheduler {
             PartitionConsumer consumer, OpenDelivery delivery, SubscriberPace.AttemptKind kind, AttemptResult result) {
         inFlight--;
         context.inFlight--;
+        subscription.wake();
+        if (!result.wasSent()) {
+            consumer.putBack(delivery);
+            return;
+        }
         if (result.isSuccess()) {
             context.successes++;
         } else {
@@ -180,7 +190,6 @@ final class AttemptScheduler {
             pause();
         }
         consumer.finish(delivery, result);
-        subscription.wake();
     }
 
     private void reportHealth() {
@@ -201,8 +210,7 @@ final class AttemptScheduler {
         }
         isPausing = true;
         context.submit(
-                new EventCommand.UpdateSubscription(
-                        entry.id(), entry.version(), entry.settings(), /* isPaused= */ true),
+                new EventCommand.UpdateSubscription(entry.id(), entry.version(), entry.settings(), Pause.BY_SUBSCRIBER),
                 _ -> {
                     isPausing = false;
                     notice(DeliveryNotice.Kind.SUBSCRIBER_GONE, "has responded with 410 Gone, and is paused.");

@@ -170,11 +170,20 @@ final class ConsumerWindow {
         return delivery;
     }
 
-    /** Ends an attempt. Unless it has succeeded, the later events of its key leave memory too. */
-    void finish(OpenDelivery delivery, DeliveryState state, long dueMillis, int failures, RecordedAttempt attempt) {
+    /**
+     * Ends an attempt. Unless it has succeeded, the later events of its key leave memory too.
+     *
+     * @param attempt null if it was not sent
+     */
+    void finish(
+            OpenDelivery delivery,
+            DeliveryState state,
+            long dueMillis,
+            int failures,
+            @Nullable RecordedAttempt attempt) {
         inFlight.remove(delivery);
         remove(delivery);
-        update(delivery, state, dueMillis, failures, List.of(attempt));
+        update(delivery, state, dueMillis, failures, attempt == null ? List.of() : List.of(attempt));
         Lane lane = lanes.get(delivery.key);
         if (lane == null) {
             return;

@@ -69,6 +69,9 @@ final class PartitionConsumer {
     private boolean isCommitting;
     private long slowCheckNanos = NEVER;
 
+    /** The time of the next {@link #probeEarly}; {@code NEVER} once the subscriber's health is known. */
+    private long earlyProbeNanos;
+
     /** The highest update at the last check for slow attempts. The next check makes the cursor reach it. */
     private long heldBackOffset = -1;
 
@@ -110,6 +113,7 @@ final class PartitionConsumer {
         window = new ConsumerWindow(memory, feed.isExternal(), state.cursor(), state.waiting());
         reader = new WaitingReader(context, this, id, window, memory);
         feed.add(this, filter);
+        earlyProbeNanos = context.nowNanos + scheduler.config().pace().period().toNanos();
     }
 
     int partition() {
@@ -203,7 +207,33 @@ final class PartitionConsumer {
             copiesBeforeFull = window.copies();
         }
         isAwaitingLog = reader.hasKeys() && readLog();
+        probeEarly();
         reader.read(scheduler.readAhead(), scheduler.isDown());
+    }
+
+    /**
+     * Attempts one waiting event in each probe interval, due or not. The previous sender may have left a subscriber
+     * that is down, and without new events nothing else would notice its return for hours.
+     */
+    private void probeEarly() {
+        if (window.waiting() == 0 || scheduler.isDown()) {
+            earlyProbeNanos = NEVER;
+        } else if (context.nowNanos >= earlyProbeNanos) {
+            earlyProbeNanos =
+                    context.nowNanos + scheduler.config().pace().probeInterval().toNanos();
+            reader.sample();
+        }
+        wakeAt(earlyProbeNanos);
+    }
+
+    /** A retry that succeeds ends an outage. One that fails while other attempts succeed shows that there was none. */
+    private void judgeEarlyProbe(boolean isSuccess) {
+        if (isSuccess) {
+            reader.sweep();
+        }
+        if (scheduler.hasSucceeded()) {
+            earlyProbeNanos = NEVER;
+        }
     }
 
     /** Takes the next event that a follower may want. */
@@ -263,11 +293,21 @@ final class PartitionConsumer {
         isSlow = durationNanos > SLOW_NANOS;
         var attempt = new RecordedAttempt(
                 delivery.startedMillis, (int) (durationNanos / MILLISECOND), result.status(), result.detail());
+        if (earlyProbeNanos != NEVER && delivery.failures > 0) {
+            judgeEarlyProbe(result.isSuccess());
+        }
         if (result.isSuccess()) {
             window.finish(delivery, DeliveryState.DELIVERED, 0, delivery.failures, attempt);
             reader.resume(delivery.key, delivery.offset());
         } else {
             fail(delivery, result, attempt);
+        }
+    }
+
+    /** Makes a delivery whose attempt was not sent wait, as if it had never started. */
+    void putBack(OpenDelivery delivery) {
+        if (!isClosed) {
+            window.finish(delivery, DeliveryState.WAITING, delivery.dueMillis, delivery.failures, /* attempt= */ null);
         }
     }
 

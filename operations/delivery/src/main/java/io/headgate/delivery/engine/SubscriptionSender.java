@@ -27,8 +27,11 @@ import org.jspecify.annotations.Nullable;
  * live senders repeats no event.
  */
 final class SubscriptionSender {
-    /** The least time between claims that only update the report's rate or error. */
+    /** The least time between claims that only update the report's error, or change its rate slightly. */
     private static final long REPORT_NANOS = 10 * SECOND;
+
+    /** The largest change of the rate that is slight, as a part of it. */
+    private static final double SLIGHT_CHANGE = 0.1;
 
     /** A node that is one revision behind cannot resolve a new subscription for a moment, which is not worth a log. */
     private static final long UNRESOLVED_GRACE_NANOS = 10 * SECOND;
@@ -243,14 +246,20 @@ final class SubscriptionSender {
         }
         SubscriberReport report = report();
         if (report != null && !report.equals(claimedReport)) {
-            boolean isNewMode = claimedReport == null || report.mode() != claimedReport.mode();
-            interval = Math.min(interval, isNewMode ? SubscriptionShare.BUSY_NANOS : REPORT_NANOS);
+            interval = Math.min(interval, isUrgent(report) ? SubscriptionShare.BUSY_NANOS : REPORT_NANOS);
         }
         if (context.nowNanos - claimedNanos >= interval) {
             session.claimSoon(this);
         } else if (interval != NEVER) {
             wakeAt(claimedNanos + interval);
         }
+    }
+
+    private boolean isUrgent(SubscriberReport report) {
+        return claimedReport == null
+                || report.mode() != claimedReport.mode()
+                || Math.abs(report.ratePerSecond() - claimedReport.ratePerSecond())
+                        > SLIGHT_CHANGE * report.ratePerSecond();
     }
 
     private @Nullable SubscriberReport report() {

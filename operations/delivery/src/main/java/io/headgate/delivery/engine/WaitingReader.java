@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one consumer's waiting deliveries back from the store, one query at a time.
@@ -70,6 +71,11 @@ final class WaitingReader {
     /** Whether the last result had expired deliveries, of which more should be found even if none can be sent. */
     private boolean isExpiring;
 
+    private boolean isSampleWanted;
+
+    /** The delivery after which the next sample is taken; null to start with the first. */
+    private @Nullable WaitingDelivery sampled;
+
     private boolean isKeyTurn;
     private long afterDueMillis;
     private long afterOffset;
@@ -110,6 +116,11 @@ final class WaitingReader {
     /** Starts a pass over all deliveries, whether or not they are due. */
     void sweep() {
         isSweepWanted = true;
+    }
+
+    /** Reads one delivery, whether or not it is due. Successive samples go round all deliveries. */
+    void sample() {
+        isSampleWanted = true;
     }
 
     /** Notes that an event is delivered or dead, so that the next ones of its key can be read. */
@@ -153,6 +164,10 @@ final class WaitingReader {
         if (window.readyFromStore() * 2 >= readAhead && !isExpiring) {
             return;
         }
+        if (isSampleWanted && consumer.mayLoad()) {
+            readSample();
+            return;
+        }
         beginPassIfDue(isProbing && readAhead > 0);
         if (!hasMore() || !consumer.mayLoad()) {
             return;
@@ -166,6 +181,18 @@ final class WaitingReader {
             long until = isSweeping ? NEVER : context.wallMillis;
             query(new EventQuery.ReadDue(id, afterDueMillis, afterOffset, until, limit, MAX_READ_BYTES), this::loadDue);
         }
+    }
+
+    private void readSample() {
+        isSampleWanted = false;
+        long dueMillis = sampled == null ? BEGINNING : sampled.dueMillis();
+        long offset = sampled == null ? -1 : sampled.event().offset();
+        query(new EventQuery.ReadDue(id, dueMillis, offset, NEVER, /* limit= */ 1, MAX_READ_BYTES), page -> {
+            sampled = page.nextDueMillis() == NEVER || page.deliveries().isEmpty()
+                    ? null
+                    : page.deliveries().getFirst();
+            page.deliveries().stream().filter(this::isLoadable).forEach(consumer::load);
+        });
     }
 
     private void beginPassIfDue(boolean isProbing) {
@@ -201,7 +228,7 @@ final class WaitingReader {
 
     private void loadDue(DuePage page) {
         for (WaitingDelivery delivery : page.deliveries()) {
-            if (!isStale(delivery) && !window.hasLoaded(delivery.key()) && !window.isDying(delivery.key())) {
+            if (isLoadable(delivery)) {
                 if (!consumer.load(delivery)) {
                     return;
                 }
@@ -228,6 +255,10 @@ final class WaitingReader {
                 resumable.remove(delivery.key());
             }
         }
+    }
+
+    private boolean isLoadable(WaitingDelivery delivery) {
+        return !isStale(delivery) && !window.hasLoaded(delivery.key()) && !window.isDying(delivery.key());
     }
 
     private boolean isStale(WaitingDelivery delivery) {

@@ -13,6 +13,7 @@ import io.headgate.events.EventStoreRejection;
 import io.headgate.events.EventStoreRejection.Reason;
 import io.headgate.events.SubscriptionDefinition;
 import io.headgate.events.SubscriptionEntry;
+import io.headgate.events.SubscriptionEntry.Pause;
 import io.headgate.events.SubscriptionProgress;
 import io.headgate.events.TopicEntry;
 import io.headgate.store.Bytes;
@@ -133,14 +134,14 @@ public final class SubscriptionAdmin {
         return change(
                 name,
                 entry -> new EventCommand.UpdateSubscription(
-                        entry.id(), entry.version(), entry.settings(), /* isPaused= */ true));
+                        entry.id(), entry.version(), entry.settings(), Pause.BY_OPERATOR));
     }
 
     public SubscriptionEntry resume(String name) {
         return change(
                 name,
-                entry -> new EventCommand.UpdateSubscription(
-                        entry.id(), entry.version(), entry.settings(), /* isPaused= */ false));
+                entry ->
+                        new EventCommand.UpdateSubscription(entry.id(), entry.version(), entry.settings(), Pause.NONE));
     }
 
     /** Removes a subscription of the API or an orphan, and returns the number of undelivered events that it had. */
@@ -245,7 +246,7 @@ public final class SubscriptionAdmin {
             SubscriptionEntry entry, String settings, List<SigningSecret> secrets) {
         Bytes stored =
                 StoredSettings.seal(entry.name(), settings, secrets, sealer).encode();
-        return new EventCommand.UpdateSubscription(entry.id(), entry.version(), stored, entry.isPaused());
+        return new EventCommand.UpdateSubscription(entry.id(), entry.version(), stored, entry.pause());
     }
 
     private SubscriptionEntry change(String name, Function<SubscriptionEntry, EventCommand.UpdateSubscription> edit) {

@@ -12,8 +12,8 @@ import java.time.Duration;
  *
  * <ul>
  *   <li>A first attempt that fails counts against the subscriber, unless the status is a 4xx that rejects the event.
- *   <li>A retry that fails counts only if the subscriber was unavailable, and only if several do. Otherwise a few
- *       poison events would keep a healthy subscriber down.
+ *   <li>A retry that fails counts only if the subscriber was unavailable, and only if several do or nothing has
+ *       succeeded yet. Otherwise a few poison events would keep a healthy subscriber down.
  *   <li>Rejections slow a subscriber only if it accepts nothing, and never to a trickle: a long run of bad events must
  *       not hold up the good ones behind it.
  * </ul>
@@ -51,6 +51,7 @@ public final class SubscriberPace {
     /** {@link #NEVER} while the subscriber is down, or has its full rate and nothing is counted. */
     private long periodEndNanos = NEVER;
 
+    private boolean hasSucceeded;
     private int successes;
     private int failures;
     private int failedRetries;
@@ -84,6 +85,11 @@ public final class SubscriberPace {
 
     public boolean isDown() {
         return pace.mode() != DeliveryPace.Mode.NORMAL;
+    }
+
+    /** Returns whether any attempt of this sender has succeeded. */
+    public boolean hasSucceeded() {
+        return hasSucceeded;
     }
 
     /** Returns whether a probe has confirmed the outage. On a quiet subscription, one failure is a bad period. */
@@ -136,6 +142,7 @@ public final class SubscriberPace {
     /** Counts the result of an attempt. */
     public void record(AttemptKind kind, AttemptResult result, long nowNanos) {
         holdUntil(nowNanos + retryAfterMillis(result) * 1_000_000);
+        hasSucceeded |= result.isSuccess();
         if (isDown()) {
             if (kind == AttemptKind.PROBE) {
                 judgeProbe(result.isSuccess() || isRejection(result.status()), nowNanos);
@@ -161,7 +168,7 @@ public final class SubscriberPace {
         if (nowNanos < periodEndNanos) {
             return;
         }
-        int failed = failures + (failedRetries >= SEVERAL ? failedRetries : 0);
+        int failed = failures + (failedRetries >= SEVERAL || !hasSucceeded ? failedRetries : 0);
         if (successes == 0 && failed == 0 && rejections >= SEVERAL) {
             double floor = Math.min(pace.perSecond(), REJECTING_FLOOR * ratePerSecond);
             adopt(new DeliveryPace(pace.mode(), Math.max(floor, pace.perSecond() * (1 - config.step()))), nowNanos);

@@ -62,13 +62,14 @@ public final class HttpSubscriberClient implements SubscriberClient {
     @Override
     public CompletableFuture<AttemptResult> send(
             long subscriptionId, ResolvedSubscription subscription, EventId id, Event event) {
-        long deadlineNanos = System.nanoTime() + subscription.config().timeout().toNanos();
+        long timeoutNanos = subscription.config().timeout().toNanos();
         var request = WebhookRequest.of(id, event, subscription.secrets(), System.currentTimeMillis());
         var collector = new ResponseCollector();
         switch (subscription.config().target()) {
-            case Target.Url(var url) -> urls.send(subscriptionId, url, request, deadlineNanos, collector);
+            case Target.Url(var url) -> urls.send(subscriptionId, url, request, timeoutNanos, collector);
             case Target.Pool(var pool, var path) -> {
                 String key = event.key().isEmpty() ? id.toString() : event.key();
+                long deadlineNanos = System.nanoTime() + timeoutNanos;
                 proxy.send(new OutboundRequest(
                         pool, path, request.headers(), request.body().buffer(), key, deadlineNanos, collector));
             }

@@ -66,6 +66,10 @@ final class ResponseCollector implements OutboundRequest.Receiver {
         }
     }
 
+    void onNotSent() {
+        result.complete(AttemptResult.NOT_SENT);
+    }
+
     private void complete(String detail) {
         String printable = UNPRINTABLE.matcher(detail).replaceAll(" ").strip();
         result.complete(new AttemptResult(status, retryAfterMillis, printable));

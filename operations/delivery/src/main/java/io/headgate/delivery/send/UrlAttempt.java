@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt at a URL, from its wait for a connection to its end, under one deadline. Confined to one event loop. */
+/**
+ * One attempt at a URL. Its timeout begins when the quota admits it, because the wait for that is not the subscriber's
+ * doing. Confined to one event loop.
+ */
 final class UrlAttempt {
     /** An attempt that takes longer marks its subscription as slow for the {@link ConnectionQuota}. */
     private static final long QUICK_NANOS = SECONDS.toNanos(1);
@@ -30,7 +33,7 @@ final class UrlAttempt {
 
     private final UrlSender sender;
     private final WebhookRequest request;
-    private final long deadlineNanos;
+    private final long timeoutNanos;
     private Phase phase = Phase.QUEUED;
     private long startNanos;
     private @Nullable Future<?> timer;
@@ -40,18 +43,32 @@ final class UrlAttempt {
             UrlSender sender,
             UrlSubscriber subscriber,
             WebhookRequest request,
-            long deadlineNanos,
+            long timeoutNanos,
             ResponseCollector collector) {
         this.sender = sender;
         this.subscriber = subscriber;
         this.request = request;
-        this.deadlineNanos = deadlineNanos;
+        this.timeoutNanos = timeoutNanos;
         this.collector = collector;
     }
 
-    void startTimer() {
+    /** Makes an attempt that the quota has not admitted end unsent after its timeout. */
+    void limitWait() {
+        if (phase == Phase.QUEUED) {
+            startTimer();
+        }
+    }
+
+    private void startTimer() {
+        cancelTimer();
         startNanos = System.nanoTime();
-        timer = sender.loop.schedule(this::expire, deadlineNanos - startNanos, NANOSECONDS);
+        timer = sender.loop.schedule(this::expire, timeoutNanos, NANOSECONDS);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(/* mayInterruptIfRunning= */ false);
+        }
     }
 
     /** Continues when the quota has admitted the attempt. */
@@ -59,7 +76,7 @@ final class UrlAttempt {
         if (phase == Phase.ENDED) {
             return;
         }
-        startNanos = System.nanoTime();
+        startTimer();
         SubscriberConnection idle = sender.takeIdle(subscriber, startNanos);
         InetAddress literal = subscriber.url.address();
         if (idle != null) {
@@ -100,12 +117,12 @@ final class UrlAttempt {
         }
         InetAddress address = addresses.getFirst();
         List<InetAddress> others = addresses.subList(1, addresses.size());
-        long leftNanos = deadlineNanos - System.nanoTime();
-        long timeoutNanos = others.isEmpty() ? leftNanos : Math.min(leftNanos / 2, SendLimits.NEXT_ADDRESS_NANOS);
+        long leftNanos = timeoutNanos - (System.nanoTime() - startNanos);
+        long connectNanos = others.isEmpty() ? leftNanos : Math.min(leftNanos / 2, SendLimits.NEXT_ADDRESS_NANOS);
         try {
             SubscriberConnection opened = sender.open(subscriber, address);
             connection = opened;
-            ChannelFuture connected = opened.connect(timeoutNanos);
+            ChannelFuture connected = opened.connect(connectNanos);
             connected.addListener(_ -> {
                 if (phase == Phase.ENDED) {
                     return;
@@ -131,13 +148,16 @@ final class UrlAttempt {
 
     private void expire() {
         boolean isHandshaking = connection != null && connection.isHandshaking();
-        abort("timed out "
-                + switch (phase) {
-                    case QUEUED -> "waiting for one of this node's connections";
-                    case RESOLVING -> "resolving " + subscriber.url.host();
-                    case CONNECTING -> "connecting";
-                    case SENT, ENDED -> isHandshaking ? "in the TLS handshake" : "waiting for the response";
-                });
+        switch (phase) {
+            case QUEUED -> {
+                collector.onNotSent();
+                end();
+            }
+            case RESOLVING -> abort("timed out resolving " + subscriber.url.host());
+            case CONNECTING -> abort("timed out connecting");
+            case SENT, ENDED ->
+                abort(isHandshaking ? "timed out in the TLS handshake" : "timed out waiting for the response");
+        }
     }
 
     /** Closes the attempt's connection, and fails it. */
@@ -161,10 +181,7 @@ final class UrlAttempt {
         }
         phase = Phase.ENDED;
         connection = null;
-        if (timer != null) {
-            timer.cancel(/* mayInterruptIfRunning= */ false);
-        }
-        long nowNanos = System.nanoTime();
-        sender.ended(this, /* wasQuick= */ nowNanos - startNanos < QUICK_NANOS && deadlineNanos - nowNanos > 0);
+        cancelTimer();
+        sender.ended(this, /* wasQuick= */ System.nanoTime() - startNanos < Math.min(QUICK_NANOS, timeoutNanos));
     }
 }

@@ -76,11 +76,11 @@ final class UrlSender implements AutoCloseable {
         quota = new ConnectionQuota<>(maxConnections);
     }
 
-    void send(long subscriptionId, URI url, WebhookRequest request, long deadlineNanos, ResponseCollector collector) {
+    void send(long subscriptionId, URI url, WebhookRequest request, long timeoutNanos, ResponseCollector collector) {
         if (!isStarted.get() && !isStarted.getAndSet(true)) {
             execute(this::startTimers);
         }
-        if (!execute(() -> add(subscriptionId, url, request, deadlineNanos, collector))) {
+        if (!execute(() -> add(subscriptionId, url, request, timeoutNanos, collector))) {
             collector.onFailure(STOPPED);
         }
     }
@@ -143,7 +143,7 @@ final class UrlSender implements AutoCloseable {
     }
 
     private void add(
-            long subscriptionId, URI url, WebhookRequest request, long deadlineNanos, ResponseCollector collector) {
+            long subscriptionId, URI url, WebhookRequest request, long timeoutNanos, ResponseCollector collector) {
         if (isClosed) {
             collector.onFailure(STOPPED);
             return;
@@ -155,10 +155,10 @@ final class UrlSender implements AutoCloseable {
             collector.onFailure(String.valueOf(e.getMessage()));
             return;
         }
-        var attempt = new UrlAttempt(this, subscriber, request, deadlineNanos, collector);
+        var attempt = new UrlAttempt(this, subscriber, request, timeoutNanos, collector);
         attempts.add(attempt);
-        attempt.startTimer();
         quota.add(subscriptionId, attempt).forEach(UrlAttempt::start);
+        attempt.limitWait();
     }
 
     private UrlSubscriber subscriber(long subscriptionId, URI url) {

@@ -8,6 +8,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.headgate.configuration.delivery.EventFilterConfig;
 import io.headgate.delivery.engine.SimulatedSenders.SenderProcess;
@@ -17,6 +18,7 @@ import io.headgate.delivery.model.DeliveryNotice;
 import io.headgate.delivery.model.SubscriberReport;
 import io.headgate.events.DeliveryState;
 import io.headgate.events.RecordedAttempt;
+import io.headgate.events.SubscriptionEntry.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,6 +169,77 @@ final class DeliveryScenarioTest {
         assertThat(kinds(fleet)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"EMBEDDED, 1, 503", "EMBEDDED, 4, 500", "EMBEDDED, 3000, 503", "EXTERNAL, 4, 503"})
+    void aSuccessorKeepsProbingASubscriberThatIsDown(Storage storage, int events, int status) {
+        hook.retryDelays = List.of(Duration.ofHours(1));
+        hook.response = _ -> status(status);
+        SimulatedSenders fleet = fleet(storage, 1, 2);
+        fleet.publish(events);
+        fleet.run(ofMinutes(2));
+
+        fleet.senderOf(hook).kill();
+        fleet.run(ofSeconds(30));
+        assertThat(fleet.measureRate(hook, ofMinutes(1))).isBetween(1 / 30.0, 1 / 10.0);
+        assertThat(fleet.report(hook).lastError()).isEqualTo("status " + status);
+        assertThat(fleet.report(hook).mode() == SubscriberReport.Mode.DOWN).isEqualTo(status == 503);
+
+        hook.response = _ -> OK;
+        assertThat(fleet.runUntil(ofMinutes(1), () -> !hook.acknowledged.isEmpty()))
+                .isLessThan(ofSeconds(16));
+        assertThat(fleet.runUntil(ofMinutes(5), fleet::isDrained)).isLessThan(ofMinutes(2));
+    }
+
+    @Test
+    void aSuccessorRepeatsAPoisonEventOnlyOnceIfOthersSucceed() {
+        hook.retryDelays = List.of(Duration.ofHours(1));
+        hook.response = event -> numberOf(event) == 0 ? status(500) : OK;
+        SimulatedSenders fleet = fleet(Storage.EMBEDDED, 1, 2);
+        fleet.publish(100);
+        fleet.run(ofSeconds(10));
+
+        fleet.senderOf(hook).kill();
+        fleet.publish(1);
+        fleet.run(ofMinutes(5));
+        assertThat(hook.attempts).hasSize(102);
+        assertThat(fleet.report(hook).mode()).isEqualTo(SubscriberReport.Mode.NORMAL);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anAttemptThatTheNodeCouldNotSendIsNoFailure(Storage storage) {
+        hook.isOrdered = true;
+        hook.retryDelays = List.of();
+        hook.latency = _ -> ofSeconds(3);
+        hook.response = _ -> AttemptResult.NOT_SENT;
+        SimulatedSenders fleet = fleet(storage, 1, 1);
+        fleet.publish(40, number -> Integer.toString(number % 20), _ -> "created");
+        fleet.run(ofMinutes(1));
+        assertThat(fleet.report(hook).mode()).isEqualTo(SubscriberReport.Mode.NORMAL);
+
+        hook.response = _ -> OK;
+        drain(fleet);
+        assertThat(fleet.progress(hook).delivered()).isEqualTo(40);
+        assertThat(fleet.progress(hook).failedAttempts()).isZero();
+        assertThat(kinds(fleet)).isEmpty();
+    }
+
+    @Test
+    void theReportedRateFollowsThePace() {
+        hook.response = _ -> REFUSED;
+        SimulatedSenders fleet = fleet(Storage.EMBEDDED, 1, 1);
+        fleet.publish(3_000);
+        fleet.run(ofSeconds(10));
+        hook.response = _ -> OK;
+        fleet.runUntil(ofMinutes(1), () -> hook.acknowledged.cardinality() > 2);
+        for (int period = 0; period < 4; period++) {
+            fleet.run(ofSeconds(2));
+            double reported = fleet.report(hook).ratePerSecond();
+            assertThat(fleet.measureRate(hook, ofSeconds(1))).isCloseTo(reported, withinPercentage(15));
+            fleet.run(ofSeconds(1));
+        }
+    }
+
     @Test
     void aPoisonEventDoesNotKeepASubscriberDown() {
         hook.response = event -> numberOf(event) == 0 ? status(503) : OK;
@@ -256,7 +329,7 @@ final class DeliveryScenarioTest {
         fleet.publish(10);
         fleet.run(ofMinutes(1));
         assertThat(hook.attempts).hasSize(1);
-        assertThat(fleet.entry(hook).isPaused()).isTrue();
+        assertThat(fleet.entry(hook).pause()).isEqualTo(Pause.BY_SUBSCRIBER);
         assertThat(fleet.progress(hook).backlog()).isEqualTo(10);
         assertThat(kinds(fleet)).containsExactly(DeliveryNotice.Kind.SUBSCRIBER_GONE);
     }

@@ -18,6 +18,7 @@ import io.headgate.events.PublicationOutcome;
 import io.headgate.events.StoredEvent;
 import io.headgate.events.SubscriptionDefinition;
 import io.headgate.events.SubscriptionEntry;
+import io.headgate.events.SubscriptionEntry.Pause;
 import io.headgate.events.SubscriptionProgress;
 import io.headgate.events.TopicDefinition;
 import io.headgate.events.machine.MemoryEventStore;
@@ -238,7 +239,8 @@ final class SimulatedSenders {
 
     void setPaused(TestSubscription subscription, boolean isPaused) {
         SubscriptionEntry entry = entry(subscription);
-        store.apply(new EventCommand.UpdateSubscription(entry.id(), entry.version(), entry.settings(), isPaused));
+        store.apply(new EventCommand.UpdateSubscription(
+                entry.id(), entry.version(), entry.settings(), isPaused ? Pause.BY_OPERATOR : Pause.NONE));
     }
 
     void retryDeadLetters(TestSubscription subscription) {

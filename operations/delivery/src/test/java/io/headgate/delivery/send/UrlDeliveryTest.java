@@ -274,6 +274,19 @@ class UrlDeliveryTest {
     }
 
     @Test
+    void anAttemptThatGetsNoConnectionInTimeIsNotSent() throws Exception {
+        subscriber.script = StubSubscriber.HANGS;
+        for (int i = 0; i < SendFixture.MAX_CONNECTIONS / 8; i++) {
+            var _ = fixture.start(1, subscriber.url());
+            subscriber.take();
+        }
+        fixture.timeout = SHORT_TIMEOUT;
+
+        assertThat(fixture.send(subscriber.url())).isEqualTo(AttemptResult.NOT_SENT);
+        assertThat(subscriber.requests).isEmpty();
+    }
+
+    @Test
     void subscribersAndNamesThatHangDelayNoOtherSubscription() throws Exception {
         List<CompletableFuture<AttemptResult>> hanging = new ArrayList<>();
         try (var dead = new StubSubscriber()) {

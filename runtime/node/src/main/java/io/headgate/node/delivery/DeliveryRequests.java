@@ -259,12 +259,21 @@ final class DeliveryRequests {
         List<RecordedAttempt> attempts = delivery == null ? List.of() : delivery.attempts();
         return new EventHistory(
                 id.toString(),
-                delivery == null ? "unsent" : delivery.state().name().toLowerCase(Locale.ROOT),
+                state(name(request), trace),
                 Instant.ofEpochMilli(id.timeMillis()),
                 delivery == null ? null : nextAttempt(delivery),
                 delivery == null ? 0 : delivery.attemptCount(),
                 attempts.stream().map(attempt -> summary(request, attempt)).toList(),
                 event == null ? null : content(request, event));
+    }
+
+    private String state(String subscription, BacklogAdmin.EventTrace trace) {
+        if (trace.delivery() != null) {
+            return trace.delivery().state().name().toLowerCase(Locale.ROOT);
+        }
+        return trace.event() != null && surveyor.isFilteredOut(store.subscription(subscription), trace.event())
+                ? "filtered"
+                : "unsent";
     }
 
     private static AttemptSummary summary(Request request, RecordedAttempt attempt) {

@@ -83,7 +83,7 @@ public final class DeliveryResponses {
     /**
      * One event and its attempts for one subscription.
      *
-     * @param state waiting, delivered or dead; or unsent if the subscription has not read it or has skipped it
+     * @param state waiting, delivered or dead; filtered if the filter rejects it; otherwise unsent
      * @param attemptCount all attempts, including those that are no longer listed
      * @param content null if the topic no longer retains the event
      */

@@ -3,13 +3,16 @@ package io.headgate.node.delivery;
 import io.headgate.configuration.delivery.SubscriptionConfig;
 import io.headgate.delivery.manage.BlockingEventStore;
 import io.headgate.delivery.manage.StoredSettings;
+import io.headgate.delivery.model.Event;
 import io.headgate.delivery.model.SubscriberReport;
 import io.headgate.delivery.model.SubscriptionResolver;
+import io.headgate.delivery.policy.EventMatcher;
 import io.headgate.events.EventLimits;
 import io.headgate.events.EventStoreUsage;
 import io.headgate.events.SenderEntry;
 import io.headgate.events.ShareHolding;
 import io.headgate.events.SubscriptionEntry;
+import io.headgate.events.SubscriptionEntry.Pause;
 import io.headgate.events.SubscriptionProgress;
 import io.headgate.events.TopicEntry;
 import java.time.Instant;
@@ -38,6 +41,8 @@ final class DeliverySurveyor {
     /** The secrets of one key that are resealed after each survey. */
     private static final int RESEAL_BATCH = 200;
 
+    private static final String GONE = "status 410";
+
     private static final int MAX_NAMES_IN_PROBLEM = 3;
     private static final int PINNED_WARNING_PERCENT = 80;
 
@@ -51,11 +56,18 @@ final class DeliverySurveyor {
 
     private final BlockingEventStore store;
     private final SubscriptionResolver resolver;
+    private final Function<TopicEntry, Optional<String>> topicProblem;
     private final InstantSource clock;
 
-    DeliverySurveyor(BlockingEventStore store, SubscriptionResolver resolver, InstantSource clock) {
+    /** @param topicProblem returns why this node cannot read a topic in Kafka */
+    DeliverySurveyor(
+            BlockingEventStore store,
+            SubscriptionResolver resolver,
+            Function<TopicEntry, Optional<String>> topicProblem,
+            InstantSource clock) {
         this.store = store;
         this.resolver = resolver;
+        this.topicProblem = topicProblem;
         this.clock = clock;
     }
 
@@ -73,18 +85,21 @@ final class DeliverySurveyor {
         List<SubscriberReport> reports = progress.holdings().stream()
                 .flatMap(holding -> SubscriberReport.decode(holding.report()).stream())
                 .toList();
-        SubscriberReport worst = config == null
-                ? new SubscriberReport(SubscriberReport.Mode.UNRESOLVED, 0, "")
-                : reports.stream()
-                        .max(Comparator.comparing(SubscriberReport::mode))
-                        .orElse(new SubscriberReport(SubscriberReport.Mode.NORMAL, 0, ""));
-        String error =
-                settings instanceof SubscriptionResolver.Result.Unresolved(var reason) ? reason : worst.lastError();
+        // A topic that was never read has no partitions, and so no sender that would report its problem.
+        Optional<String> unresolved = settings instanceof SubscriptionResolver.Result.Unresolved(var reason)
+                ? Optional.of(reason)
+                : Optional.ofNullable(topic)
+                        .filter(each -> each.ends().isEmpty())
+                        .flatMap(topicProblem);
+        SubscriberReport worst = reports.stream()
+                .max(Comparator.comparing(SubscriberReport::mode))
+                .orElse(new SubscriberReport(SubscriberReport.Mode.NORMAL, 0, ""));
+        String error = entry.pause() == Pause.BY_SUBSCRIBER ? GONE : unresolved.orElse(worst.lastError());
         return new SubscriptionRow(
                 entry.name(),
                 topic == null ? "" : topic.definition().name(),
                 entry.origin().name().toLowerCase(Locale.ROOT),
-                state(entry, worst.mode()),
+                state(entry, unresolved.isPresent() ? SubscriberReport.Mode.UNRESOLVED : worst.mode()),
                 config == null ? "" : target(config.target()),
                 progress.backlog(),
                 progress.waiting(),
@@ -114,6 +129,12 @@ final class DeliverySurveyor {
             case DOWN -> SubscriptionRow.State.DOWN;
             case UNRESOLVED -> SubscriptionRow.State.UNRESOLVED;
         };
+    }
+
+    /** Returns whether a subscription's current filter rejects an event. */
+    boolean isFilteredOut(SubscriptionEntry entry, Event event) {
+        return resolver.resolve(entry) instanceof SubscriptionResolver.Result.Resolved(var settings)
+                && !EventMatcher.matches(settings.config().filter(), event);
     }
 
     private static String target(SubscriptionConfig.Target target) {
@@ -154,6 +175,7 @@ final class DeliverySurveyor {
         private final PriorityQueue<SubscriptionRow> listed = new PriorityQueue<>(LEAST_URGENT_FIRST);
         private final Map<SubscriptionRow.State, List<SubscriptionRow>> examples =
                 new EnumMap<>(SubscriptionRow.State.class);
+        private final Map<SubscriptionRow.State, Long> counts = new EnumMap<>(SubscriptionRow.State.class);
         private final Set<Long> ids = new HashSet<>();
         private final Map<String, DeliverySurvey.SealedSecrets> sealedByKey = new HashMap<>();
 
@@ -179,9 +201,9 @@ final class DeliverySurveyor {
             if (listed.size() > MAX_LISTED) {
                 listed.remove();
             }
-            List<SubscriptionRow> alike = examples.computeIfAbsent(row.state(), _ -> new ArrayList<>());
-            if (alike.size() < MAX_NAMES_IN_PROBLEM) {
-                alike.add(row);
+            boolean isIntended = row.state() == SubscriptionRow.State.PAUSED && entry.pause() == Pause.BY_OPERATOR;
+            if (!isIntended && counts.merge(row.state(), 1L, Long::sum) <= MAX_NAMES_IN_PROBLEM) {
+                examples.computeIfAbsent(row.state(), _ -> new ArrayList<>()).add(row);
             }
         }
 
@@ -200,6 +222,11 @@ final class DeliverySurveyor {
             List<DeliveryProblem> problems = new ArrayList<>();
             quotaProblem(pinnedBytes).ifPresent(problems::add);
             problem(SubscriptionRow.State.DOWN, "subscribers are down", "").ifPresent(problems::add);
+            problem(
+                            SubscriptionRow.State.PAUSED,
+                            "subscribers have paused their subscriptions",
+                            ". Resume or remove them, or confirm with headgate delivery pause NAME.")
+                    .ifPresent(problems::add);
             problem(SubscriptionRow.State.UNRESOLVED, "subscriptions cannot be delivered", "")
                     .ifPresent(problems::add);
             problem(
@@ -238,10 +265,7 @@ final class DeliverySurveyor {
 
         private Optional<DeliveryProblem> problem(SubscriptionRow.State state, String summary, String advice) {
             return Optional.ofNullable(examples.get(state)).map(rows -> {
-                long others = topics.values().stream()
-                                .mapToLong(topic -> topic.count(state))
-                                .sum()
-                        - rows.size();
+                long others = counts.getOrDefault(state, 0L) - rows.size();
                 String names = rows.stream()
                         .map(row -> row.name() + (row.lastError() == null ? "" : " (" + row.lastError() + ")"))
                         .collect(Collectors.joining(", "));

@@ -297,6 +297,11 @@ final class TopicRegistry implements AutoCloseable {
         }
     }
 
+    /** Returns why a topic in Kafka cannot be read. */
+    Optional<String> problem(TopicEntry topic) {
+        return Optional.ofNullable(external.get(topic.id())).map(ExternalTopic::problem);
+    }
+
     List<DeliveryProblem> problems() {
         List<DeliveryProblem> problems = new ArrayList<>();
         String why = failure;

@@ -45,10 +45,6 @@ final class TopicTally {
         return usage.topic();
     }
 
-    long count(SubscriptionRow.State state) {
-        return states.getOrDefault(state.word(), 0L);
-    }
-
     /** Returns the subscription that pins the most events; null if none pins any. */
     @Nullable
     SubscriptionRow largest() {

@@ -77,7 +77,7 @@ final class CatalogCommands {
         if (stored.origin() == Origin.CONFIGURATION && !command.settings().isEmpty()) {
             throw invalid("subscription " + stored.name() + " belongs to the configuration. Change it there.");
         }
-        return subscriptions.change(stored, command.settings(), command.isPaused(), stored.isOrphan());
+        return subscriptions.change(stored, command.settings(), command.pause(), stored.isOrphan());
     }
 
     long remove(EventCommand.RemoveSubscription command) {

@@ -77,7 +77,7 @@ final class CatalogReconciler {
                         + ", so it is kept and sends nothing. Configure it as before, or remove it by force.");
             }
             if (isOrphan != stored.isOrphan()) {
-                subscriptions.change(stored, stored.settings(), stored.isPaused(), isOrphan);
+                subscriptions.change(stored, stored.settings(), stored.pause(), isOrphan);
             }
             wanted.remove(stored.name());
         }
@@ -179,7 +179,7 @@ final class CatalogReconciler {
         for (SubscriptionEntry old : moved) {
             SubscriptionEntry created = subscriptions.create(old.name(), replacement, old.origin(), old.settings());
             if (old.isPaused()) {
-                subscriptions.change(created, old.settings(), /* isPaused= */ true, /* isOrphan= */ false);
+                subscriptions.change(created, old.settings(), old.pause(), /* isOrphan= */ false);
             }
         }
         return true;

@@ -8,6 +8,7 @@ import io.headgate.events.EventStoreRejection;
 import io.headgate.events.EventStoreRejection.Reason;
 import io.headgate.events.SubscriptionEntry;
 import io.headgate.events.SubscriptionEntry.Origin;
+import io.headgate.events.SubscriptionEntry.Pause;
 import io.headgate.events.codec.DerivedCodec;
 import io.headgate.pages.EntryCursor;
 import io.headgate.pages.TreeEntry;
@@ -92,7 +93,7 @@ final class SubscriptionTable {
                 topic.id,
                 origin,
                 settings,
-                /* isPaused= */ false,
+                Pause.NONE,
                 /* isOrphan= */ false,
                 state.nowMillis);
         insert(subscription);
@@ -116,7 +117,7 @@ final class SubscriptionTable {
     }
 
     /** Changes a subscription, and gives it a new version. */
-    SubscriptionEntry change(SubscriptionEntry old, Bytes settings, boolean isPaused, boolean isOrphan) {
+    SubscriptionEntry change(SubscriptionEntry old, Bytes settings, Pause pause, boolean isOrphan) {
         var changed = new SubscriptionEntry(
                 old.id(),
                 state.nextVersion(),
@@ -124,7 +125,7 @@ final class SubscriptionTable {
                 old.topic(),
                 old.origin(),
                 settings,
-                isPaused,
+                pause,
                 isOrphan,
                 old.createdMillis());
         rows.unindex(EventTree.VERSIONS, key(old.version(), old.id()));
@@ -134,7 +135,7 @@ final class SubscriptionTable {
 
     /** Gives a subscription a new version, so that its senders read its state again. */
     void announce(SubscriptionEntry subscription) {
-        change(subscription, subscription.settings(), subscription.isPaused(), subscription.isOrphan());
+        change(subscription, subscription.settings(), subscription.pause(), subscription.isOrphan());
     }
 
     /** Removes a subscription, and leaves its waiting and dead deliveries to reclamation. */

@@ -17,6 +17,7 @@ import io.headgate.events.EventStoreRejection.Reason;
 import io.headgate.events.PublicationOutcome;
 import io.headgate.events.SubscriptionDefinition;
 import io.headgate.events.SubscriptionEntry;
+import io.headgate.events.SubscriptionEntry.Pause;
 import io.headgate.events.TopicDefinition;
 import io.headgate.store.Bytes;
 import java.util.ArrayList;
@@ -92,7 +93,8 @@ final class EventCatalogTest {
     void anUpdateNeedsTheCurrentVersion() {
         fixtures.configure(ORDERS);
         SubscriptionEntry created = fixtures.create("a", "orders");
-        var pause = new EventCommand.UpdateSubscription(created.id(), created.version(), Bytes.of("new"), true);
+        var pause = new EventCommand.UpdateSubscription(
+                created.id(), created.version(), Bytes.of("new"), Pause.BY_OPERATOR);
 
         assertThat(store.apply(pause))
                 .matches(entry -> entry.isPaused() && entry.settings().text().equals("new"));
@@ -144,7 +146,7 @@ final class EventCatalogTest {
         List<TopicDefinition> moved = List.of(external("orders"));
         fixtures.configure(ORDERS);
         SubscriptionEntry old = fixtures.create("a", "orders");
-        store.apply(new EventCommand.UpdateSubscription(old.id(), old.version(), old.settings(), true));
+        store.apply(new EventCommand.UpdateSubscription(old.id(), old.version(), old.settings(), Pause.BY_SUBSCRIBER));
         fixtures.publish("orders", 1, 10);
         assertThat(fixtures.configure(moved)).singleElement().asString().contains("keeps its previous storage");
         fixtures.pass("a", 1, DELIVERED);
@@ -153,7 +155,8 @@ final class EventCatalogTest {
 
         assertThat(fixtures.topic("orders").definition()).isEqualTo(moved.getFirst());
         assertThat(fixtures.subscription("a"))
-                .matches(entry -> entry.isPaused() && entry.settings().equals(old.settings()))
+                .matches(entry ->
+                        entry.pause() == Pause.BY_SUBSCRIBER && entry.settings().equals(old.settings()))
                 .matches(entry -> entry.topic() == fixtures.topic("orders").id() && entry.topic() != old.topic());
         store.reclaim();
         store.audit();

@@ -27,6 +27,7 @@ import io.headgate.events.Publication;
 import io.headgate.events.SenderEntry;
 import io.headgate.events.SubscriptionClaim;
 import io.headgate.events.SubscriptionDefinition;
+import io.headgate.events.SubscriptionEntry.Pause;
 import io.headgate.events.codec.EventStoreCodec;
 import io.headgate.store.Bytes;
 import java.io.IOException;
@@ -70,7 +71,7 @@ final class EventFormatTest {
         long version = apply(
                         new EventCommand.CreateSubscription(new SubscriptionDefinition("b", "kafka"), Bytes.of("{}")))
                 .version();
-        apply(new EventCommand.UpdateSubscription(4, version, Bytes.of("[]"), true));
+        apply(new EventCommand.UpdateSubscription(4, version, Bytes.of("[]"), Pause.BY_OPERATOR));
         apply(new EventCommand.Append(List.of(
                 new Publication("own", List.of(item("key", 1), item("", 2), item("", 3), item("", 4), item("", 5))),
                 new Publication("own", List.of(item("key", 2))),
