@@ -21,8 +21,8 @@ final class SubscriptionShare {
     /** The same for an idle sender, which only has to notice that another wants its share. */
     private static final long IDLE_NANOS = 4 * SECOND;
 
-    /** Added to a measured demand. More would be wasted while another sender has a backlog. */
-    private static final double HEADROOM = 1.05;
+    /** Makes up for the bucket's drift allowance. More would be wasted while another sender has a backlog. */
+    private static final double HEADROOM = 1.01;
 
     /** The nodes that send, by rank. */
     private List<String> senders = List.of();
@@ -118,12 +118,13 @@ final class SubscriptionShare {
         return new SenderShare(target.ratePpm(), Math.max(target.concurrency(), inFlight), target.burst());
     }
 
+    /** A node that has not claimed yet has no partition either, so a share would be of no use to it. */
     private int demandOf(String node) {
         return holdings.stream()
                 .filter(holding -> holding.node().equals(node))
                 .mapToInt(ShareHolding::demandPpm)
                 .max()
-                .orElse(SenderShare.FULL_RATE / senders.size());
+                .orElse(0);
     }
 
     private static SenderShare least(SenderShare a, SenderShare b) {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,32 @@ final class DeliveryScenarioTest {
         fleet.publish(1_500, _ -> "0", _ -> "created");
         fleet.run(ofSeconds(5));
         assertThat(fleet.measureRate(hook, ofSeconds(8))).isGreaterThan(0.95 * hook.rate);
+    }
+
+    @Test
+    void aSenderWithoutABacklogLeavesWhatItDoesNotUseToOneThatHasABacklog() {
+        hook.senders = 3;
+        SimulatedSenders fleet = fleet(Storage.EMBEDDED, 3, 3);
+        fleet.publish(1_500, _ -> "0", _ -> "created");
+        // Each of the other two senders gets 30 events a second, which is less than an equal part of the rate.
+        IntFunction<String> keys = number -> number % 2 == 0 ? "1" : "2";
+        for (int tick = 0; tick < 500; tick++) {
+            fleet.after(ofSeconds(tick).dividedBy(15), () -> fleet.publish(4, keys, _ -> "created"));
+        }
+        fleet.run(ofSeconds(10));
+        assertThat(fleet.measureRate(hook, ofSeconds(20))).isGreaterThan(0.98 * hook.rate);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNodeThatJoinsCostsLessThanHalfASecondOfTheRate(Storage storage) {
+        hook.senders = 3;
+        SimulatedSenders fleet = fleet(storage, 6, 2);
+        fleet.publish(2_500);
+        fleet.run(ofSeconds(5));
+        fleet.start("n2");
+        assertThat(fleet.measureRate(hook, ofSeconds(10))).isGreaterThan(0.95 * hook.rate);
+        assertThat(fleet.progress(hook).holdings()).hasSize(3);
     }
 
     @Test
