@@ -242,7 +242,7 @@ final class SubscriptionSender {
         }
         long interval = share.claimIntervalNanos();
         if (claimed.size() != assigned.size() || (settings() != null && consumers.size() != assigned.size())) {
-            interval = SubscriptionShare.BUSY_NANOS;
+            interval = share.retryNanos();
         }
         SubscriberReport report = report();
         if (report != null && !report.equals(claimedReport)) {

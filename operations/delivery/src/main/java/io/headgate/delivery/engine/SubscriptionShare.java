@@ -15,11 +15,14 @@ import java.util.List;
  * increase.
  */
 final class SubscriptionShare {
-    /** The time between claims while demand is being exchanged, or a claim is not granted in full. */
+    /** The time between claims while demand is being exchanged, and over which it is measured. */
     static final long BUSY_NANOS = SECOND;
 
     /** The same for an idle sender, which only has to notice that another wants its share. */
     private static final long IDLE_NANOS = 4 * SECOND;
+
+    /** The same for one of several senders that waits for what another releases, which is unused until it claims. */
+    private static final long TAKE_OVER_NANOS = SECOND / 5;
 
     /** Makes up for the bucket's drift allowance. More would be wasted while another sender has a backlog. */
     private static final double HEADROOM = 1.01;
@@ -38,6 +41,7 @@ final class SubscriptionShare {
     private int demandPpm;
     private long measuredNanos;
     private long started;
+    private double startedPerSecond;
 
     SenderShare usable() {
         return usable;
@@ -70,13 +74,13 @@ final class SubscriptionShare {
      * @param inFlight attempts, which keep their part of the concurrency until they end
      */
     SenderShare want(String node, SubscriptionConfig config, long pending, int inFlight, long nowNanos) {
-        double seconds = (double) Math.max(nowNanos - measuredNanos, BUSY_NANOS) / SECOND;
-        double demand = (started / seconds + pending) * HEADROOM / config.ratePerSecond();
-        demandPpm = (int) (Math.min(1, demand) * SenderShare.FULL_RATE);
         if (nowNanos - measuredNanos >= BUSY_NANOS) {
+            startedPerSecond = (double) started * SECOND / (nowNanos - measuredNanos);
             measuredNanos = nowNanos;
             started = 0;
         }
+        double demand = (startedPerSecond + pending) * HEADROOM / config.ratePerSecond();
+        demandPpm = (int) (Math.min(1, demand) * SenderShare.FULL_RATE);
         total = new SenderShare(SenderShare.FULL_RATE, config.concurrency(), config.burst());
         int rank = senders.indexOf(node);
         List<Integer> demands = senders.stream()
@@ -104,12 +108,17 @@ final class SubscriptionShare {
     /** Returns the time from one claim to the next; {@link EngineContext#NEVER} if there is nothing to negotiate. */
     long claimIntervalNanos() {
         if (!granted.equals(target)) {
-            return BUSY_NANOS;
+            return retryNanos();
         }
         if (senders.size() <= 1) {
             return NEVER;
         }
         return demandPpm > 0 || started > 0 ? BUSY_NANOS : IDLE_NANOS;
+    }
+
+    /** Returns the time until a claim that was not granted in full is repeated. Thousands may have a single sender. */
+    long retryNanos() {
+        return senders.size() > 1 ? TAKE_OVER_NANOS : BUSY_NANOS;
     }
 
     private SenderShare lowerTo(SenderShare share, int inFlight) {

@@ -97,13 +97,13 @@ final class DeliveryScenarioTest {
 
     @ParameterizedTest
     @EnumSource
-    void aNodeThatJoinsCostsLessThanHalfASecondOfTheRate(Storage storage) {
+    void aNodeThatJoinsCostsLessThanAFifthOfASecondOfTheRate(Storage storage) {
         hook.senders = 3;
         SimulatedSenders fleet = fleet(storage, 6, 2);
         fleet.publish(2_500);
         fleet.run(ofSeconds(5));
         fleet.start("n2");
-        assertThat(fleet.measureRate(hook, ofSeconds(10))).isGreaterThan(0.95 * hook.rate);
+        assertThat(fleet.measureRate(hook, ofSeconds(10))).isGreaterThan(0.97 * hook.rate);
         assertThat(fleet.progress(hook).holdings()).hasSize(3);
     }
 
