@@ -25,8 +25,7 @@ record TextColumn(TextTable.Column head, Function<RowCells, String> words) {
             case ColumnValue.Count<R>(var _, var unit) -> right(shown, unit, row -> count(unit, row.count(name)));
             case ColumnValue.OptionalCount<R>(var _, var unit) ->
                 right(shown, unit, row -> row.has(name) ? count(unit, row.count(name)) : "");
-            case ColumnValue.Decimal<R>(var _, var unit) ->
-                right(shown, unit, row -> row.decimal(name) == 0 ? "" : TextTable.decimal(row.decimal(name), 1));
+            case ColumnValue.Decimal<R>(var _, var unit) -> right(shown, unit, row -> decimal(unit, row.decimal(name)));
             case ColumnValue.Words<R>(var of, var align) ->
                 new TextColumn(new TextTable.Column(shown.heading(), align), of);
             case ColumnValue.Distribution<R> _,
@@ -54,6 +53,11 @@ record TextColumn(TextTable.Column head, Function<RowCells, String> words) {
 
     private static String count(ColumnUnit unit, long count) {
         return Long.toString(unit == ColumnUnit.BYTES ? count >> 10 : count);
+    }
+
+    /** A small value without a unit gets more digits, so that a rate of one a minute is not shown as 0.0. */
+    private static String decimal(ColumnUnit unit, double value) {
+        return value == 0 ? "" : TextTable.decimal(value, unit == ColumnUnit.NONE && Math.abs(value) < 0.1 ? 4 : 1);
     }
 
     /** Such as {@code idle 2, reset 1}. */

@@ -7,6 +7,7 @@ import static io.headgate.telemetry.ColumnOutput.shown;
 import static io.headgate.telemetry.StatusColumn.bytes;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.counts;
+import static io.headgate.telemetry.StatusColumn.decimal;
 import static io.headgate.telemetry.StatusColumn.flag;
 import static io.headgate.telemetry.StatusColumn.items;
 import static io.headgate.telemetry.StatusColumn.millis;
@@ -57,6 +58,17 @@ final class RelationTest {
     private static final Ship CUTTER =
             new Ship("Cutter", "sail", 9, List.of(new Hold("Cutter", "1", 4096), new Hold("Cutter", "2", 0)));
     private static final Ship TUG = new Ship("Tug", "steam", 3, List.of());
+
+    @Test
+    void aSmallDecimalIsNotRoundedToZero() {
+        var rates = SHIPS.with(decimal("rate", "Voyages.", ship -> ship.crew < 5 ? 1 / 60.0 : 12.34, shown("RATE")));
+
+        assertThat(table(rates)).isEqualTo("""
+                NAME    KIND     RATE
+                Cutter  sail     12.3
+                Tug     steam  0.0167
+                """);
+    }
 
     @Test
     void aNewFigureIsOneColumnAndAppearsInTextJsonMetricsAndDocuments() {
