@@ -27,7 +27,8 @@ import picocli.CommandLine.Spec;
         name = "export",
         description = {
             "Write an etcd snapshot of a running member, or of a backup, for `etcdutl snapshot restore`. Keys,"
-                    + " revisions, history, leases, users and roles are preserved. Never overwrites an existing file."
+                    + " revisions, history, leases, users and roles are preserved; topics, subscriptions and events"
+                    + " are not. Never overwrites an existing file."
         },
         mixinStandardHelpOptions = true)
 final class StoreExportCommand implements Callable<Integer> {
