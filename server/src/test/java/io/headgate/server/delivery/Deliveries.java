@@ -3,6 +3,7 @@ package io.headgate.server.delivery;
 import io.headgate.process.TemporaryDirectory;
 import io.headgate.server.delivery.DeliveryKills.Storage;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -71,15 +72,16 @@ final class Deliveries {
         run.audit().violations().forEach(System.out::println);
         check(run.audit().violations().isEmpty(), "all arrived, verified, in order per key and within the rate");
 
-        double worst = IntStream.rangeClosed(0, perSecond.length - MINUTE)
+        int worst = IntStream.rangeClosed(0, perSecond.length - MINUTE)
                 .filter(from ->
                         kills.stream().allMatch(kill -> from + MINUTE <= kill || from > kill + RECOVERY_SECONDS))
-                .mapToDouble(from -> percent(from, MINUTE))
-                .min()
+                .boxed()
+                .min(Comparator.comparingDouble(from -> percent(from, MINUTE)))
                 .orElseThrow();
+        double used = percent(worst, MINUTE);
         check(
-                worst >= MIN_PERCENT,
-                String.format(Locale.ROOT, "the worst minute without a fault used %.1f%% of the rate", worst));
+                used >= MIN_PERCENT,
+                String.format(Locale.ROOT, "the worst minute without a fault, from %d s, used %.2f%%", worst, used));
         kills.forEach(this::judgeRecovery);
         return hasPassed;
     }
