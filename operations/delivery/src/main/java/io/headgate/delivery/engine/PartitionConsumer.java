@@ -263,6 +263,9 @@ final class PartitionConsumer {
         boolean mayBeRetried = waiting.failures() == 0 && waiting.key() == 0;
         long bornMillis = Math.max(delivery.event.timeMillis(), mayBeRetried ? waiting.dueMillis() : 0);
         if (expiryMillis(bornMillis) <= context.wallMillis) {
+            if (window.hasLoaded(delivery.key)) {
+                return false;
+            }
             expire(delivery);
             reader.resume(delivery.key, delivery.offset());
             return true;
@@ -424,7 +427,7 @@ final class PartitionConsumer {
             return Intake.LEAVE;
         }
         if (expiryMillis(timeMillis) <= context.wallMillis) {
-            return Intake.EXPIRE;
+            return window.hasLoaded(key) || window.stored(key) > 0 ? Intake.STORE : Intake.EXPIRE;
         }
         boolean isDown = scheduler.isDown();
         if (!window.isBlocked(key) && window.readyFromLog() < scheduler.readAhead()) {

@@ -32,7 +32,8 @@
  *
  * <p><b>Order.</b> Only the first undelivered event of a key is attempted. A successor follows a success at once,
  * because a crash can only repeat both in order. It follows a dead letter only after the commit, because a crash would
- * revive the dead event behind it.
+ * revive the dead event behind it. The events of a key also expire in order, so that a dead letter which an operator
+ * retries never overtakes an earlier event that has not been finished.
  *
  * <h2>Rejected alternatives</h2>
  *

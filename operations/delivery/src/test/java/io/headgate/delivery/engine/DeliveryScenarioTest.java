@@ -107,6 +107,33 @@ final class DeliveryScenarioTest {
         assertThat(fleet.progress(hook).holdings()).hasSize(3);
     }
 
+    /** Otherwise an operator could retry a dead letter that was never sent ahead of an event that still waits. */
+    @ParameterizedTest
+    @EnumSource
+    void theEventsOfAKeyExpireInOrder(Storage storage) {
+        hook.isOrdered = true;
+        hook.maxAge = ofMinutes(1);
+        hook.retryDelays = List.of(Duration.ofHours(1));
+        hook.response = _ -> status(500);
+        SimulatedSenders fleet = fleet(storage, 1, 1);
+        fleet.publish(100, _ -> "7", _ -> "created");
+        fleet.run(ofSeconds(2));
+        fleet.setPaused(hook, /* isPaused= */ true);
+        fleet.run(ofSeconds(2));
+        fleet.publish(1, _ -> "7", _ -> "created");
+        fleet.run(ofMinutes(2));
+
+        fleet.jitter = ofMillis(500);
+        fleet.setPaused(hook, /* isPaused= */ false);
+        fleet.runUntil(
+                ofMinutes(1),
+                () -> fleet.delivery(hook, 100)
+                        .filter(last -> last.state() == DeliveryState.DEAD)
+                        .isPresent());
+        assertThat(fleet.progress(hook).dead()).isEqualTo(101);
+        assertThat(hook.attempts).hasSize(1);
+    }
+
     @Test
     void nodesThatJoinAndStopRepeatNothingAndKeepTheConcurrency() {
         hook.senders = 3;
