@@ -75,6 +75,7 @@ final class PartitionConsumer {
     /** The highest update at the last check for slow attempts. The next check makes the cursor reach it. */
     private long heldBackOffset = -1;
 
+    private KeyCheck keyCheck;
     private long copiesBeforeFull;
     private boolean isSlow;
     private boolean isAwaitingLog;
@@ -83,6 +84,17 @@ final class PartitionConsumer {
     private boolean isClosed;
 
     private record NextEvent(long key, long timeMillis) {}
+
+    /**
+     * Whether the blocked keys belong to this generation. A replay between the grant and their query removes waiting
+     * deliveries, which later events would then overtake. The log is therefore read only after the store has accepted a
+     * commit that followed the query.
+     */
+    private enum KeyCheck {
+        NEEDED,
+        COMMITTING,
+        PASSED
+    }
 
     /** The fate of a matching event of the log. */
     private enum Intake {
@@ -112,6 +124,7 @@ final class PartitionConsumer {
         memory = session.memory.open(subscription::wake);
         window = new ConsumerWindow(memory, feed.isExternal(), state.cursor(), state.waiting());
         reader = new WaitingReader(context, this, id, window, memory);
+        keyCheck = reader.hasKeys() ? KeyCheck.PASSED : KeyCheck.NEEDED;
         feed.add(this, filter);
         earlyProbeNanos = context.nowNanos + scheduler.config().pace().period().toNanos();
     }
@@ -206,7 +219,10 @@ final class PartitionConsumer {
         if (!session.isStoreFull()) {
             copiesBeforeFull = window.copies();
         }
-        isAwaitingLog = reader.hasKeys() && readLog();
+        if (isKeyCheckDue()) {
+            session.commitSoon(this);
+        }
+        isAwaitingLog = keyCheck == KeyCheck.PASSED && readLog();
         probeEarly();
         reader.read(scheduler.readAhead(), scheduler.isDown());
     }
@@ -349,7 +365,9 @@ final class PartitionConsumer {
         if (window.uncommitted() > MAX_HELD_BACK) {
             window.pass(window.updateBefore(MAX_HELD_BACK));
         }
-        if (!hasMoved() && !window.hasUpdatesBefore(cursor())) {
+        if (isKeyCheckDue()) {
+            keyCheck = KeyCheck.COMMITTING;
+        } else if (!hasMoved() && !window.hasUpdatesBefore(cursor())) {
             return;
         }
         long wanted = cursor();
@@ -363,7 +381,14 @@ final class PartitionConsumer {
 
     void committed() {
         isCommitting = false;
+        if (keyCheck == KeyCheck.COMMITTING) {
+            keyCheck = KeyCheck.PASSED;
+        }
         reader.committed(window.committed());
+    }
+
+    private boolean isKeyCheckDue() {
+        return keyCheck == KeyCheck.NEEDED && reader.hasKeys();
     }
 
     /** Returns whether it has stopped for a read. */

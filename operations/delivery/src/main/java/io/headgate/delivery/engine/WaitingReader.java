@@ -137,7 +137,8 @@ final class WaitingReader {
             }
             if (update.state() == DeliveryState.WAITING) {
                 missedDueMillis = Math.min(missedDueMillis, update.dueMillis());
-            } else if (window.stored(update.key()) > 0) {
+            } else if (update.state() == DeliveryState.DEAD || window.stored(update.key()) > 0) {
+                // An operator may have retried a dead letter already, while passes still skipped it as stale.
                 rescan();
             }
         }

@@ -135,6 +135,42 @@ final class DeliveryScenarioTest {
     }
 
     @Test
+    void aReplayWhileASenderTakesOverLetsNoEventOvertakeAnother() {
+        hook.isOrdered = true;
+        hook.retryDelays = List.of(Duration.ofHours(1));
+        hook.response = _ -> status(500);
+        SimulatedSenders fleet = fleet(Storage.EMBEDDED, 1, 1);
+        fleet.publish(1, _ -> "7", _ -> "created");
+        for (int round = 0; round < 20; round++) {
+            fleet.run(ofSeconds(5));
+            fleet.setPaused(hook, /* isPaused= */ true);
+            fleet.runUntil(ofMinutes(1), () -> fleet.progress(hook).holdings().isEmpty());
+            fleet.publish(1, _ -> "7", _ -> "created");
+            fleet.jitter = ofMillis(500);
+            fleet.setPaused(hook, /* isPaused= */ false);
+            fleet.runUntil(ofMinutes(1), () -> !fleet.progress(hook).holdings().isEmpty());
+            fleet.replay(hook, 0);
+        }
+        assertThat(hook.attempts).extracting(TestSubscription.Attempt::event).containsOnly(0);
+    }
+
+    @Test
+    void aDeadLetterThatIsRetriedBeforeItsSenderHasSeenTheCommitIsDelivered() {
+        hook.retryDelays = List.of();
+        hook.response = event -> numberOf(event) % 50 == 49 && hook.attemptsAt(numberOf(event)) == 1 ? status(400) : OK;
+        SimulatedSenders fleet = fleet(Storage.EMBEDDED, 1, 1);
+        for (int round = 1; round <= 10; round++) {
+            fleet.jitter = ofSeconds(2);
+            fleet.publish(50);
+            fleet.runUntil(ofMinutes(1), () -> fleet.progress(hook).dead() == 1);
+            fleet.jitter = ofMillis(2);
+            fleet.retryDeadLetters(hook);
+            fleet.runUntil(ofMinutes(1), fleet::isDrained);
+            assertThat(hook.acknowledged.cardinality()).isEqualTo(50 * round);
+        }
+    }
+
+    @Test
     void nodesThatJoinAndStopRepeatNothingAndKeepTheConcurrency() {
         hook.senders = 3;
         hook.concurrency = 6;
