@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -149,7 +150,12 @@ class DeliveryProcessTest {
                 inbox.await("billing", 20);
                 assertThat(process.handOver().exitCode()).as(process.said()).isZero();
                 process.awaitEndOfThoseBefore();
-                inbox.await("billing", inbox.accepted("billing").size() + 20);
+                int wanted = inbox.accepted("billing").size() + 20;
+                // A publisher that has failed is reported below, with its response.
+                Await.until(
+                        process::said,
+                        () -> inbox.accepted("billing").size() >= wanted
+                                || publishers.stream().anyMatch(Future::isDone));
             } finally {
                 isDone.set(true);
             }
