@@ -284,7 +284,7 @@ final class PageCheckpointer {
                     return round;
                 },
                 _ -> {
-                    if (isDiskFull) {
+                    if (hasFailed) {
                         storage.reclaimReserve();
                     }
                     mergedStoreBytes = round.storeBytes;

@@ -172,8 +172,11 @@ final class StatePersistence {
     void maintain() {
         if (!state.isPaged()) {
             streams.maintain();
-        } else if (files.committedSlot() > 0 && storage.rejectsReleasesBefore(ClusterFormats.PAGED)) {
-            streams.deleteCheckpoint();
+        } else {
+            streams.cancelRetry();
+            if (files.committedSlot() > 0 && storage.rejectsReleasesBefore(ClusterFormats.PAGED)) {
+                streams.deleteCheckpoint();
+            }
         }
         pages.maintain();
         retention.maintain();

@@ -63,8 +63,8 @@ final class StreamCheckpointer {
     private boolean isFinishing;
 
     /**
-     * Whether the log has given its reserve back for a checkpoint that then found no room all the same. Only one that
-     * succeeds gives it back to the log.
+     * Whether the log has given its reserve back for a checkpoint that then found no room all the same. The log gets it
+     * back when one succeeds, or when the page file takes over.
      */
     private boolean isReserveReleased;
 
@@ -295,6 +295,17 @@ final class StreamCheckpointer {
         storage.releaseReserve();
         isReserveReleased = true;
         retryAtNanos = environment.nanoTime() + RETRY_NANOS;
+    }
+
+    /**
+     * Stops retrying a checkpoint that found the disk full, and returns its reserve to the log. The log needs that
+     * reserve to move on to the paged format.
+     */
+    void cancelRetry() {
+        if (isReserveReleased) {
+            isReserveReleased = false;
+            storage.reclaimReserve();
+        }
     }
 
     private void truncate(Checkpoint durable) {

@@ -94,6 +94,27 @@ final class ClusterStorageTest {
         assertThat(answer).isCompletedWithValueMatching(reply -> reply.response() instanceof Response.Written);
     }
 
+    @Test
+    void aCheckpointThatFoundTheDiskFullBeforeAnUpgradeDoesNotLeaveTheMemberFull() {
+        three.newestFormat = 0;
+        for (Member member : List.of(one, two, three)) {
+            member.start();
+        }
+        cluster.pass(3_000, one, two, three);
+        two.disk.setFull(true);
+        CompletableFuture<Void> checkpoint = two.replica().checkpoint();
+        cluster.pass(100, one, two, three);
+        assertThat(checkpoint).isCompletedExceptionally();
+        two.disk.setFull(false);
+
+        three.newestFormat = ClusterFormats.PAGED;
+        three.failPower();
+        cluster.pass(20_000, one, two, three);
+
+        assertThat(two.replica().view().format()).isEqualTo(ClusterFormats.PAGED);
+        assertThat(two.replica().view().isDiskFull()).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, ClusterFormats.PAGED})
     void aLeaderRefusesWhatAMajorityHasNoRoomForUntilThereIsRoom(int format) {
