@@ -1,10 +1,12 @@
 package io.headgate.server.delivery;
 
 import io.headgate.cli.AdminClient;
+import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
+import io.headgate.node.delivery.DeliveryApi;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
@@ -41,6 +43,8 @@ final class DeliveryFleet implements AutoCloseable {
     static final int CONCURRENCY = 16;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    private static final String TOKEN = "operator";
 
     private final Path folder;
     private final VerifyingSubscriber subscriber;
@@ -90,7 +94,9 @@ final class DeliveryFleet implements AutoCloseable {
         }
 
         private void start(String text) throws IOException {
-            Files.writeString(home.resolve("node.yaml"), text + "admin: { bind: \"127.0.0.1:" + admin + "\" }\n");
+            Files.writeString(home.resolve("node.yaml"), text + """
+                admin: { bind: "127.0.0.1:%d", tokens: { test: { role: operate, sha256: "%s" } } }
+                """.formatted(admin, AdminConfig.Token.hash(TOKEN)));
             start();
         }
 
@@ -101,10 +107,24 @@ final class DeliveryFleet implements AutoCloseable {
                     """.formatted(name, FreePorts.next(), web));
         }
 
+        private AdminClient api() {
+            return new AdminClient(new EndpointAddress("127.0.0.1", admin), /* tls= */ null, TOKEN);
+        }
+
+        /** Pauses or resumes {@code billing}, and returns whether that has succeeded. */
+        boolean setPaused(boolean isPaused) {
+            try {
+                return api().post((isPaused ? DeliveryApi.PAUSE : DeliveryApi.RESUME) + "?subscription=billing")
+                                .status()
+                        == 200;
+            } catch (IOException _) {
+                return false;
+            }
+        }
+
         private Optional<RowCells> status(String part) {
             try {
-                AdminClient.Reply reply =
-                        new AdminClient(new EndpointAddress("127.0.0.1", admin), null, null).get("/status");
+                AdminClient.Reply reply = api().get("/status");
                 return Optional.of(reply)
                         .filter(response -> response.status() == 200)
                         .map(response -> RowCells.of(NodeStatus.RELATION, Json.read(response.body(), Map.class)))

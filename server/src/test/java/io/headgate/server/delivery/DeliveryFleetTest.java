@@ -104,11 +104,15 @@ final class DeliveryFleetTest {
         fleet.awaitSenders(3);
         Set<Long> leases = fleet.leases();
 
+        // On a busy machine, the publishers would not be faster than the subscription.
+        DeliveryFleet.Node first = fleet.nodes().getFirst();
+        fleet.await("the subscription is paused", () -> first.setPaused(true));
         try (var publishers = new OrderPublishers(fleet.nodes(), /* lead= */ Duration.ofSeconds(60))) {
             fleet.await(
                     "a backlog exists",
                     () -> publishers.acknowledged().size() > subscriber.count() + 4 * ONE_LEASE_OF_EVENTS);
             fleet.await("the publishers finish", publishers::stop);
+            fleet.await("the subscription is resumed", () -> first.setPaused(false));
             try (var flood = new Flood(fleet.nodes())) {
                 awaitOneLease(publishers);
                 fleet.apply(topic, stalled.formatted("1/s"));

@@ -9,10 +9,14 @@ import io.headgate.server.testing.RunningStore;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.KafkaBroker;
+import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -28,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests what needs another process: the classes that a node loads, a handover, and Kafka. */
 @Tag("system-delivery")
 class DeliveryProcessTest {
+    private static final Duration PUBLISHER_WAIT = Duration.ofSeconds(10);
+
     @TempDir
     Path directory;
 
@@ -130,6 +136,21 @@ class DeliveryProcessTest {
         }
     }
 
+    /**
+     * Publishes an event, and returns its id. On a busy machine the successor may take longer to open the store than a
+     * publisher waits. Only then is a 503 correct.
+     */
+    private static String publishDuringHandover(OperatedNode node) throws IOException, InterruptedException {
+        String key = UUID.randomUUID().toString();
+        while (true) {
+            long startNanos = System.nanoTime();
+            HttpResponse<String> response = node.post("orders", "event", "idempotency-key", key);
+            if (response.statusCode() != 503 || System.nanoTime() - startNanos < PUBLISHER_WAIT.toNanos()) {
+                return OperatedNode.idOf(response);
+            }
+        }
+    }
+
     private void assertHandoverIsSeamless(OperatedNode node, Runnable configure) throws Exception {
         List<String> published = new CopyOnWriteArrayList<>();
         var isDone = new AtomicBoolean();
@@ -141,7 +162,7 @@ class DeliveryProcessTest {
             var publishers = IntStream.range(0, 4)
                     .mapToObj(_ -> threads.submit(() -> {
                         while (!isDone.get()) {
-                            published.add(node.publish("orders", "event"));
+                            published.add(publishDuringHandover(node));
                         }
                         return true;
                     }))

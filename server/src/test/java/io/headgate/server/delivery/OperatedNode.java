@@ -114,16 +114,23 @@ final class OperatedNode implements AutoCloseable {
         Objects.requireNonNull(running).await(text);
     }
 
-    HttpResponse<String> post(String topic, String body) throws IOException, InterruptedException {
+    HttpResponse<String> post(String topic, String body, String... headers) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + topic))
                 .header("content-type", "text/plain")
                 .POST(HttpRequest.BodyPublishers.ofString(body));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
         return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
     /** Publishes an event, and returns its id. */
     String publish(String topic, String body) throws IOException, InterruptedException {
-        HttpResponse<String> response = post(topic, body);
+        return idOf(post(topic, body));
+    }
+
+    /** Returns the id in the response to a publisher, which must have succeeded. */
+    static String idOf(HttpResponse<String> response) {
         assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
         return JSON.readTree(response.body()).path("id").asString();
     }
