@@ -2,9 +2,9 @@ package io.headgate.limit;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A table with one token bucket per key, all with the same {@link BucketAllowance}. Any thread may use it, through its
@@ -23,16 +23,14 @@ import java.util.stream.LongStream;
  *
  * <p>Taking from a bucket that is there needs no lock: a compare-and-set of its mark. It fails if the place has got
  * another owner since the mark was read, because marks of a place never repeat: a place is given away when its mark
- * lies before {@code full}, and whatever is written later lies there or behind. A new key takes a latch, so that two
- * threads cannot give it two buckets. A thread that waits too long for a latch, whose holder may have lost its
- * processor, goes to the shared bucket instead, so no thread ever blocks.
+ * lies before {@code full}, and whatever is written later lies there or behind. Adding a key takes a lock, so that two
+ * threads cannot give it two buckets. A thread waits for that lock even if its holder has been preempted: falling back
+ * to the shared bucket would give the key a second burst.
  */
 public final class TokenBuckets {
     private static final int WAYS = 32;
-    /** Latches, of which each serves many sets. */
-    private static final int LATCHES = 1024;
-    /** Some microseconds: longer than a key takes to move in while its thread has a processor. */
-    static final int SPINS = 2_000;
+    /** The maximum number of locks, each of which guards many sets. */
+    private static final int LOCKS = 64;
     /** The greatest number of keys: a gigabyte or so. */
     public static final int MOST_KEYS = 10_000_000;
 
@@ -49,7 +47,7 @@ public final class TokenBuckets {
 
     private final int sets;
     private final int shared;
-    private final AtomicIntegerArray latches = new AtomicIntegerArray(LATCHES);
+    private final Object[] locks;
     private final LongAdder crowdedOut = new LongAdder();
 
     /** @param keys how many can be told apart, {@code 1..MOST_KEYS}; 0: all keys share a single bucket */
@@ -58,6 +56,7 @@ public final class TokenBuckets {
         sets = sets(keys);
         shared = 2 * WAYS * sets;
         words = new long[shared + 2];
+        locks = Stream.generate(Object::new).limit(Math.min(sets, LOCKS)).toArray();
         // The shared bucket begins as full as its allowance lets it.
         words[shared + 1] = Long.MIN_VALUE;
     }
@@ -158,10 +157,10 @@ public final class TokenBuckets {
         for (int i = 0; i < WAYS; i++) {
             int place = place(set, hash, i);
             long there = key(place);
-            if (there == key) {
+            if (there == key && !isMoving(mark(place))) {
                 return place;
             }
-            if (there == NOBODY) {
+            if (there == key || there == NOBODY) {
                 break;
             }
         }
@@ -203,13 +202,7 @@ public final class TokenBuckets {
 
     /** Gives a new key a place; the shared one if there is no other. */
     private int settle(long key, int set, long hash, long full) {
-        int latch = set & LATCHES - 1;
-        for (int spins = 0; !latches.compareAndSet(latch, 0, 1); spins++) {
-            if (spins == SPINS) {
-                return crowdOut();
-            }
-        }
-        try {
+        synchronized (locks[set & LOCKS - 1]) {
             for (int place = free(key, set, hash, full); place >= 0; place = free(key, set, hash, full)) {
                 long mark = mark(place);
                 if (key(place) == key) {
@@ -222,9 +215,8 @@ public final class TokenBuckets {
                     return place;
                 }
             }
-            return crowdOut();
-        } finally {
-            latches.set(latch, 0);
+            crowdedOut.increment();
+            return shared;
         }
     }
 
@@ -245,12 +237,6 @@ public final class TokenBuckets {
             }
         }
         return free;
-    }
-
-    /** The shared bucket, for a request that gets no other. */
-    int crowdOut() {
-        crowdedOut.increment();
-        return shared;
     }
 
     /** For tests: no key has two places. */

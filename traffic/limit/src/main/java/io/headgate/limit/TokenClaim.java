@@ -75,9 +75,8 @@ public final class TokenClaim {
     }
 
     private void find(TokenBuckets in, long full) {
-        int spins = 0;
         do {
-            place = spins++ < TokenBuckets.SPINS ? in.place(key, full) : in.crowdOut();
+            place = in.place(key, full);
             seen = in.mark(place);
         } while (TokenBuckets.isMoving(seen) || !in.isOf(place, key));
     }

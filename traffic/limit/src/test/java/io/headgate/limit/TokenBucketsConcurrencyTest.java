@@ -3,15 +3,17 @@ package io.headgate.limit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Tests threads that use the same keys in a table that is too small for them. */
+/** Tests threads that use the same keys. */
 class TokenBucketsConcurrencyTest {
     private static final int THREADS = 4;
     private static final int KEYS = 200;
@@ -46,6 +48,37 @@ class TokenBucketsConcurrencyTest {
         // Nobody's refusal has used up a token of the limit for all: it is taken as fast as it refills.
         assertThat((double) total).isBetween(most * 0.99 - BURST, most + 0.01);
         table.checkInvariants();
+    }
+
+    @Test
+    void threadsThatAddTheSameKeyShareOneBucket() throws Exception {
+        int keys = 100_000;
+        var roomy = new TokenBuckets(allowance, 4 * keys);
+        var start = new CyclicBarrier(THREADS);
+        Callable<Integer> work = () -> {
+            var claims = new TokenClaims();
+            var hash = new SecretHash(new byte[16]);
+            int admitted = 0;
+            for (int key = 0; key < keys; key++) {
+                if (key % 100 == 0) {
+                    start.await();
+                }
+                claims.clear();
+                claims.add(roomy, hash.begin().add(key).end(), BURST);
+                admitted += claims.take(/* nowNanos= */ 0) < 0 ? 1 : 0;
+            }
+            return admitted;
+        };
+
+        int admitted = 0;
+        try (var threads = Executors.newFixedThreadPool(THREADS)) {
+            for (Future<Integer> count : threads.invokeAll(Collections.nCopies(THREADS, work))) {
+                admitted += count.get();
+            }
+        }
+
+        assertThat(roomy.crowdedOut()).isZero();
+        assertThat(admitted).isEqualTo(keys);
     }
 
     private long[] admitted(int seed) {
