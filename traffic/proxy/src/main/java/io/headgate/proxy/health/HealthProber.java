@@ -125,7 +125,7 @@ public final class HealthProber implements AutoCloseable {
         run(() -> endpoints.forEach(endpoint -> {
             Check check = sharedChecks.get(endpoint);
             if (check != null) {
-                check.decide(peers.verdict(endpoint), "reported by most nodes");
+                check.follow(peers.verdict(endpoint));
             }
         }));
     }
@@ -254,6 +254,11 @@ public final class HealthProber implements AutoCloseable {
         /** What the workers are told: of this node alone the machine's, otherwise that of all. */
         private EndpointHealth verdict;
 
+        /** The result of this node's own probes, and its reason. */
+        private EndpointHealth finding = EndpointHealth.PENDING;
+
+        private String findingReason = "";
+
         private @Nullable ScheduledFuture<?> wakeUp;
         private boolean started;
         private boolean stopped;
@@ -306,7 +311,7 @@ public final class HealthProber implements AutoCloseable {
             if (isOwn) {
                 step(new Input.Start(spreadNanos), nowNanos);
             } else if (sharedKey != null) {
-                decide(peers.verdict(sharedKey), "reported by most nodes");
+                follow(peers.verdict(sharedKey));
                 askIfSuspected();
             }
         }
@@ -342,11 +347,18 @@ public final class HealthProber implements AutoCloseable {
 
         private void tell(EndpointHealth found, String why) {
             isTold = true;
-            decide(sharedKey == null ? found : peers.found(sharedKey, found), why);
+            finding = found;
+            findingReason = why;
+            follow(sharedKey == null ? found : peers.found(sharedKey, found));
+        }
+
+        /** Adopts the verdict of the nodes. If this node's probes agree, they have the more useful reason. */
+        void follow(EndpointHealth next) {
+            decide(next, next == finding ? findingReason : "reported by most nodes");
         }
 
         /** Nobody's verdict any more changes nothing. */
-        void decide(EndpointHealth next, String why) {
+        private void decide(EndpointHealth next, String why) {
             EndpointHealth before = verdict;
             if (next != before && next != EndpointHealth.PENDING) {
                 verdict = next;

@@ -172,6 +172,8 @@ class HealthTest {
         others.verdict = EndpointHealth.UNHEALTHY;
         proxy.proxy().hearOfHealth(Set.of(id));
         awaitVerdict(endpoint.address(), EndpointHealth.HEALTHY, EndpointHealth.UNHEALTHY);
+        assertThat(proxy.verdicts().getFirst().why()).isEqualTo("reported by most nodes");
+        assertThat(proxy.verdicts().getLast().why()).contains("in a row failed");
     }
 
     @Test
