@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 
 /**
  * Builds a chart for an HTML page that takes the available width. Unlike a {@link Chart}, which is scaled like an
@@ -97,13 +96,30 @@ public final class ResponsiveChart {
         return this;
     }
 
-    /** Adds a line through the points, which is clipped at the edges of the chart. */
+    /** Adds a line through the points, which is clipped at the edges of the chart. A y of NaN leaves a gap. */
     public <T> ResponsiveChart line(List<T> points, ToDoubleFunction<T> x, ToDoubleFunction<T> y, String color) {
-        String path = points.stream()
-                .map(point -> scaled(x(x.applyAsDouble(point))) + "," + scaled(y(y.applyAsDouble(point))))
-                .collect(Collectors.joining(" "));
-        lines.add(new Outline(path, color));
+        List<String> segment = new ArrayList<>();
+        for (T point : points) {
+            double value = y.applyAsDouble(point);
+            if (Double.isNaN(value)) {
+                endSegment(segment, color);
+            } else {
+                segment.add(scaled(x(x.applyAsDouble(point))) + "," + scaled(y(value)));
+            }
+        }
+        endSegment(segment, color);
         return this;
+    }
+
+    private void endSegment(List<String> points, String color) {
+        if (points.size() == 1) {
+            // A line needs two points. With round caps, one of length zero is a dot.
+            points.add(points.getFirst());
+        }
+        if (!points.isEmpty()) {
+            lines.add(new Outline(String.join(" ", points), color));
+        }
+        points.clear();
     }
 
     /** Adds a marker, if it is on both axes. */
@@ -138,7 +154,7 @@ public final class ResponsiveChart {
         return this;
     }
 
-    /** Renders the chart as a {@code div} element. */
+    /** Renders the chart as a {@code div} element, for a page that includes {@code theme.css}. */
     public String html() {
         return TEMPLATE.render(Map.ofEntries(
                 entry("description", description),

@@ -52,4 +52,12 @@ class ResponsiveChartTest {
 
         assertThat(html.getDocumentElement().getTextContent().replace("\n", "")).isEqualTo(text.repeat(6));
     }
+
+    @Test
+    void anUnknownValueBreaksALineAndASinglePointStaysVisible() {
+        List<Double> values = List.of(1.0, 2.0, Double.NaN, 4.0);
+        var chart = new ResponsiveChart("", 100, Axis.upTo(4), Axis.upTo(4)).line(values, y -> y, y -> y, Chart.BLUE);
+
+        assertThat(chart.html()).contains("points=\"2500,7500 5000,5000\"", "points=\"10000,0 10000,0\"");
+    }
 }

@@ -6,6 +6,7 @@ import io.headgate.autoscale.backtest.BacktestReport.Service;
 import io.headgate.autoscale.recommend.Minutes;
 import io.headgate.report.Chart.Axis;
 import io.headgate.report.ResponsiveChart;
+import io.headgate.report.RoundScale;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -124,19 +125,19 @@ final class BacktestCharts {
                 .toList();
         double peakLoad = max(load.stream());
         double peakCapacity = max(capacities.stream().flatMap(List::stream));
-        var scale = Scale.covering(Math.clamp(peakCapacity, peakLoad, MAX_HEADROOM * peakLoad));
+        var scale = RoundScale.covering(Math.clamp(peakCapacity, peakLoad, MAX_HEADROOM * peakLoad));
         long start = startMinute(plot);
         var time = new Axis((double) start, (double) (start + minutes(plot)), /* isLogarithmic= */ false);
         var timelines = new ArrayList<Timeline>();
         for (int i = 0; i < policies.size(); i++) {
             String policy = PolicyLabel.of(policies.get(i)).title();
             String description = "Load and capacity of " + service.name() + " over time: " + policy;
-            var chart = new ResponsiveChart(description, TIMELINE_HEIGHT, time, Axis.upTo(scale.top()))
+            var chart = new ResponsiveChart(description, TIMELINE_HEIGHT, time, scale.axis())
                     .titles(i == policies.size() - 1 ? "Date (UTC)" : "", "Load and capacity, in " + unit(service))
                     .rule((double) (start + warmUpMinutes), "");
             chart.columns(capacities.get(i), CAPACITY_COLOR).columns(load, LOAD_COLOR);
             addTimeTicks(chart, start, minutes(plot));
-            scale.addTicks(chart);
+            scale.addTicks(chart, ReportNumbers::compact);
             double peak = max(capacities.get(i).stream());
             String clippedPeak = peak > scale.top() ? ReportNumbers.compact(peak) : "";
             timelines.add(new Timeline(policy, policies.get(i).withinBudget(), clippedPeak, chart.html()));
@@ -202,31 +203,5 @@ final class BacktestCharts {
 
     private static DateTimeFormatter format(String pattern) {
         return DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH).withZone(ZoneOffset.UTC);
-    }
-
-    /** A vertical axis from zero, divided into intervals of a round length. */
-    private record Scale(double interval, int intervals) {
-        private static final int MAX_INTERVALS = 5;
-
-        static Scale covering(double greatest) {
-            double top = greatest > 0 ? greatest : 1;
-            double magnitude = Math.pow(10, Math.floor(Math.log10(top / MAX_INTERVALS)));
-            double interval = DoubleStream.of(1, 2, 2.5, 5)
-                    .map(factor -> factor * magnitude)
-                    .filter(each -> each * MAX_INTERVALS >= top)
-                    .findFirst()
-                    .orElse(10 * magnitude);
-            return new Scale(interval, (int) Math.ceil(top / interval));
-        }
-
-        double top() {
-            return intervals * interval;
-        }
-
-        void addTicks(ResponsiveChart chart) {
-            for (int i = 0; i <= intervals; i++) {
-                chart.yTick(i * interval, ReportNumbers.compact(i * interval));
-            }
-        }
     }
 }

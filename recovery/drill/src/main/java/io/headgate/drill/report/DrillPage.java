@@ -30,7 +30,7 @@ public final class DrillPage {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    // The model of drill.html.
+    // The model of drill-report.html.
     record Page(
             long id,
             DrillVerdict verdict,
@@ -83,8 +83,17 @@ public final class DrillPage {
      * @param history reports of the same plan, newest first; may include {@code report}
      */
     public static String html(DrillReport report, List<DrillReport> history) {
+        return PageTemplate.load("drill.html").render(model(report, history));
+    }
+
+    /** Like {@link #html}, but renders only a {@code div}, for a page with {@code theme.css} and {@code drill.css}. */
+    public static String element(DrillReport report, List<DrillReport> history) {
+        return PageTemplate.load("drill-report.html").render(model(report, history));
+    }
+
+    private static Page model(DrillReport report, List<DrillReport> history) {
         DrillVerdict verdict = DrillVerdict.of(report);
-        var page = new Page(
+        return new Page(
                 report.run().id(),
                 verdict,
                 fragments(verdict.next()),
@@ -97,7 +106,6 @@ public final class DrillPage {
                 report.journeys().stream().map(DrillPage::journey).toList(),
                 ReportDetails.notes(report),
                 history.stream().limit(MOST_HISTORY).map(DrillPage::pastRun).toList());
-        return PageTemplate.load("drill.html").render(page);
     }
 
     /** Formats a duration as the page does. */

@@ -47,7 +47,7 @@ final class TimelineChart {
 
     private record Row(String name, List<Bar> bars, String duration) {}
 
-    // The model of the timeline in drill.html. Positions are in percent of the axis.
+    // The model of the timeline in drill-report.html. Positions are in percent of the axis.
     record Section(
             String explanation,
             List<PlacedRow> rows,

@@ -3,6 +3,7 @@ package io.headgate.drill.run;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.plan.RunbookStep;
 import io.headgate.drill.report.RunRecord;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.store.Store;
@@ -62,21 +63,37 @@ public record RunStatus(
                 .orElse(Map.of());
     }
 
-    private static RunStatus of(RunRecord run, DrillStore drills, @Nullable String runner) {
+    /** Returns the times of the steps that have started so far; none for a rehearsal. */
+    public RunTimeline timeline(DrillStore drills) {
+        List<RunbookStep> runbook = runbook(run, drills);
+        return runbook == null
+                ? new RunTimeline(List.of(), List.of())
+                : RunTimeline.of(runbook, drills.journal(run.id()));
+    }
+
+    /** Returns null for a rehearsal, and for a plan that this release cannot read. */
+    private static @Nullable List<RunbookStep> runbook(RunRecord run, DrillStore drills) {
         PlanResult read =
                 PlanReader.read(run.file(), drills.text(run.id()), Path.of("").toAbsolutePath());
         if (run.kind().equals(RunKind.REHEARSAL.word()) || !(read instanceof PlanResult.Valid valid)) {
-            return new RunStatus(run, runner, /* isForward= */ true, /* isCommitted= */ false, "", List.of());
+            return null;
         }
-        var its = new DrillRun(
+        return Runbook.of(new DrillRun(
                 run.id(),
                 RunKind.of(run.kind()),
                 valid.plan(),
                 run.from(),
                 run.to(),
                 Instant.parse(run.begun()),
-                run.by());
-        var machine = new RunStateMachine(Runbook.of(its));
+                run.by()));
+    }
+
+    private static RunStatus of(RunRecord run, DrillStore drills, @Nullable String runner) {
+        List<RunbookStep> runbook = runbook(run, drills);
+        if (runbook == null) {
+            return new RunStatus(run, runner, /* isForward= */ true, /* isCommitted= */ false, "", List.of());
+        }
+        var machine = new RunStateMachine(runbook);
         for (RunJournalEntry entry : drills.journal(run.id())) {
             List<RunStateMachine.Effect> _ = machine.step(entry.input(), entry.millis());
         }
