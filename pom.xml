@@ -69,6 +69,7 @@
     <module>runtime/process</module>
     <module>runtime/admin</module>
     <module>runtime/member</module>
+    <module>runtime/console</module>
     <module>runtime/node</module>
     <module>cli</module>
     <module>demo</module>
@@ -123,6 +124,7 @@
     <byte-buddy.version>1.18.14</byte-buddy.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <sqlite-jdbc.version>3.53.4.0</sqlite-jdbc.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <jmustache.version>1.16</jmustache.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jline.version>3.30.6</jline.version>
@@ -204,6 +206,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-demo</artifactId><version>${project.version}</version></dependency>
@@ -238,6 +241,9 @@
       <dependency><groupId>net.bytebuddy</groupId><artifactId>byte-buddy</artifactId><version>${byte-buddy.version}</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite-jdbc.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>${commonmark.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId><version>${commonmark.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-heading-anchor</artifactId><version>${commonmark.version}</version></dependency>
       <dependency><groupId>com.samskivert</groupId><artifactId>jmustache</artifactId><version>${jmustache.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>${jetcd.version}</version></dependency>

@@ -41,6 +41,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-process</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-admin</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-member</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-console</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>

@@ -1,4 +1,4 @@
-// Runs npm's oidc-provider on loopback for OidcFleetTest: oidc-provider oidc_provider.cjs PORT APP_ORIGIN CLIENT_SECRET
+// Runs npm's oidc-provider on loopback for browser tests: oidc-provider oidc_provider.cjs PORT APP_ORIGIN CLIENT_SECRET
 // Refresh tokens rotate, and reusing one revokes its grant. /test/state reports what has happened, and /test/rotate
 // replaces the signing key. The pages are our own, because the default ones load fonts from the internet.
 const { generateKeyPairSync, randomUUID } = require('node:crypto');
@@ -31,7 +31,7 @@ function withNewKey(Provider) {
       client_id: 'headgate',
       client_secret: clientSecret,
       grant_types: ['authorization_code', 'refresh_token'],
-      redirect_uris: [`${app}/oauth2/callback`],
+      redirect_uris: [`${app}/oauth2/callback`, `${app}/edge/console/callback`],
       post_logout_redirect_uris: [`${app}/bye`],
     }],
     claims: { email: ['email'] },

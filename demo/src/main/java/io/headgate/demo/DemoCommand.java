@@ -182,7 +182,9 @@ public final class DemoCommand implements Callable<Integer> {
         screen.say("  resolve  dig @" + DemoSites.EAST + " -p " + sites.dns() + " " + DemoSites.NAME + " +subnet="
                 + StubResolver.Network.WEST.cidr());
         screen.say("  change   headgate apply --endpoints " + sites.endpoints() + " " + folder.resolve("front.yaml"));
-        screen.say("  inspect  headgate status --admin " + DemoSites.WEST + ":" + sites.admin());
+        String admin = DemoSites.WEST + ":" + sites.admin();
+        screen.say("  console  http://" + admin + "/console/    (token: " + sites.token() + ")");
+        screen.say("  inspect  HEADGATE_TOKEN=" + sites.token() + " headgate status --admin " + admin);
         screen.say("  break    curl -X POST http://127.0.0.1:" + controlPort + "/east/stop    (or start, or east-1"
                 + (keys ? "; or press 1..7 here, q to quit)" : ")"));
         screen.say("");

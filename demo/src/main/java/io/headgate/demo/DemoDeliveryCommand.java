@@ -107,7 +107,8 @@ final class DemoDeliveryCommand implements Callable<Integer> {
         }
         Path file = Files.writeString(folder.resolve("front.yaml"), configuration(web, admin, subscriber.port()));
         URI url = URI.create("http://" + LOOPBACK + ":" + web + "/orders");
-        var node = new DemoNode("node", file, new InetSocketAddress(InetAddress.ofLiteral(LOOPBACK), admin));
+        var node = new DemoNode(
+                "node", file, new InetSocketAddress(InetAddress.ofLiteral(LOOPBACK), admin), /* token= */ null);
         say("Starting a node with the topic orders and the subscription billing: " + file);
         try {
             node.start();
@@ -148,6 +149,7 @@ final class DemoDeliveryCommand implements Callable<Integer> {
         say("To save time, the demo sets " + PACE + " and retries every " + RETRY_DELAY + ".");
         say("With the defaults, a subscriber that returns needs up to two minutes to reach its full rate.");
         say("  publish  curl -d hello " + url);
+        say("  console  http://" + LOOPBACK + ":" + admin + "/console/deliveries");
         say("  inspect  headgate delivery show billing --admin " + LOOPBACK + ":" + admin);
     }
 

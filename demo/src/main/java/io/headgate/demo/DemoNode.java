@@ -31,12 +31,13 @@ final class DemoNode implements DemoPart {
      *
      * @param file the node's own; its log and its data are kept beside it
      * @param admin where it answers
+     * @param token null if it needs none
      */
-    DemoNode(String name, Path file, InetSocketAddress admin) {
+    DemoNode(String name, Path file, InetSocketAddress admin, @Nullable String token) {
         this.name = name;
         process = new DemoProcess(List.of(DemoNodeCommand.NAME, file.toString()), file.resolveSibling(name + ".log"));
         this.admin =
-                new AdminClient(new EndpointAddress(AddressText.of(admin.getAddress()), admin.getPort()), null, null);
+                new AdminClient(new EndpointAddress(AddressText.of(admin.getAddress()), admin.getPort()), null, token);
     }
 
     @Override

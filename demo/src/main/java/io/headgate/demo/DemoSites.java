@@ -1,5 +1,6 @@
 package io.headgate.demo;
 
+import io.headgate.configuration.model.AdminConfig;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ public final class DemoSites {
     private final int web;
     private final List<Integer> others;
     private final boolean hasLayer4;
+
+    /** The admin token of all nodes. */
+    private final String token = UUID.randomUUID().toString();
 
     private DemoSites(int web, List<Integer> others, boolean hasLayer4) {
         this.web = web;
@@ -145,6 +150,10 @@ public final class DemoSites {
         return others.get(2);
     }
 
+    String token() {
+        return token;
+    }
+
     int store() {
         return others.get(3);
     }
@@ -186,7 +195,7 @@ public final class DemoSites {
                 # This node's own settings. The shared configuration is in front.yaml.
                 node: { name: %1$s, site: %1$s, gossip: "%2$s:%3$d" }
                 store: {}
-                admin: { bind: "%2$s:%4$d" }
+                admin: { bind: "%2$s:%4$d", tokens: { demo: { role: admin, sha256: "%8$s" } } }
                 dns: { bind: ["%2$s:%5$d"] }
                 listeners: { web: { bind: "%2$s:%6$d" }%7$s }
                 """.formatted(
@@ -196,7 +205,8 @@ public final class DemoSites {
                                 admin(),
                                 dns(),
                                 web,
-                                hasLayer4 ? ", any: { bind: \"" + address + ":" + layer4() + "\" }" : "")
+                                hasLayer4 ? ", any: { bind: \"" + address + ":" + layer4() + "\" }" : "",
+                                AdminConfig.Token.hash(token))
                 + member;
     }
 
@@ -285,7 +295,7 @@ public final class DemoSites {
         for (int i = 0; i < names.size(); i++) {
             Path file = folder.resolve(names.get(i) + ".yaml");
             Files.writeString(file, node(names.get(i), ADDRESSES.get(i)));
-            nodes.add(new DemoNode(names.get(i), file, new InetSocketAddress(ADDRESSES.get(i), admin())));
+            nodes.add(new DemoNode(names.get(i), file, new InetSocketAddress(ADDRESSES.get(i), admin()), token));
         }
         return nodes;
     }

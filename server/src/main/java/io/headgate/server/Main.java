@@ -9,10 +9,10 @@ import io.headgate.cli.config.CheckCommand;
 import io.headgate.cli.config.ConfigDiffCommand;
 import io.headgate.cli.config.ConfigGetCommand;
 import io.headgate.cli.config.ConfigHistoryCommand;
+import io.headgate.cli.config.DrainCommand;
 import io.headgate.cli.config.ImportCommand;
 import io.headgate.cli.config.NodesCommand;
 import io.headgate.cli.config.RollbackCommand;
-import io.headgate.cli.config.SiteDrainCommand;
 import io.headgate.cli.config.WaitCommand;
 import io.headgate.cli.config.WhyCommand;
 import io.headgate.cli.coordination.CoordinationCommand;
@@ -62,7 +62,7 @@ public final class Main {
             entry(DemoShopCommand.NAME, () -> new CommandLine(new DemoShopCommand())),
             entry("diff", () -> new CommandLine(new ConfigDiffCommand())),
             entry("dns", () -> new CommandLine(new DnsCommand())),
-            entry("drain", SiteDrainCommand::drain),
+            entry("drain", DrainCommand::drain),
             entry("drill", DrillCommand::commandLine),
             entry("get", () -> new CommandLine(new ConfigGetCommand())),
             entry("handover", () -> new CommandLine(new HandoverCommand())),
@@ -81,7 +81,7 @@ public final class Main {
             entry("store", StoreCommand::commandLine),
             entry("token", () -> new CommandLine(new TokenCommand())),
             entry("train", () -> new CommandLine(new TrainCommand())),
-            entry("undrain", SiteDrainCommand::undrain),
+            entry("undrain", DrainCommand::undrain),
             entry("version", () -> new CommandLine(new VersionCommand())),
             entry("wait", () -> new CommandLine(new WaitCommand())),
             entry("why", () -> new CommandLine(new WhyCommand()))));

@@ -117,6 +117,12 @@ public final class StatusText {
                             + " statements, " + sql.count("refused") + " rejected or failed"
                             + (sql.has("running") ? ", " + sql.count("running") + " running" : ""));
         }
+        RowCells console = status.part("console");
+        if (console != null) {
+            line(
+                    text,
+                    "console: " + console.count("sessions") + " sessions, " + console.count("views") + " pages served");
+        }
         RowCells before = status.part("predecessor");
         if (before != null) {
             line(

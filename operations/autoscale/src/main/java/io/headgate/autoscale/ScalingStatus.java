@@ -5,8 +5,10 @@ import static io.headgate.telemetry.ColumnOutput.notInJson;
 import static io.headgate.telemetry.ColumnOutput.shown;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.counts;
+import static io.headgate.telemetry.StatusColumn.decimal;
 import static io.headgate.telemetry.StatusColumn.items;
 import static io.headgate.telemetry.StatusColumn.optionalText;
+import static io.headgate.telemetry.StatusColumn.rows;
 import static io.headgate.telemetry.StatusColumn.text;
 import static io.headgate.telemetry.StatusColumn.time;
 import static io.headgate.telemetry.StatusColumn.word;
@@ -47,6 +49,13 @@ public record ScalingStatus(
     private static final List<String> STATES = Stream.concat(
                     Arrays.stream(Stage.values()).map(Stage::word), Stream.of(ScalingDecision.ASLEEP, UNKNOWN))
             .toList();
+
+    private static final Relation<ScalingDecision.Past> CHANGE = Relation.<ScalingDecision.Past>of("scalingChange")
+            .with(
+                    time("time", "Time of the decision.", change -> Instant.ofEpochMilli(change.atMillis())),
+                    count("sizeBefore", "The size before the change.", ScalingDecision.Past::from),
+                    count("sizeAfter", "The size after the change.", ScalingDecision.Past::to),
+                    text("why", "The reason for the change.", ScalingDecision.Past::why));
 
     public static final Relation<ScalingStatus> RELATION = Relation.<ScalingStatus>of("scaling")
             .labelled("scaling", row -> row.plan.name())
@@ -138,6 +147,16 @@ public record ScalingStatus(
                             "nextAttempt",
                             "When a failed change is retried, or a pause ends; null if neither is scheduled.",
                             ScalingStatus::nextAttempt),
+                    decimal(
+                            "load",
+                            "Recent average of this node's requests in flight to the pool, including waiting ones.",
+                            row -> row.use == null ? 0 : row.use.requests(),
+                            gauge("headgate_scaling_load")),
+                    rows(
+                            "changes",
+                            "The latest changes of the size, newest first.",
+                            CHANGE,
+                            row -> row.order == null ? List.of() : row.order.past()),
                     words("WHY", ScalingStatus::explanation));
 
     public ScalingStatus {

@@ -9,6 +9,19 @@ admin:
   cert: shop.pem
   key: shop.key
   tokens: { deploy: { role: admin, sha256: "73300871f44c168e7c949de2c750e60c2c9bb8ff530017c5a267234e9cb4db8e" } }
+  console:
+    url: https://ops.example.com/console/
+    oidc:
+      issuer: https://login.example.com
+      ca: system
+      client-id: headgate-console
+      client-secret-file: eab.key
+      scopes: [openid, email, groups]
+      userinfo: true
+      user-claim: email
+      clock-skew: 30s
+      session-lifetime: 8h
+      roles: { read: { groups: [staff] }, operate: { groups: [on-call] }, admin: { groups: [platform] } }
 sql: { bind: "127.0.0.1:5433", cert: shop.pem, key: shop.key, client-ca: shop.pem, connections: 100 }
 access-log: { path: "-" }
 announce: 5s
@@ -342,6 +355,7 @@ pools:
     endpoints:
       east: ["10.0.1.10:9000", { address: "10.0.1.11:9000", weight: 2, drain: true }]
       west: ["10.1.1.10:9000"]
+    drained: ["10.0.1.11:9000"]
   api-next:
     protocol: http2
     tls: { ca: system, server-name: api.internal, verify: true, cert: shop.pem, key: shop.key }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * event loops a snapshot costs the same as a scrape: each sums its counters once. Thread-safe.
  */
 public final class MetricHistoryRecorder implements AutoCloseable {
-    private static final long PERIOD_MILLIS = 10_000;
+    static final long PERIOD_MILLIS = 10_000;
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final String TIME = "time";
@@ -32,8 +32,8 @@ public final class MetricHistoryRecorder implements AutoCloseable {
     /** What is written down. */
     @FunctionalInterface
     public interface Numbers {
-        /** Tells all numbers as they are now. */
-        void tell(SampleListener listener);
+        /** Reports the current values, which are recorded for the time {@code nowMillis}. */
+        void tell(SampleListener listener, long nowMillis);
     }
 
     private MetricHistoryRecorder(Numbers numbers) {
@@ -63,8 +63,10 @@ public final class MetricHistoryRecorder implements AutoCloseable {
     /** Writes down the numbers as they are now. All nodes say the same times, so that they can be added up. */
     private void look() {
         long nowMillis = Math.floorDiv(System.currentTimeMillis() + PERIOD_MILLIS / 2, PERIOD_MILLIS) * PERIOD_MILLIS;
-        numbers.tell((metric, labels, values, value) ->
-                history.take(new MetricSeries(metric, labels, values), value, nowMillis));
+        numbers.tell(
+                (metric, labels, values, value) ->
+                        history.take(new MetricSeries(metric, labels, values), value, nowMillis),
+                nowMillis);
         history.end(nowMillis);
     }
 

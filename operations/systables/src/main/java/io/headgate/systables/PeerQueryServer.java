@@ -1,6 +1,7 @@
 package io.headgate.systables;
 
 import io.headgate.fleet.secrets.FleetCipher;
+import io.headgate.sql.spi.SystemTable;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -159,10 +160,11 @@ public final class PeerQueryServer implements AutoCloseable {
             if (question.cancellation() != null) {
                 canceled.accept(question.cancellation());
             }
+            SystemTable.Request request = question.asked();
             for (SystemTableDefinition table : tables.get()) {
                 for (PeerQuery.Part part : question.parts()) {
                     if (part.table().equals(table.name())) {
-                        TableRowCodec.write(table, table.rowsWithin(question.asked(), part.bounds(table)), out);
+                        TableRowCodec.write(table, table.rowsWithin(request, part.bounds(table)), out);
                     }
                 }
             }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ public final class RequestRecorder {
     /** On each event loop; one comes each second, so these are the last minutes. */
     static final int SAMPLES = 1_024;
 
+    /** On each event loop, for server errors and for all others separately, so that rejections displace no failure. */
+    static final int RECENT_ERRORS = 128;
+
     private static final long MILLIS_PER_MINUTE = 60_000;
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -36,22 +40,32 @@ public final class RequestRecorder {
     private static final class Part implements ExchangeObserver {
         private final RejectedClientCounts refused = new RejectedClientCounts();
         private final Deque<Sample> samples = new ArrayDeque<>();
+        private final Deque<Sample> serverErrors = new ArrayDeque<>();
+        private final Deque<Sample> otherErrors = new ArrayDeque<>();
 
         @Override
         public synchronized void ended(CompletedExchange exchange) {
             long nowMillis = System.currentTimeMillis();
             if (exchange.isRefusedOrFailed()) {
-                String reason = exchange.reason();
-                refused.add(
-                        nowMillis / MILLIS_PER_MINUTE,
-                        exchange.client(),
-                        reason == null ? "status-" + exchange.status() : reason);
+                refused.add(nowMillis / MILLIS_PER_MINUTE, exchange.client(), reason(exchange));
+                append(
+                        exchange.status() >= 500 ? serverErrors : otherErrors,
+                        RECENT_ERRORS,
+                        new Sample(nowMillis, exchange));
             } else {
-                if (samples.size() == SAMPLES) {
-                    samples.removeFirst();
-                }
-                samples.addLast(new Sample(nowMillis, exchange));
+                append(samples, SAMPLES, new Sample(nowMillis, exchange));
             }
+        }
+
+        private static void append(Deque<Sample> recent, int capacity, Sample sample) {
+            if (recent.size() == capacity) {
+                recent.removeFirst();
+            }
+            recent.addLast(sample);
+        }
+
+        synchronized List<Sample> errors() {
+            return Stream.concat(serverErrors.stream(), otherErrors.stream()).toList();
         }
 
         synchronized void addTo(Map<Long, Map<RejectedClientCounts.Key, Long>> all) {
@@ -73,9 +87,9 @@ public final class RequestRecorder {
         return part;
     }
 
-    /** {@code refused_requests} and {@code sampled_requests}. */
+    /** Returns {@code refused_requests}, {@code sampled_requests} and {@code recent_errors}. */
     public List<SystemTableDefinition> tables() {
-        return List.of(refused(), sampled());
+        return List.of(refused(), sampled(), recentErrors());
     }
 
     private SystemTableDefinition refused() {
@@ -122,24 +136,53 @@ public final class RequestRecorder {
                 "sampled_requests",
                 "Sample of successful requests: the first to complete in each second on each event"
                         + " loop. Keeps the last " + SAMPLES + " samples.",
-                List.of(
-                        new SystemColumn("time", SqlType.TIMESTAMPTZ, "Time when the request completed."),
-                        new SystemColumn("client", SqlType.TEXT, "Client address."),
-                        new SystemColumn("listener", SqlType.TEXT, "Listener that received the request."),
-                        new SystemColumn("host", SqlType.TEXT, "Host pattern."),
-                        new SystemColumn("route", SqlType.TEXT, "The name of the route."),
-                        new SystemColumn("pool", SqlType.TEXT, "Pool name; null if Headgate generated the response."),
-                        new SystemColumn("endpoint", SqlType.TEXT, "Endpoint that responded."),
-                        new SystemColumn("status", SqlType.BIGINT, "HTTP status sent to the client."),
-                        new SystemColumn(
-                                "duration_millis",
-                                SqlType.DOUBLE,
-                                "Time from the request headers to the end of the response.")),
+                requestColumns(),
                 _ -> {
                     List<List<@Nullable Object>> rows = new ArrayList<>();
                     parts.forEach(part -> part.samples().forEach(sample -> rows.add(row(sample))));
                     return rows;
                 });
+    }
+
+    private SystemTableDefinition recentErrors() {
+        List<SystemColumn> columns = new ArrayList<>(requestColumns());
+        columns.add(new SystemColumn("reason", SqlType.TEXT, "Reason code, as in refused_requests."));
+        return SystemTableDefinition.whole(
+                "recent_errors",
+                "The last " + RECENT_ERRORS + " requests with a 5xx status on each event loop, and as many that were"
+                        + " rejected or cancelled.",
+                columns,
+                _ -> parts.stream()
+                        .flatMap(part -> part.errors().stream())
+                        .map(RequestRecorder::errorRow)
+                        .toList());
+    }
+
+    private static List<@Nullable Object> errorRow(Sample sample) {
+        List<@Nullable Object> row = new ArrayList<>(row(sample));
+        row.add(reason(sample.exchange));
+        return row;
+    }
+
+    private static String reason(CompletedExchange exchange) {
+        String reason = exchange.reason();
+        return reason == null ? "status-" + exchange.status() : reason;
+    }
+
+    private static List<SystemColumn> requestColumns() {
+        return List.of(
+                new SystemColumn("time", SqlType.TIMESTAMPTZ, "Time when the request completed."),
+                new SystemColumn("client", SqlType.TEXT, "Client address."),
+                new SystemColumn("listener", SqlType.TEXT, "Listener that received the request."),
+                new SystemColumn("host", SqlType.TEXT, "Host pattern."),
+                new SystemColumn("route", SqlType.TEXT, "The name of the route."),
+                new SystemColumn("pool", SqlType.TEXT, "Pool name; null if Headgate generated the response."),
+                new SystemColumn("endpoint", SqlType.TEXT, "Endpoint that responded."),
+                new SystemColumn("status", SqlType.BIGINT, "HTTP status sent to the client."),
+                new SystemColumn(
+                        "duration_millis",
+                        SqlType.DOUBLE,
+                        "Time from the request headers to the end of the response."));
     }
 
     private static List<@Nullable Object> row(Sample sample) {

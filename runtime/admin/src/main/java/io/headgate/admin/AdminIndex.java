@@ -19,7 +19,7 @@ final class AdminIndex {
     private AdminIndex() {}
 
     /** These routes and, in front, the one that lists them. */
-    static List<AdminRoute> before(List<AdminRoute> routes) {
+    static List<AdminRoute> before(List<AdminRoute> routes, boolean hasConsole) {
         Answer lines = answer(
                 "text/plain; charset=utf-8",
                 routes.stream()
@@ -31,22 +31,23 @@ final class AdminIndex {
                 null,
                 "List the available paths",
                 null,
-                request -> request.accept() != null && request.accept().contains("text/html") ? page(routes) : lines));
+                request -> request.accept() != null && request.accept().contains("text/html")
+                        ? page(routes, hasConsole)
+                        : lines));
         all.addAll(routes);
         return List.copyOf(all);
     }
 
     private static Answer answer(String type, String text) {
-        byte[] body = text.getBytes(StandardCharsets.UTF_8);
-        return new Answer(200, type, body.length, out -> out.write(body));
+        return Answer.of(200, type, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Rendered per request, so that a node does not load the template engine when it starts. */
-    private static Answer page(List<AdminRoute> routes) {
+    private static Answer page(List<AdminRoute> routes, boolean hasConsole) {
         List<Item> items = routes.stream().map(AdminIndex::item).toList();
         return answer(
                 "text/html; charset=utf-8",
-                PageTemplate.load("admin-index.html").render(Map.of("routes", items)));
+                PageTemplate.load("admin-index.html").render(Map.of("routes", items, "hasConsole", hasConsole)));
     }
 
     /** A route is a link only if a browser can follow it: a GET without required parameters. */

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminListener implements AutoCloseable, AdminEndpoint {
     private final Supplier<List<AdminRoute>> routes;
+    private final @Nullable AdminConsole console;
     private final String first;
     private final EventLog events;
 
@@ -32,10 +33,13 @@ public final class AdminListener implements AutoCloseable, AdminEndpoint {
 
     /**
      * @param routes called whenever an address is bound
+     * @param console null if the endpoint has none
      * @param first the path to log with the address
      */
-    public AdminListener(Supplier<List<AdminRoute>> routes, String first, EventLog events) {
+    public AdminListener(
+            Supplier<List<AdminRoute>> routes, @Nullable AdminConsole console, String first, EventLog events) {
         this.routes = routes;
+        this.console = console;
         this.first = first;
         this.events = events;
     }
@@ -65,7 +69,8 @@ public final class AdminListener implements AutoCloseable, AdminEndpoint {
             return new Move(current, () -> current.configure(wanted));
         }
         return new Move(
-                AdminServer.bind(wanted, handedOver, AdminIndex.before(routes.get()), events), AdminListener::stay);
+                AdminServer.bind(wanted, handedOver, AdminIndex.before(routes.get(), console != null), console, events),
+                AdminListener::stay);
     }
 
     /** There is nothing to configure. */
@@ -121,7 +126,7 @@ public final class AdminListener implements AutoCloseable, AdminEndpoint {
         }
         if (before != null) {
             if (next != null) {
-                next.tellTokens(before.config());
+                next.announce(before.config());
             }
             before.close();
         }

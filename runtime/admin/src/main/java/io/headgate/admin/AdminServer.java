@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.headgate.admin.AdminApi.Caller;
 import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.ListenerConfig;
@@ -24,14 +25,9 @@ import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
@@ -86,9 +82,6 @@ public final class AdminServer implements AutoCloseable {
     private static final int BACKLOG = 100;
     private static final int LAST_ANSWERS_SECONDS = 2;
 
-    /** Who asks without a token. */
-    private static final String ANYBODY = "anybody";
-
     private static final Pattern LOOPBACK_HOST =
             Pattern.compile("(localhost|127(\\.[0-9]{1,3}){3}|\\[::1])(:[0-9]{1,5})?", Pattern.CASE_INSENSITIVE);
 
@@ -104,7 +97,8 @@ public final class AdminServer implements AutoCloseable {
     /** Less fits into a packet or two. */
     private static final int MIN_PACKED_BYTES = 2_048;
 
-    private final List<AdminRoute> routes;
+    private final AdminApi api;
+    private final @Nullable AdminConsole console;
     private final EventLog events;
     private final HttpServer server;
     /** Where it listens: the server itself may only know where it was made. */
@@ -115,9 +109,6 @@ public final class AdminServer implements AutoCloseable {
     private final ExecutorService threads;
     /** Written by whoever configures, read by all requests. */
     private volatile AdminConfig config;
-
-    /** By the name of the token; {@link #ANYBODY} has none that is known. */
-    private final Map<String, DenialThrottle> denials = new ConcurrentHashMap<>();
 
     private boolean started;
 
@@ -174,8 +165,11 @@ public final class AdminServer implements AutoCloseable {
         }
 
         public static Answer json(int status, Object value) {
-            byte[] page = Json.page(value);
-            return new Answer(status, "application/json", page.length, out -> out.write(page));
+            return of(status, "application/json", Json.page(value));
+        }
+
+        public static Answer of(int status, String contentType, byte[] body) {
+            return new Answer(status, contentType, body.length, out -> out.write(body));
         }
     }
 
@@ -207,6 +201,18 @@ public final class AdminServer implements AutoCloseable {
             return new Refused(status, String.valueOf(getMessage()), expected, reason);
         }
 
+        public int status() {
+            return status;
+        }
+
+        public List<String> expected() {
+            return expected;
+        }
+
+        String logged() {
+            return logged;
+        }
+
         private Answer answer() {
             return Answer.json(status, new Refusal(String.valueOf(getMessage()), expected));
         }
@@ -218,12 +224,14 @@ public final class AdminServer implements AutoCloseable {
             InetSocketAddress address,
             @Nullable AdminCertificate identity,
             List<AdminRoute> routes,
+            @Nullable AdminConsole console,
             EventLog events) {
         this.config = config;
         this.server = server;
         this.address = address;
         this.identity = identity;
-        this.routes = routes;
+        api = new AdminApi(routes, events);
+        this.console = console;
         this.events = events;
         threads = Executors.newThreadPerTaskExecutor(
                 Thread.ofVirtual().name("headgate-admin-", 0).factory());
@@ -235,11 +243,16 @@ public final class AdminServer implements AutoCloseable {
      * Takes the address; connections wait until {@link #start}.
      *
      * @param handedOver sockets that are bound already, and taken if the address is among them
+     * @param console null if the endpoint has none
      * @param events where changes are written down
      * @throws IOException naming the address, if it cannot be had, or the certificate
      */
     public static AdminServer bind(
-            AdminConfig config, InheritedSockets handedOver, List<AdminRoute> routes, EventLog events)
+            AdminConfig config,
+            InheritedSockets handedOver,
+            List<AdminRoute> routes,
+            @Nullable AdminConsole console,
+            EventLog events)
             throws IOException {
         InetSocketAddress address = config.bind();
         try {
@@ -262,7 +275,7 @@ public final class AdminServer implements AutoCloseable {
             } else {
                 InheritedSockets.replace(server.getAddress(), taken.getFirst());
             }
-            return new AdminServer(config, server, address, identity, routes, events);
+            return new AdminServer(config, server, address, identity, routes, console, events);
         } catch (IOException e) {
             throw new IOException("admin.bind: " + BoundAddresses.shown(address) + ": " + e.getMessage(), e);
         }
@@ -281,11 +294,14 @@ public final class AdminServer implements AutoCloseable {
         }
         AdminConfig before = config;
         config = next;
-        tellTokens(before);
+        announce(before);
     }
 
-    /** Whom it answers, if it is not who was answered before. */
-    void tellTokens(AdminConfig before) {
+    /** Passes a new configuration to the console, and logs the tokens if they have changed. */
+    void announce(AdminConfig before) {
+        if (console != null) {
+            console.configure(config);
+        }
         List<AdminConfig.Token> tokens = config.tokens();
         if (!Set.copyOf(tokens).equals(Set.copyOf(before.tokens()))) {
             String names = tokens.stream()
@@ -337,10 +353,10 @@ public final class AdminServer implements AutoCloseable {
 
     /** An exception ends the connection: a part of an answer must not look like the whole. */
     private void handle(HttpExchange exchange) throws IOException {
-        Answer answer = answer(exchange);
         Headers headers = exchange.getResponseHeaders();
-        headers.set("Content-Type", answer.contentType());
         headers.set("Cache-Control", "no-store");
+        Answer answer = answer(exchange);
+        headers.set("Content-Type", answer.contentType());
         headers.set("X-Content-Type-Options", "nosniff");
         if (exchange.getRequestMethod().equals("HEAD")) {
             if (answer.length() != Answer.UNKNOWN) {
@@ -400,16 +416,24 @@ public final class AdminServer implements AutoCloseable {
 
     private Answer answer(HttpExchange exchange) throws IOException {
         AdminConfig current = config;
-        List<String> hosts = exchange.getRequestHeaders().getOrDefault("Host", List.of());
-        if (current.tokens().isEmpty()
-                && (hosts.size() != 1
-                        || !LOOPBACK_HOST.matcher(hosts.getFirst()).matches())) {
-            return new Refused(403, "Host: " + String.join(", ", hosts), List.of("localhost", "127.0.0.1", "[::1]"))
-                    .answer();
-        }
+        String path = exchange.getRequestURI().getPath();
         try {
+            if (console != null && (path.equals(AdminConsole.PATH) || path.startsWith(AdminConsole.PATH + "/"))) {
+                return console.serve(exchange, current, api);
+            }
+            List<String> hosts = exchange.getRequestHeaders().getOrDefault("Host", List.of());
+            if (current.tokens().isEmpty() && (hosts.size() != 1 || !isLoopbackHost(hosts.getFirst()))) {
+                throw new Refused(403, "Host: " + String.join(", ", hosts), List.of("localhost", "127.0.0.1", "[::1]"));
+            }
             AdminRoute route = route(exchange);
-            return answer(route, exchange, authorized(route, current, exchange));
+            Caller caller = authorized(route, current, exchange);
+            return api.invoke(
+                    route,
+                    caller,
+                    route.parameters(
+                            UrlEncodedForm.decode(exchange.getRequestURI().getRawQuery())),
+                    exchange.getRequestHeaders().getFirst("Accept"),
+                    route.body() == null ? new byte[0] : body(exchange, MAX_BODY_BYTES));
         } catch (Refused refused) {
             if (refused.status == 401) {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
@@ -418,7 +442,13 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
+    /** Returns whether the value of a {@code Host} header names this machine without the help of DNS. */
+    public static boolean isLoopbackHost(String host) {
+        return LOOPBACK_HOST.matcher(host).matches();
+    }
+
     private AdminRoute route(HttpExchange exchange) {
+        List<AdminRoute> routes = api.routes();
         String path = exchange.getRequestURI().getPath();
         List<AdminRoute> there =
                 routes.stream().filter(route -> route.path().equals(path)).toList();
@@ -442,12 +472,14 @@ public final class AdminServer implements AutoCloseable {
                 });
     }
 
-    private record Caller(String name, AdminRole role) {}
-
     private Caller authorized(AdminRoute route, AdminConfig current, HttpExchange exchange) {
+        var anybody = new Caller(
+                AdminApi.ANYBODY,
+                AdminRole.READ,
+                AddressText.of(exchange.getRemoteAddress().getAddress()));
         AdminRole needed = route.role();
         if (needed == null || (current.tokens().isEmpty() && needed == AdminRole.READ)) {
-            return new Caller(ANYBODY, AdminRole.READ);
+            return anybody;
         }
         if (current.tokens().isEmpty()) {
             throw new Refused(
@@ -460,105 +492,23 @@ public final class AdminServer implements AutoCloseable {
                 ? null
                 : current.owner(authorization.substring(BEARER.length())).orElse(null);
         if (token == null) {
-            denied(ANYBODY, exchange, route.path(), "refused: missing or unknown token");
+            api.auditDenial(anybody, route.path(), "refused: missing or unknown token");
             throw new Refused(401, "missing or unknown token", List.of("Authorization: Bearer TOKEN"));
         }
-        if (!token.role().covers(needed)) {
-            denied(
-                    token.name(),
-                    exchange,
-                    route.path(),
-                    "refused: the token has the role " + token.role().word());
-            throw new Refused(
-                    403,
-                    "the token of " + token.name() + " has the role "
-                            + token.role().word(),
-                    List.of(needed.word()));
-        }
-        return new Caller(token.name(), token.role());
+        var caller = new Caller(token.name(), token.role(), anybody.from());
+        api.authorize(route, caller, "the token");
+        return caller;
     }
 
     /**
-     * Something was not allowed, or not done. Of each who asks for such things the log has a few, and how many more.
+     * Reads the body of a request.
+     *
+     * @throws Refused if it has more than {@code maxBytes}
      */
-    private void denied(String by, HttpExchange exchange, String what, String outcome) {
-        long untold = denials.computeIfAbsent(by, _ -> new DenialThrottle()).add(System.nanoTime());
-        if (untold >= 0) {
-            audit(
-                    by,
-                    exchange,
-                    what,
-                    outcome + (untold == 0 ? "" : "; " + untold + " earlier attempts were also refused"));
-        }
-    }
-
-    private void audit(String by, HttpExchange exchange, String what, String outcome) {
-        String from = AddressText.of(exchange.getRemoteAddress().getAddress());
-        events.publish(
-                NodeEvent.Kind.AUDIT,
-                by + " from " + from + ": " + what + ": " + outcome,
-                fields(entry("by", by), entry("from", from), entry("request", what), entry("outcome", outcome)));
-    }
-
-    private Answer answer(AdminRoute route, HttpExchange exchange, Caller caller) throws IOException {
-        String by = caller.name();
-        Map<String, String> parameters = route.parameters(query(exchange.getRequestURI()));
-        byte[] body = route.body() == null ? new byte[0] : body(exchange);
-        String what = route.path() + (parameters.isEmpty() ? "" : " " + parameters);
-        // Whatever ends the work, something may have been changed by then.
-        String outcome = "failed, but may have taken effect; see the log";
-        boolean isRefused = false;
-        try {
-            Answer answer = route.page()
-                    .answer(new Request(
-                            parameters, exchange.getRequestHeaders().getFirst("Accept"), by, caller.role(), body));
-            outcome = "done";
-            return answer;
-        } catch (Refused refused) {
-            // What the store has not answered may have been done, too.
-            isRefused = refused.status < 500;
-            outcome = (isRefused ? "refused: " : "failed: ") + refused.logged;
-            throw refused;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            outcome = "the node is shutting down; the request may have taken effect";
-            throw new Refused(503, "the node is shutting down", List.of());
-        } catch (RuntimeException e) {
-            log.warn("admin: {}", exchange.getRequestURI(), e);
-            throw new Refused(500, "internal error, see the log", List.of());
-        } finally {
-            boolean isChange = route.method().equals("POST");
-            if (isChange && isRefused) {
-                denied(by, exchange, what, outcome);
-            } else if (isChange) {
-                audit(by, exchange, what, outcome);
-            }
-        }
-    }
-
-    private static List<Map.Entry<String, String>> query(URI uri) {
-        String text = uri.getRawQuery();
-        List<Map.Entry<String, String>> query = new ArrayList<>();
-        for (String part : text == null || text.isEmpty() ? new String[0] : text.split("&", -1)) {
-            int equals = part.indexOf('=');
-            String name = equals < 0 ? part : part.substring(0, equals);
-            query.add(entry(decoded(name), equals < 0 ? "" : decoded(part.substring(equals + 1))));
-        }
-        return query;
-    }
-
-    private static String decoded(String text) {
-        try {
-            return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException _) {
-            throw new Refused(400, "malformed query: " + text, List.of("percent-encoded text"));
-        }
-    }
-
-    private static byte[] body(HttpExchange exchange) throws IOException {
-        byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
-        if (body.length > MAX_BODY_BYTES) {
-            throw new Refused(413, "the request body is too large", List.of("at most " + MAX_BODY_BYTES + " bytes"));
+    public static byte[] body(HttpExchange exchange, int maxBytes) throws IOException {
+        byte[] body = exchange.getRequestBody().readNBytes(maxBytes + 1);
+        if (body.length > maxBytes) {
+            throw new Refused(413, "the request body is too large", List.of("at most " + maxBytes + " bytes"));
         }
         return body;
     }

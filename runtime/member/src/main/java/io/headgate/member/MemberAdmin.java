@@ -58,6 +58,7 @@ public final class MemberAdmin implements AutoCloseable, AdminEndpoint {
                                 "200 if the member has a leader, otherwise 503",
                                 Ready.class,
                                 _ -> ready(member.member().status()))),
+                /* console= */ null,
                 "/metrics",
                 events);
         var admin = new MemberAdmin(place, certificates);

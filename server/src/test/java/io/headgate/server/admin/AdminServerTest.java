@@ -48,6 +48,7 @@ class AdminServerTest {
                                 String.class,
                                 request -> change(request.parameter("how")),
                                 Parameter.optional("how", Form.TEXT, "How it ends."))),
+                /* console= */ null,
                 log);
     }
 
@@ -72,7 +73,8 @@ class AdminServerTest {
                                 name,
                                 name.equals(names[0]) ? AdminRole.ADMIN : AdminRole.READ,
                                 AdminConfig.Token.hash(name)))
-                        .toList());
+                        .toList(),
+                AdminConfig.Console.DEFAULT);
     }
 
     @BeforeEach

@@ -11,6 +11,7 @@ import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
 import io.headgate.node.kubernetes.KubernetesRow;
 import io.headgate.node.sql.SqlRow;
+import io.headgate.node.status.ConsoleRow;
 import io.headgate.node.status.NodeStatus;
 import io.headgate.process.JvmRow;
 import io.headgate.server.testing.RunningNode;
@@ -177,6 +178,7 @@ final class MetricsTest {
                                 List.of(new KubernetesRow.KindRow("Ingress", "watching", 1, null)),
                                 Map.of("rejected", 0L),
                                 List.of()));
+                status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
                 status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3, 1, 4));
             }
         });

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.headgate.server.auth.HeadlessChromium.Tab;
+import io.headgate.server.testing.HeadlessChromium;
+import io.headgate.server.testing.HeadlessChromium.Tab;
 import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.OidcProviderProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
-import io.headgate.testkit.ProcessTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -70,7 +71,7 @@ class OidcFleetTest {
         Counterparts.require("chromium", "oidc-provider");
         String app = "https://" + HOST + ":"
                 + closeLater(new FailoverRelay(nodePorts)).port();
-        startProvider(app);
+        closeLater(new OidcProviderProcess(directory, providerPort, app, CLIENT_SECRET));
         RunningStore store = startFleet(startEndpoint(app));
         HeadlessChromium chromium = closeLater(new HeadlessChromium(directory.resolve("chromium"), HOST));
 
@@ -120,21 +121,6 @@ class OidcFleetTest {
         assertThat(state.path("errors").toString()).isEqualTo("[]");
         assertThat(bodies.split(",", -1)).as(bodies).hasSize(6).containsOnly(USER);
         assertThat(state.path("refreshes").asInt()).isGreaterThan(refreshes);
-    }
-
-    private void startProvider(String app) throws Exception {
-        Path log = directory.resolve("provider.log");
-        Process process = new ProcessBuilder(
-                        "oidc-provider", "src/test/resources/oidc_provider.cjs", "" + providerPort, app, CLIENT_SECRET)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        started.add(() -> ProcessTree.kill(process));
-        Await.until(
-                START_TIMEOUT,
-                () -> "the provider",
-                () -> !process.isAlive() || Files.readString(log).contains("listening"));
-        assertThat(Files.readString(log)).contains("listening");
     }
 
     private JsonNode provider(String path) throws IOException {

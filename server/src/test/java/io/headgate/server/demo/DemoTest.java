@@ -49,6 +49,7 @@ class DemoTest {
                         "DNS now sends clients of east to west",
                         "+ hosts/hello.demo.example",
                         "DNS now sends clients of east to east")
+                .containsPattern("console  http://[0-9.:]+/console/ +\\(token: [0-9a-f-]+\\)")
                 .as("later revisions are a drain of east, on a machine where its node takes long to start")
                 .containsPattern("node east serves revision [2-9]")
                 .containsPattern("[1-9][0-9]* TCP connections were reopened after their backend stopped");

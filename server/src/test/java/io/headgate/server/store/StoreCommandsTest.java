@@ -214,6 +214,7 @@ final class StoreCommandsTest {
                         null,
                         null,
                         null,
+                        null,
                         null);
                 shared.ok("put", node.key().text(), node.value().text());
             }

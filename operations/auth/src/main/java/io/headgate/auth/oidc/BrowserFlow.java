@@ -126,9 +126,19 @@ final class BrowserFlow {
 
     AuthDecision redirectToProvider(BrowserRequest request, ProviderMetadata provider, Instant now) {
         PendingLogin login = PendingLogin.start(request.target(), now);
+        URI url = authenticationUrl(config, provider, callbackUrl(request), login);
+        LocalResponse redirect = LocalResponse.empty(302, AuthDecision.REQUIRED).with("location", url.toASCIIString());
+        return new AuthDecision.Deny(
+                withCookies(redirect, List.of(cookies.storeLogin(request, login))), /* hasCredentials= */ false);
+    }
+
+    static URI authenticationUrl(OidcConfig config, ProviderMetadata provider, URI callback, PendingLogin login) {
         String prompt = config.prompt();
-        URI url = new AuthenticationRequest.Builder(
-                        ResponseType.CODE, Scope.parse(config.scopes()), clientId(), callbackUrl(request))
+        return new AuthenticationRequest.Builder(
+                        ResponseType.CODE,
+                        Scope.parse(config.scopes()),
+                        new ClientID(config.client().id()),
+                        callback)
                 .endpointURI(provider.authorization())
                 .state(login.state())
                 .nonce(login.nonce())
@@ -136,9 +146,6 @@ final class BrowserFlow {
                 .codeChallenge(login.verifier(), CodeChallengeMethod.S256)
                 .build()
                 .toURI();
-        LocalResponse redirect = LocalResponse.empty(302, AuthDecision.REQUIRED).with("location", url.toASCIIString());
-        return new AuthDecision.Deny(
-                withCookies(redirect, List.of(cookies.storeLogin(request, login))), /* hasCredentials= */ false);
     }
 
     URI callbackUrl(BrowserRequest request) {
@@ -146,7 +153,7 @@ final class BrowserFlow {
     }
 
     CallbackStep callback(BrowserRequest request, ProviderMetadata provider, Instant now) {
-        Map<String, List<String>> query = parameters(request);
+        Map<String, List<String>> query = parameters(request.query());
         StoredLogin stored = cookies.findLogin(request, single(query, "state"), now);
         if (stored == null) {
             // A user who is logged in comes here with the back button, or from a tab that has lost its slot.
@@ -155,31 +162,37 @@ final class BrowserFlow {
                             ? rejection(401, "this login has expired, or was not started by this browser", List.of())
                             : redirect(request.url("/"), List.of()));
         }
-        List<String> deletion = List.of(stored.deletion());
-        if ((provider.sendsIssuer() || query.containsKey("iss"))
-                && !single(query, "iss").equals(config.issuer())) {
-            return new CallbackStep.Finish(rejection(401, "the response is not from the configured issuer", deletion));
+        String objection = objection(config, provider, query);
+        if (objection == null) {
+            return new CallbackStep.Redeem(single(query, "code"), stored);
         }
-        String code = single(query, "code");
-        if (query.containsKey("error") || code.isBlank()) {
-            String error = single(query, "error");
-            String description =
-                    "the provider returned " + (ERROR_CODE.matcher(error).matches() ? error : "no code");
-            return new CallbackStep.Finish(rejection(error.equals("access_denied") ? 403 : 401, description, deletion));
-        }
-        return new CallbackStep.Redeem(code, stored);
+        int status = objection.endsWith(" access_denied") ? 403 : 401;
+        return new CallbackStep.Finish(rejection(status, objection, List.of(stored.deletion())));
     }
 
-    private static Map<String, List<String>> parameters(BrowserRequest request) {
+    /** Returns why the provider's response has no code to redeem, or null if it has one. */
+    static @Nullable String objection(OidcConfig config, ProviderMetadata provider, Map<String, List<String>> query) {
+        if ((provider.sendsIssuer() || query.containsKey("iss"))
+                && !single(query, "iss").equals(config.issuer())) {
+            return "the response is not from the configured issuer";
+        }
+        if (query.containsKey("error") || single(query, "code").isBlank()) {
+            String error = single(query, "error");
+            return "the provider returned " + (ERROR_CODE.matcher(error).matches() ? error : "no code");
+        }
+        return null;
+    }
+
+    static Map<String, List<String>> parameters(String query) {
         try {
-            return URLUtils.parseParameters(request.query());
+            return URLUtils.parseParameters(query);
         } catch (IllegalArgumentException _) {
             return Map.of();
         }
     }
 
     /** Returns the value of a parameter; empty if it is absent or repeated. */
-    private static String single(Map<String, List<String>> query, String name) {
+    static String single(Map<String, List<String>> query, String name) {
         List<String> values = query.getOrDefault(name, List.of());
         return values.size() == 1 && values.getFirst() != null ? values.getFirst() : "";
     }

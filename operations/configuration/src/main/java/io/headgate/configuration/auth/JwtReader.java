@@ -86,7 +86,7 @@ final class JwtReader {
         URI jwks = section.read("jwks", ProviderReader::url);
         KeySource file = section.read("keys", value -> PublicKeyFileReader.read(value, scope));
         KeySource secret = section.read("secret-file", value -> secret(value, algorithms, scope));
-        var provider = new KeySource.Provider(jwks, ProviderReader.authorities(section, scope));
+        var provider = new KeySource.Provider(jwks, ProviderReader.authorities(section, scope.files()));
         if (present.size() > 1) {
             section.conflict(
                     present.get(1),

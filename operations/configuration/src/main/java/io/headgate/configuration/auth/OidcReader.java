@@ -1,11 +1,13 @@
 package io.headgate.configuration.auth;
 
+import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
 import java.net.URI;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -45,42 +47,78 @@ final class OidcReader {
     }
 
     private static @Nullable OidcConfig read(String name, YamlSection section, AuthScope scope) {
-        URI issuer = section.require("issuer", OidcReader::issuer);
-        var authorities = ProviderReader.authorities(section, scope);
-        String clientId = section.require("client-id", value -> value.text(CLIENT_ID));
-        var secret =
-                section.require("client-secret-file", value -> scope.files().secret(value));
-        List<String> scopes = section.read("scopes", List.of(OPENID), OidcReader::scopes);
+        Registration registration = registration(section, scope.files());
         String prompt = section.read("prompt", value -> value.text(PROMPT));
         OidcConfig.Paths paths = paths(section);
-        boolean fetchesUserInfo = section.flag("userinfo", false);
-        String userClaim = ProviderReader.userClaim(section);
         Map<String, String> headers = ProviderReader.headers(section);
         String tokenHeader = section.read("access-token-header", OidcReader::tokenHeader);
         if (tokenHeader != null && headers.containsKey(tokenHeader)) {
             section.conflict("headers", tokenHeader + " carries the access token, and cannot carry a claim too");
         }
+        Duration grace = section.duration("outage-grace", Duration.ZERO, OUTAGE_GRACE);
+        return registration == null ? null : registration.config(name, paths, prompt, headers, tokenHeader, grace);
+    }
+
+    /** Reads the provider of the web console, which has fixed paths and passes no claims or tokens on. */
+    static @Nullable OidcConfig forConsole(YamlSection section, CertificateFiles files) {
+        Registration registration = registration(section, files);
+        var paths = new OidcConfig.Paths("/console/callback", "/console/sign-out", /* afterLogout= */ null);
+        return registration == null
+                ? null
+                : registration.config(
+                        "console", paths, /* prompt= */ null, Map.of(), /* tokenHeader= */ null, Duration.ZERO);
+    }
+
+    /** The keys that an authenticator and the console have in common. */
+    private record Registration(
+            URI issuer,
+            List<X509Certificate> authorities,
+            OidcConfig.Client client,
+            List<String> scopes,
+            boolean fetchesUserInfo,
+            String userClaim,
+            Duration clockSkew,
+            Duration lifetime) {
+        OidcConfig config(
+                String name,
+                OidcConfig.Paths paths,
+                @Nullable String prompt,
+                Map<String, String> headers,
+                @Nullable String tokenHeader,
+                Duration grace) {
+            return new OidcConfig(
+                    name,
+                    issuer.toString(),
+                    authorities,
+                    client,
+                    paths,
+                    scopes,
+                    prompt,
+                    fetchesUserInfo,
+                    userClaim,
+                    headers,
+                    tokenHeader,
+                    clockSkew,
+                    lifetime,
+                    grace);
+        }
+    }
+
+    private static @Nullable Registration registration(YamlSection section, CertificateFiles files) {
+        URI issuer = section.require("issuer", OidcReader::issuer);
+        var authorities = ProviderReader.authorities(section, files);
+        String clientId = section.require("client-id", value -> value.text(CLIENT_ID));
+        var secret = section.require("client-secret-file", files::secret);
+        List<String> scopes = section.read("scopes", List.of(OPENID), OidcReader::scopes);
+        boolean fetchesUserInfo = section.flag("userinfo", false);
+        String userClaim = ProviderReader.userClaim(section);
         Duration clockSkew = ProviderReader.clockSkew(section);
         Duration lifetime = section.duration("session-lifetime", Duration.ofHours(12), SESSION_LIFETIME);
-        Duration grace = section.duration("outage-grace", Duration.ZERO, OUTAGE_GRACE);
         if (issuer == null || clientId == null || secret == null) {
             return null;
         }
-        return new OidcConfig(
-                name,
-                issuer.toString(),
-                authorities,
-                new OidcConfig.Client(clientId, secret.content()),
-                paths,
-                scopes,
-                prompt,
-                fetchesUserInfo,
-                userClaim,
-                headers,
-                tokenHeader,
-                clockSkew,
-                lifetime,
-                grace);
+        var client = new OidcConfig.Client(clientId, secret.content());
+        return new Registration(issuer, authorities, client, scopes, fetchesUserInfo, userClaim, clockSkew, lifetime);
     }
 
     private static @Nullable URI issuer(YamlValue value) {

@@ -1,5 +1,6 @@
 package io.headgate.configuration.auth;
 
+import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.HttpUrls;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DurationBounds;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the keys that {@code jwt} and {@code oidc} share: the identity provider and its claims. Stateless. */
 final class ProviderReader {
     private static final String SECURE_URL = "an https URL, or an http URL on loopback";
-    private static final TextRule CLAIM =
+    static final TextRule CLAIM =
             new TextRule(Pattern.compile("[!-~]+"), 256, "the name of a claim, such as sub or address.country");
     private static final Duration DEFAULT_CLOCK_SKEW = Duration.ofSeconds(60);
     private static final DurationBounds CLOCK_SKEW = new DurationBounds(Duration.ZERO, Duration.ofMinutes(10));
@@ -36,9 +37,9 @@ final class ProviderReader {
     }
 
     /** Reads the key {@code ca}. An empty list stands for the system's trust store. */
-    static List<X509Certificate> authorities(YamlSection section, AuthScope scope) {
+    static List<X509Certificate> authorities(YamlSection section, CertificateFiles files) {
         YamlValue ca = section.find("ca");
-        var file = ca == null || ca.isWord("system") ? null : scope.files().authorities(ca);
+        var file = ca == null || ca.isWord("system") ? null : files.authorities(ca);
         return file == null ? List.of() : file.content();
     }
 

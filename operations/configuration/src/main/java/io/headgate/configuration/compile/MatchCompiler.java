@@ -28,7 +28,7 @@ public final class MatchCompiler {
     /**
      * Compiles a match. Compile each of a route's {@link MatchConfig#alternatives}, so that each has its precedence.
      */
-    static RouteMatch compile(MatchConfig match) {
+    public static RouteMatch compile(MatchConfig match) {
         PathMatch path = path(match.path());
         List<RouteMatch> not = compile(match.not());
         if (match.paths().size() > 1) {

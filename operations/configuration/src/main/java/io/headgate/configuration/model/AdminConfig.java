@@ -2,6 +2,7 @@ package io.headgate.configuration.model;
 
 import io.headgate.configuration.yaml.SourcePosition;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,12 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param bind a loopback address, unless there are a certificate and tokens
  * @param certificate null: it speaks in plain text
  * @param tokens who may do what; none: whoever reaches it may look, and nobody change anything
+ * @param console the settings of the web console
  */
 public record AdminConfig(
         SourcePosition source,
         InetSocketAddress bind,
         ListenerConfig.@Nullable Certificate certificate,
-        List<Token> tokens) {
+        List<Token> tokens,
+        Console console) {
 
     /**
      * Somebody who may ask.
@@ -40,12 +43,38 @@ public record AdminConfig(
         }
     }
 
+    /**
+     * The settings of the web console.
+     *
+     * @param url where browsers reach it through a proxy, with a trailing slash; null if they connect directly
+     * @param oidc null if users sign in only with tokens
+     */
+    public record Console(@Nullable URI url, @Nullable SingleSignOn oidc) {
+        public static final Console DEFAULT = new Console(/* url= */ null, /* oidc= */ null);
+    }
+
+    /** An OpenID Connect provider, and the rules that give its users roles. */
+    public record SingleSignOn(AuthenticatorConfig provider, List<RoleRule> rules) {
+        public SingleSignOn {
+            rules = List.copyOf(rules);
+        }
+    }
+
+    /** Gives a role to the users whose claim has one of the values. */
+    public record RoleRule(AdminRole role, String claim, List<String> values) {
+        public RoleRule {
+            values = List.copyOf(values);
+        }
+    }
+
     // Not compact, because the class file would then lack the parameter's @Nullable, which NullAway reads.
     public AdminConfig(
             SourcePosition source,
             InetSocketAddress bind,
             ListenerConfig.@Nullable Certificate certificate,
-            List<Token> tokens) {
+            List<Token> tokens,
+            Console console) {
+        this.console = console;
         this.source = source;
         this.bind = bind;
         this.certificate = certificate;
@@ -58,7 +87,7 @@ public record AdminConfig(
 
     /** For who may open a socket on this machine, to look. */
     public static AdminConfig onLoopback(SourcePosition source, InetSocketAddress bind) {
-        return new AdminConfig(source, bind, null, List.of());
+        return new AdminConfig(source, bind, null, List.of(), Console.DEFAULT);
     }
 
     /** Whose token this is. */

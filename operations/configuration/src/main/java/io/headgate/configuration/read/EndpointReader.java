@@ -13,6 +13,7 @@ import io.headgate.configuration.yaml.YamlValue;
 import io.headgate.configuration.yaml.YamlValue.Named;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,27 @@ final class EndpointReader {
             return value.error(Kind.VALUE, "the pool has no endpoints. Add at least one.");
         }
         return endpoints.isEmpty() && !empty ? null : endpoints;
+    }
+
+    /** Drains the endpoints whose addresses are in the list {@code drained}, if there is one. */
+    @Nullable
+    List<EndpointConfig> withDrains(@Nullable List<EndpointConfig> endpoints, @Nullable YamlValue drained) {
+        if (drained == null) {
+            return endpoints;
+        }
+        Map<EndpointAddress, EndpointConfig> all = new LinkedHashMap<>();
+        if (endpoints != null) {
+            endpoints.forEach(endpoint -> all.put(endpoint.address(), endpoint));
+        }
+        for (YamlValue item : drained.items()) {
+            EndpointAddress address = AddressReader.endpoint(item, files);
+            if (address != null
+                    && endpoints != null
+                    && all.computeIfPresent(address, (_, endpoint) -> endpoint.leaving()) == null) {
+                item.error(Kind.VALUE, address + " is not an endpoint of this pool. Remove it from drained.");
+            }
+        }
+        return endpoints == null ? null : List.copyOf(all.values());
     }
 
     private void add(

@@ -135,6 +135,7 @@ final class PoolReader {
         List<String> rateLimits = section.read("rate-limits", List.of(), limitNames::referEach);
         boolean mayBeEmpty = isFilled.test(entry.name());
         var servers = section.require("endpoints", value -> endpoints.read(value, mayBeEmpty));
+        servers = endpoints.withDrains(servers, section.find("drained"));
         if (policy instanceof BalancingPolicyConfig.Maglev(var hash)
                 && persistence != null
                 && sameKey(hash, persistence)) {

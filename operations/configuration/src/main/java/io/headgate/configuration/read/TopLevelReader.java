@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.auth.ConsoleReader;
 import io.headgate.configuration.auth.OidcPathValidator;
 import io.headgate.configuration.delivery.read.DeliveryConfigReader;
 import io.headgate.configuration.delivery.read.DeliveryValidator;
@@ -188,6 +189,16 @@ public final class TopLevelReader {
         }
         ListenerConfig.Certificate certificate = cert == null ? null : files.certificate(section.at(), cert, key);
         List<AdminConfig.Token> tokens = section.read("tokens", List.of(), TopLevelReader::tokens);
+        AdminConfig.Console console = section.read(
+                "console",
+                AdminConfig.Console.DEFAULT,
+                value -> value.object(its -> ConsoleReader.read(its, new ReferencedCertificateFiles(files))));
+        if (section.has("console") && tokens.isEmpty()) {
+            section.conflict(
+                    "console",
+                    "requires tokens, because without them the admin listener authenticates no request."
+                            + " Generate one with headgate token.");
+        }
         if (bind == null || (cert != null && certificate == null)) {
             return null;
         }
@@ -199,7 +210,7 @@ public final class TopLevelReader {
                             value.shown() + " is not a loopback address, so it needs TLS and authentication."
                                     + " Add cert, key and tokens, or bind an address such as 127.0.0.1:9901."));
         }
-        return new AdminConfig(section.at(), bind, certificate, tokens);
+        return new AdminConfig(section.at(), bind, certificate, tokens, console);
     }
 
     private static List<AdminConfig.Token> tokens(YamlValue value) {

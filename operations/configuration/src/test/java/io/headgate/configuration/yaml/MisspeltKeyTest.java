@@ -95,6 +95,9 @@ final class MisspeltKeyTest {
         String last = path.substring(path.lastIndexOf('.') + 1);
         boolean bothDirections = last.equals("headers")
                 && Set.of("request", "response", "success").contains(place.key());
+        if (path.startsWith("admin.console.oidc.roles.")) {
+            return false; // the names of claims
+        }
         // Elsewhere limits have keys of the language.
         return bothDirections || !(FREE.contains(last) || path.equals("limits") || path.equals("scaling"));
     }

@@ -31,6 +31,23 @@ public sealed interface ConfigChange {
     }
 
     /**
+     * Drains or undrains one of the endpoints that a pool's definition lists.
+     *
+     * @param endpoint its address, optionally behind its site and a slash
+     */
+    record DrainEndpoint(String pool, String endpoint, boolean isDrained) implements ConfigChange {
+        /** Returns the default message for the history. */
+        public String summary() {
+            return (isDrained ? "drain" : "undrain") + " endpoint " + endpoint + " of pool " + pool;
+        }
+
+        @Override
+        public ConfigObjectId object() {
+            return new ConfigObjectId("pools", pool);
+        }
+    }
+
+    /**
      * Gives a pool other endpoints, all of them or those at one site. An endpoint that stays keeps its weight and what
      * else is said of it.
      *

@@ -4,16 +4,13 @@ import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
-import io.headgate.configuration.read.AddressReader;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.YamlNode;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
 import io.headgate.configuration.yaml.YamlNode.Member;
 import io.headgate.configuration.yaml.YamlNode.Scalar;
 import io.headgate.configuration.yaml.YamlNode.ScalarKind;
 import io.headgate.configuration.yaml.YamlNode.Sequence;
-import io.headgate.configuration.yaml.YamlValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -40,6 +37,7 @@ final class ConfigChangeApplier {
     static @Nullable Member of(ConfigChange change, @Nullable Member there, ConfigRevision newest) {
         return switch (change) {
             case ConfigChange.Drain(var _, var how) -> SiteDrainState.drained(how, required(there, change, newest));
+            case ConfigChange.DrainEndpoint wanted -> PoolDrainState.apply(wanted, required(there, change, newest));
             case ConfigChange.Endpoints wanted -> with(wanted, required(there, change, newest));
             case ConfigChange.Quota wanted -> with(wanted, required(there, change, newest));
             case ConfigChange.Put(var object, var value) ->
@@ -62,11 +60,10 @@ final class ConfigChangeApplier {
                 + (known.isEmpty() ? "the configuration has no " + id.kind() : "expected: one of " + known) + ")"));
     }
 
-    /** Who describes a site and does not say whether it is drained does not decide that. */
+    /** Keeps the current drains unless {@code written} sets them. */
     private static Member stated(ConfigObjectId id, @Nullable Member there, Member written) {
-        return there != null && SiteDrainState.isSite(id) && !SiteDrainState.isIn(written)
-                ? SiteDrainState.carried(there, written)
-                : written;
+        DrainKey drain = DrainKey.of(id);
+        return there == null || drain == null || drain.isSetIn(written) ? written : drain.carry(there, written);
     }
 
     private static Member with(ConfigChange.Quota wanted, Member limit) {
@@ -122,7 +119,7 @@ final class ConfigChangeApplier {
             next = with(
                     wanted.site(), list(wanted.endpoints(), bySite.members().get(wanted.site()), pool), all, bySite);
         }
-        return with(ENDPOINTS, next, pool, object);
+        return DrainKey.POOL.carry(pool, with(ENDPOINTS, next, pool, object));
     }
 
     private static ConfigRejectedException misplaced(ConfigChange.Endpoints wanted, String expected) {
@@ -143,21 +140,12 @@ final class ConfigChangeApplier {
         List<YamlNode> items = new ArrayList<>();
         if (before != null && before.value() instanceof Sequence written) {
             for (YamlNode item : written.items()) {
-                if (missing.remove(address(item))) {
+                if (missing.remove(PoolDrainState.address(item))) {
                     items.add(item);
                 }
             }
         }
         missing.forEach(address -> items.add(new Scalar(pool.keyAt(), ScalarKind.TEXT, address.toString(), -1)));
         return new Member(pool.keyAt(), new Sequence(pool.keyAt(), items));
-    }
-
-    /** Null for what is no endpoint: whoever reads the whole says so. */
-    private static @Nullable EndpointAddress address(YamlNode item) {
-        if (item instanceof Mapping object) {
-            Member address = object.members().get("address");
-            return address == null ? null : address(address.value());
-        }
-        return AddressReader.endpoint(new YamlValue(item, "", new ProblemCollector()));
     }
 }

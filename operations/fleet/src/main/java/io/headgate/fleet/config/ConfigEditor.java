@@ -67,8 +67,7 @@ public final class ConfigEditor {
      * @param isWhole whether there shall be no objects but these
      * @param base the revision that this was made from; null: the one that is there now
      * @param force whether clients may lose what they would lose
-     * @param isDecision whether this decides which sites are drained; if not, a site of which that is not said stays as
-     *     it is
+     * @param isDecision whether this also decides about drains; if not, those that it does not mention are kept
      */
     public record EditRequest(
             SortedMap<ConfigObjectId, Member> objects,
@@ -115,7 +114,11 @@ public final class ConfigEditor {
             Difference difference,
             List<ConfigDiff> diffs,
             List<ConfigProblem> warnings,
-            @Nullable Configuration forced) {}
+            @Nullable Configuration forced) {
+        Outcome unwritten() {
+            return new Outcome(current, current, diffs, warnings);
+        }
+    }
 
     /**
      * Fulfils a wish, whole or not at all. Who else has changed one of its objects since {@code base} is not
@@ -135,6 +138,11 @@ public final class ConfigEditor {
      * @throws ConfigRejectedException saying what is in the way
      */
     public Outcome apply(List<? extends ConfigChange> changes, boolean force, Attribution signature) {
+        return apply(request(changes, force), signature);
+    }
+
+    /** Returns the request that makes these changes to the newest revision. */
+    public EditRequest request(List<? extends ConfigChange> changes, boolean force) {
         ConfigRevision newest = shared.newest();
         SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
         Set<ConfigObjectId> removed = new HashSet<>();
@@ -146,45 +154,76 @@ public final class ConfigEditor {
                 objects.remove(id);
                 removed.add(id);
             } else {
+                if (change instanceof ConfigChange.DrainEndpoint drain && drain.isDrained()) {
+                    checkEndpointDrain(drain, next, force);
+                }
                 removed.remove(id);
                 objects.put(id, next);
             }
         }
-        return apply(
-                new EditRequest(objects, removed, /* isWhole= */ false, newest.number(), force, /* isDecision= */ true),
-                signature);
+        return new EditRequest(objects, removed, /* isWhole= */ false, newest.number(), force, /* isDecision= */ true);
+    }
+
+    private void checkEndpointDrain(ConfigChange.DrainEndpoint drain, Member pool, boolean force) {
+        // They would also reject every later revision, such as the drain of a site, so force is no way around this.
+        List<String> older = shared.nodesWithoutEndpointDrains();
+        if (!older.isEmpty()) {
+            throw new ConfigRejectedException(List.of(
+                    "endpoints cannot be drained while nodes run an earlier release: " + ProblemCollector.listed(older)
+                            + ". Upgrade them, or set drain: true on the endpoint in its pool."));
+        }
+        if (!force && PoolDrainState.isFullyDrained(pool)) {
+            throw new ConfigRejectedException(List.of("no endpoint of " + drain.pool()
+                    + " takes new clients after this drain. Use --force if this is intended."));
+        }
     }
 
     /** As {@link #apply(EditRequest, Attribution)}, but writes nothing. */
     public Outcome preview(EditRequest wish) {
-        Plan plan = plan(shared.newest(), wish, new Base(wish.base()));
-        return new Outcome(plan.current, plan.current, plan.diffs, plan.warnings);
+        return plan(shared.newest(), wish, new Base(wish.base())).unwritten();
     }
 
     /**
-     * Makes a new revision that equals an old one, but for which sites are drained: that was decided for the moment,
-     * and stays as it is.
+     * Creates a revision that equals an earlier one, except that the current drains are kept.
      *
      * @throws ConfigRejectedException saying what is in the way
      */
     public Outcome rollback(long number, boolean force, Attribution signature) {
+        return rollback(number, /* base= */ null, force, signature);
+    }
+
+    /** Like {@link #rollback(long, boolean, Attribution)}, but only if {@code base}, unless null, is the newest. */
+    public Outcome rollback(long number, @Nullable Long base, boolean force, Attribution signature) {
         ConfigRevision old = required(number);
-        return commit(signature, current -> {
-            SortedMap<ConfigObjectId, Piece> now = pieces(current);
-            SortedMap<ConfigObjectId, Piece> next = pieces(old);
-            List<ConfigProblem> notes = new ArrayList<>();
-            next.replaceAll((id, piece) -> {
-                Piece there = SiteDrainState.isSite(id) ? now.get(id) : null;
-                if (there == null || SiteDrainState.areDrainedAlike(there.member, piece.member)) {
-                    return piece;
-                }
-                if (SiteDrainState.isDrained(there.member.value())) {
-                    notes.add(SiteDrainState.staysDrainedAfterRollback(id, piece.member));
-                }
-                return piece(SiteDrainState.carried(there.member, piece.member), there);
-            });
-            return plan(current, now, next, force, notes);
+        return commit(signature, current -> planRollback(current, old, base, force));
+    }
+
+    /** Like {@link #rollback(long, Long, boolean, Attribution)}, but writes nothing. */
+    public Outcome previewRollback(long number, @Nullable Long base, boolean force) {
+        return planRollback(shared.newest(), required(number), base, force).unwritten();
+    }
+
+    private Plan planRollback(ConfigRevision current, ConfigRevision old, @Nullable Long base, boolean force) {
+        if (base != null && base != current.number()) {
+            throw new ConfigRejectedException(List.of("the configuration is at revision " + current.number()
+                    + ", not at base revision " + base + ". Review the newer changes, then roll back again."));
+        }
+        SortedMap<ConfigObjectId, Piece> now = pieces(current);
+        SortedMap<ConfigObjectId, Piece> next = pieces(old);
+        List<ConfigProblem> notes = new ArrayList<>();
+        next.replaceAll((id, piece) -> {
+            DrainKey drain = DrainKey.of(id);
+            Piece there = now.get(id);
+            if (drain == null || there == null || drain.areDrainedAlike(there.member, piece.member)) {
+                return piece;
+            }
+            Member restored = drain.carry(there.member, piece.member);
+            if (drain.isDrained(restored)) {
+                notes.add(drain.keptByRollback(id, restored));
+            }
+            return piece(id, restored, there);
         });
+        return plan(current, now, next, force, notes);
     }
 
     private ConfigRevision required(long number) {
@@ -244,13 +283,14 @@ public final class ConfigEditor {
         wish.objects().forEach((id, written) -> {
             Piece there = next.get(id);
             Member member = written;
-            if (there != null && SiteDrainState.isSite(id) && !wish.isDecision() && !SiteDrainState.isIn(written)) {
-                member = SiteDrainState.carried(there.member, written);
-                if (SiteDrainState.isDrained(member.value())) {
-                    notes.add(SiteDrainState.staysDrained(id, written));
+            DrainKey drain = DrainKey.of(id);
+            if (there != null && drain != null && !wish.isDecision() && !drain.isSetIn(written)) {
+                member = drain.carry(there.member, written);
+                if (drain.isDrained(member)) {
+                    notes.add(drain.keptByApply(id, member));
                 }
             }
-            Piece piece = piece(member, there);
+            Piece piece = piece(id, member, there);
             if (!piece.isLike(there) && (wish.isDecision() || !isOnlyDrainedSince(id, from, current))) {
                 conflict(id, from, current).ifPresent(conflicts::add);
             }
@@ -279,31 +319,29 @@ public final class ConfigEditor {
     }
 
     /** An object as it shall be; with the text that is there if it is the same. */
-    private static Piece piece(Member member, @Nullable Piece there) {
+    private static Piece piece(ConfigObjectId id, Member member, @Nullable Piece there) {
+        DrainKey drain = DrainKey.of(id);
         String text = ConfigObjects.text(member.value());
         boolean isSame = there != null
                 && (there.text.equals(text)
-                        // What was decided about a site may stand at another place in it.
-                        || (SiteDrainState.isIn(member)
+                        // A drain may be at another position in the object.
+                        || (drain != null
+                                && drain.isSetIn(member)
                                 && Objects.equals(
                                         ConfigObjects.plain(there.member.value()),
                                         ConfigObjects.plain(member.value()))));
         return new Piece(member, there != null && isSame ? there.text : text);
     }
 
-    /**
-     * Whether nothing of a site is otherwise than at a revision but that it is drained, or is not: who leaves that as
-     * it is overwrites nothing.
-     */
+    /** Returns whether only the drains of an object have changed, so that an edit that keeps them overwrites none. */
     private boolean isOnlyDrainedSince(ConfigObjectId id, ConfigRevision from, ConfigRevision current) {
-        if (!SiteDrainState.isSite(id) || from.number() == current.number()) {
+        DrainKey drain = DrainKey.of(id);
+        if (drain == null || from.number() == current.number()) {
             return false;
         }
         Member was = object(from, id);
         Member is = object(current, id);
-        return was != null
-                && is != null
-                && Objects.equals(SiteDrainState.withoutState(was), SiteDrainState.withoutState(is));
+        return was != null && is != null && drain.areOtherwiseEqual(was, is);
     }
 
     /** What to say if somebody has changed an object since. */

@@ -35,6 +35,9 @@ public final class ConfigRepository {
     /** The newest layout of revisions that this release reads; nodes say so in their reports. */
     public static final int LAYOUT = StoredRevision.LAYOUT;
 
+    /** Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads. */
+    public static final int FEATURE_LEVEL = 1;
+
     /** Of all that is written, from now on; {@link WatchUpdate} are made of it. */
     public static final WatchRequest CHANGES = new WatchRequest(
             ConfigStoreKeys.TOLD, /* fromRevision= */ 0, /* previous= */ false, /* puts= */ true, /* deletes= */ false);
@@ -307,7 +310,16 @@ public final class ConfigRepository {
     private boolean hasOlderNodes(ConfigRevision next) {
         return next.objects().size() > sizes.listed()
                 && store.range(ConfigStoreKeys.NODES, 0).stream()
-                        .anyMatch(node -> !SupportedLayout.of(node.value()).isNewest());
+                        .anyMatch(node -> !NodeCapabilities.of(node.value()).readsNewestLayout());
+    }
+
+    /** Returns the names of the running nodes that would reject a revision with a drained endpoint. */
+    List<String> nodesWithoutEndpointDrains() {
+        return store.range(ConfigStoreKeys.NODES, 0).stream()
+                .map(report -> NodeCapabilities.of(report.value()))
+                .filter(node -> !node.readsEndpointDrains())
+                .map(NodeCapabilities::node)
+                .toList();
     }
 
     /** Whether the transaction that makes the revision can take them, too. */

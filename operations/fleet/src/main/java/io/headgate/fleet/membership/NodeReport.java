@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param answers where it answers what other nodes ask, as {@code HOST:PORT}; null: it does not
  * @param sqlFormat the newest format of SQL tables that it reads; null: the first one
  * @param sealingKeys the ids of its sealing keys; null: it has none, or its release does not report them
+ * @param featureLevel its {@link ConfigRepository#FEATURE_LEVEL}; null for 0
  */
 public record NodeReport(
         String node,
@@ -50,7 +51,8 @@ public record NodeReport(
         FleetSecrets.@Nullable Known secrets,
         @Nullable String answers,
         @Nullable Integer sqlFormat,
-        @Nullable List<String> sealingKeys)
+        @Nullable List<String> sealingKeys,
+        @Nullable Integer featureLevel)
         implements FleetSecrets.Holder {
     /** The newest format of SQL tables that this release reads. */
     public static final int SQL_FORMAT = 2;
@@ -100,7 +102,8 @@ public record NodeReport(
                 null,
                 null,
                 SQL_FORMAT,
-                null);
+                null,
+                ConfigRepository.FEATURE_LEVEL);
     }
 
     public NodeReport serving(ConfigRevision now, Instant since) {
@@ -120,7 +123,8 @@ public record NodeReport(
                 secrets,
                 answers,
                 sqlFormat,
-                sealingKeys);
+                sealingKeys,
+                featureLevel);
     }
 
     /** The same, with other versions of its zones. */
@@ -141,7 +145,8 @@ public record NodeReport(
                 secrets,
                 answers,
                 sqlFormat,
-                sealingKeys);
+                sealingKeys,
+                featureLevel);
     }
 
     public NodeReport refusing(ConfigRevision newer, List<String> why) {
@@ -161,7 +166,8 @@ public record NodeReport(
                 secrets,
                 answers,
                 sqlFormat,
-                sealingKeys);
+                sealingKeys,
+                featureLevel);
     }
 
     /** Returns the same report with other problems. */
@@ -182,7 +188,8 @@ public record NodeReport(
                 secrets,
                 answers,
                 sqlFormat,
-                sealingKeys);
+                sealingKeys,
+                featureLevel);
     }
 
     /** The same, with what it says of its secrets. */
@@ -203,7 +210,8 @@ public record NodeReport(
                 known,
                 answers,
                 sqlFormat,
-                sealingKeys);
+                sealingKeys,
+                featureLevel);
     }
 
     /** The same, with where it answers other nodes. */
@@ -224,7 +232,8 @@ public record NodeReport(
                 secrets,
                 address,
                 sqlFormat,
-                sealingKeys);
+                sealingKeys,
+                featureLevel);
     }
 
     /** Returns the same report with other ids of sealing keys. */
@@ -245,7 +254,8 @@ public record NodeReport(
                 secrets,
                 answers,
                 sqlFormat,
-                keyIds);
+                keyIds,
+                featureLevel);
     }
 
     public Bytes key() {

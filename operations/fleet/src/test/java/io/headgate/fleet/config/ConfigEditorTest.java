@@ -7,7 +7,10 @@ import static io.headgate.property.Generators.sampledFrom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
@@ -21,6 +24,7 @@ import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.fleet.config.ConfigEditor.Attribution;
 import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
+import io.headgate.fleet.membership.NodeReport;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.store.Bytes;
@@ -387,5 +391,116 @@ class ConfigEditorTest {
         assertThat(outcome.after().objects()).hasSize(505);
         assertThat(editor().document(shared.newest(), Set.of()).members())
                 .containsOnlyKeys("sites", "listeners", "hosts", "pools");
+    }
+
+    private Outcome drainEndpoint(String endpoint, boolean isDrained) {
+        var change = new ConfigChange.DrainEndpoint("api", endpoint, isDrained);
+        return editor.apply(List.of(change), /* force= */ false, SIGNATURE);
+    }
+
+    private List<String> drainedEndpoints() {
+        var valid = (ConfigResult.Valid)
+                ConfigReader.read("all", ConfigObjects.text(editor().document(shared.newest(), Set.of())));
+        return valid.frontDoor().pools().getFirst().endpoints().stream()
+                .filter(EndpointConfig::drain)
+                .map(endpoint -> endpoint.address().toString())
+                .toList();
+    }
+
+    @Test
+    void anEndpointsDrainSurvivesApplyAndRollbackUntilItIsUndrained() {
+        apply(FRONT);
+        drainEndpoint("east/127.0.0.1:1", true);
+
+        Outcome same = editor.apply(wish(FRONT, /* base= */ 1L), SIGNATURE);
+        assertThat(same.after().number()).isEqualTo(2);
+        assertThat(same.warnings().toString()).contains("127.0.0.1:1 stays drained", "undrain endpoint api");
+        editor.apply(wish(FRONT.replace("api: {", "api: { policy: random,"), /* base= */ 1L), SIGNATURE);
+        assertThat(drainedEndpoints()).containsExactly("127.0.0.1:1");
+        Outcome back = editor.rollback(1, /* force= */ false, SIGNATURE);
+        assertThat(back.warnings().toString()).contains("a rollback does not change drains");
+        assertThat(drainedEndpoints()).containsExactly("127.0.0.1:1");
+
+        drainEndpoint("127.0.0.1:1", false);
+        editor.rollback(2, /* force= */ false, SIGNATURE);
+        assertThat(drainedEndpoints()).isEmpty();
+        assertThat(editor.diff(1, shared.newest().number())).isEmpty();
+    }
+
+    @Test
+    void aDrainEndsWhenAFileClearsItOrRemovesItsEndpoint() {
+        apply(FRONT);
+        drainEndpoint("127.0.0.1:1", true);
+        apply(FRONT.replace("api: {", "api: { drained: [],"));
+        assertThat(drainedEndpoints()).isEmpty();
+
+        drainEndpoint("127.0.0.1:1", true);
+        assertThat(apply(FRONT.replace(":1\"", ":3\"")).warnings()).isEmpty();
+        apply(FRONT);
+        assertThat(drainedEndpoints()).isEmpty();
+    }
+
+    @Test
+    void anEndpointsOwnDrainBelongsToTheFile() {
+        apply(FRONT.replace("\"127.0.0.1:1\"", "{ address: \"127.0.0.1:1\", drain: true }"));
+        assertThatThrownBy(() -> drainEndpoint("127.0.0.1:1", false)).hasMessageContaining("has drain: true");
+
+        apply(FRONT);
+        assertThat(drainedEndpoints()).isEmpty();
+    }
+
+    @Test
+    void anEndpointIsFoundByAnySpellingOfItsAddressAndTheLastOneNeedsForce() {
+        apply(FRONT.replace("127.0.0.1:1", "[::1]:1"));
+        drainEndpoint("[0:0:0:0:0:0:0:1]:1", true);
+
+        assertThat(drainedEndpoints()).containsExactly("[::1]:1");
+        assertThatThrownBy(() -> drainEndpoint("127.0.0.1:2", true))
+                .hasMessageContaining("no endpoint of api takes new clients");
+        assertThatThrownBy(() -> drainEndpoint("nonsense", true))
+                .hasMessageContaining(
+                        "endpoint nonsense not found in pool api (expected: one of [::1]:1, 127.0.0.1:2)");
+    }
+
+    @Test
+    void theLastEndpointNeedsForceEvenIfNoHostDependsOnItsPoolAlone() {
+        apply(FRONT);
+        apply("pools: { tcp: { endpoints: [{ address: \"127.0.0.1:8\", drain: true }, \"127.0.0.1:9\"] } }");
+        var last = List.of(new ConfigChange.DrainEndpoint("tcp", "127.0.0.1:9", /* isDrained= */ true));
+
+        assertThatThrownBy(() -> editor.apply(last, /* force= */ false, SIGNATURE))
+                .hasMessageContaining("no endpoint of tcp takes new clients");
+        assertThat(editor.apply(last, /* force= */ true, SIGNATURE).diffs()).hasSize(1);
+    }
+
+    @Test
+    void noEndpointIsDrainedWhileANodeWouldRejectThat() {
+        apply(FRONT);
+        drainEndpoint("127.0.0.1:1", true);
+        NodeReport current = NodeReport.starting("new", /* site= */ null, "1", /* gossip= */ null);
+        NodeReport old = NodeReport.starting("old", /* site= */ null, "2", /* gossip= */ null);
+        store.put(current.key(), current.value());
+        store.put(old.key(), Bytes.of(old.value().text().replace("featureLevel", "unknownField")));
+
+        drainEndpoint("127.0.0.1:1", false);
+        assertThatThrownBy(() -> drainEndpoint("127.0.0.1:1", true))
+                .hasMessageContaining("an earlier release: old. Upgrade");
+        store.delete(KeyRange.of(old.key()));
+        drainEndpoint("127.0.0.1:1", true);
+        assertThat(drainedEndpoints()).containsExactly("127.0.0.1:1");
+    }
+
+    @Test
+    void aRollbackCanBePreviewedAndIsRejectedIfItsBaseIsNotTheLatest() {
+        apply(FRONT);
+        apply(LIMIT);
+
+        assertThat(ConfigDiff.text(
+                        editor.previewRollback(1, 2L, /* force= */ false).diffs()))
+                .isEqualTo("- limits/api\n");
+        apply(LIMIT.replace("5/s", "6/s"));
+        assertThatThrownBy(() -> editor.rollback(1, 2L, /* force= */ false, SIGNATURE))
+                .hasMessageContaining("is at revision 3, not at base revision 2");
+        assertThat(shared.newest().number()).isEqualTo(3);
     }
 }

@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,12 @@ public final class ConfigApi implements NodeComponent {
                     + " drained, or a removed subscription has undelivered events, which are then discarded.");
     private static final Parameter SITE =
             Parameter.required("site", Form.TEXT, "Name of a site in the shared configuration.");
+    private static final Parameter POOL =
+            Parameter.required("pool", Form.TEXT, "Name of a pool in the shared configuration.");
+    private static final Parameter ENDPOINT =
+            Parameter.required("endpoint", Form.TEXT, "Address of an endpoint that the pool lists.");
+    private static final Parameter DRY_RUN =
+            Parameter.optional("dry-run", Form.FLAG, "Validate and report the changes without applying them.");
 
     /** Null: the node's configuration is a file. */
     private final @Nullable NodeFile node;
@@ -235,26 +242,20 @@ public final class ConfigApi implements NodeComponent {
                                         Form.NUMBER,
                                         "Revision that the body is based on. Changes made by others since then are not"
                                                 + " overwritten."),
-                                Parameter.optional(
-                                        "dry-run", Form.FLAG, "Validate and report the changes without applying them."))
+                                DRY_RUN)
                         .taking("A whole configuration or some of its objects, in the format of a configuration file"),
                 AdminRoute.post(
                         "/v1/rollback",
                         AdminRole.ADMIN,
                         "Roll back by creating a new revision that equals an earlier one",
                         Applied.class,
-                        request -> with(store -> tidied(
-                                store,
-                                editor(store)
-                                        .rollback(
-                                                number(request, "revision"),
-                                                request.flag("force"),
-                                                signed(
-                                                        request,
-                                                        "rollback to revision " + request.parameter("revision"))))),
+                        request -> with(store -> rollback(store, request)),
                         Parameter.required("revision", Form.NUMBER, "Revision to restore, from /v1/history."),
+                        Parameter.optional(
+                                "base", Form.NUMBER, "Reject the rollback unless this is the latest revision."),
                         MESSAGE,
-                        FORCE),
+                        FORCE,
+                        DRY_RUN),
                 AdminRoute.post(
                         "/v1/drain",
                         AdminRole.OPERATE,
@@ -264,7 +265,8 @@ public final class ConfigApi implements NodeComponent {
                         SITE,
                         Parameter.optional("over", Form.DURATION, "Move clients away gradually over this duration."),
                         MESSAGE,
-                        FORCE),
+                        FORCE,
+                        DRY_RUN),
                 AdminRoute.post(
                         "/v1/undrain",
                         AdminRole.OPERATE,
@@ -272,7 +274,29 @@ public final class ConfigApi implements NodeComponent {
                         Applied.class,
                         request -> with(store -> drain(store, request, null)),
                         SITE,
-                        MESSAGE),
+                        MESSAGE,
+                        DRY_RUN),
+                AdminRoute.post(
+                        "/v1/endpoints/drain",
+                        AdminRole.OPERATE,
+                        "Drain an endpoint: send it no new clients",
+                        Applied.class,
+                        request -> with(store -> drainEndpoint(store, request, /* isDrained= */ true)),
+                        POOL,
+                        ENDPOINT,
+                        MESSAGE,
+                        FORCE,
+                        DRY_RUN),
+                AdminRoute.post(
+                        "/v1/endpoints/undrain",
+                        AdminRole.OPERATE,
+                        "Send clients to an endpoint again",
+                        Applied.class,
+                        request -> with(store -> drainEndpoint(store, request, /* isDrained= */ false)),
+                        POOL,
+                        ENDPOINT,
+                        MESSAGE,
+                        DRY_RUN),
                 AdminRoute.post(
                         "/v1/limit",
                         AdminRole.ADMIN,
@@ -410,9 +434,31 @@ public final class ConfigApi implements NodeComponent {
                 request.flag("prune"),
                 request.number("base"),
                 request.flag("force"));
+        return edit(store, request, _ -> wish, "");
+    }
+
+    /** Commits an edit, or previews it in a dry run. */
+    private Applied edit(Store store, Request request, Function<ConfigEditor, EditRequest> edit, String message) {
+        ConfigEditor editor = editor(store);
+        EditRequest wish = edit.apply(editor);
         return request.flag("dry-run")
-                ? Applied.of(editor(store).preview(wish))
-                : tidied(store, editor(store).apply(wish, signed(request, "")));
+                ? Applied.of(editor.preview(wish))
+                : tidied(store, editor.apply(wish, signed(request, message)));
+    }
+
+    private Applied change(Store store, Request request, ConfigChange change, String message) {
+        return edit(store, request, editor -> editor.request(List.of(change), request.flag("force")), message);
+    }
+
+    private Applied rollback(Store store, Request request) {
+        long revision = number(request, "revision");
+        Long base = request.number("base");
+        boolean force = request.flag("force");
+        if (request.flag("dry-run")) {
+            return Applied.of(editor(store).previewRollback(revision, base, force));
+        }
+        Attribution signature = signed(request, "rollback to revision " + revision);
+        return tidied(store, editor(store).rollback(revision, base, force, signature));
     }
 
     private static String text(byte[] body) {
@@ -450,19 +496,18 @@ public final class ConfigApi implements NodeComponent {
                 rate.isEmpty() ? null : rate,
                 burst == null ? null : (Integer) (int) Math.min(burst, Integer.MAX_VALUE),
                 quota.isEmpty() ? null : quota);
-        return tidied(
-                store, editor(store).apply(List.of(change), /* force= */ false, signed(request, "set limit " + limit)));
+        return change(store, request, change, "set limit " + limit);
     }
 
     private Applied drain(Store store, Request request, @Nullable SiteDrain drain) {
         String site = request.parameter("site");
         String what = (drain == null ? "undrain" : "drain") + " site " + site;
-        return tidied(
-                store,
-                editor(store)
-                        .apply(
-                                List.of(new ConfigChange.Drain(site, drain)),
-                                request.flag("force"),
-                                signed(request, what)));
+        return change(store, request, new ConfigChange.Drain(site, drain), what);
+    }
+
+    private Applied drainEndpoint(Store store, Request request, boolean isDrained) {
+        var change =
+                new ConfigChange.DrainEndpoint(request.parameter("pool"), request.parameter("endpoint"), isDrained);
+        return change(store, request, change, change.summary());
     }
 }

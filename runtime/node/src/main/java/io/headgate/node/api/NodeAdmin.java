@@ -1,5 +1,6 @@
 package io.headgate.node.api;
 
+import io.headgate.admin.AdminConsole;
 import io.headgate.admin.AdminEndpoint;
 import io.headgate.admin.AdminListener;
 import io.headgate.admin.AdminRoute;
@@ -84,7 +85,8 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
     private final AdminListener place;
 
     /** @param components supply status rows and routes; the list may still grow until an address is bound */
-    public NodeAdmin(NodeContext context, Iterable<NodeComponent> components, InstantSource clock) {
+    public NodeAdmin(
+            NodeContext context, Iterable<NodeComponent> components, AdminConsole console, InstantSource clock) {
         file = context.file();
         proxy = context.proxy();
         member = context.member();
@@ -94,7 +96,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         this.clock = clock;
         started = clock.instant();
         certificates = new CertificateMonitor(log, clock);
-        place = new AdminListener(this::routes, "/status", log);
+        place = new AdminListener(this::routes, console, "/status", log);
         NodeFile node = context.node();
         if (node != null) {
             certificates.read(node::certificates);
@@ -299,9 +301,15 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         return null;
     }
 
-    /** Tells all numbers that a scrape has. */
-    public void tell(SampleListener listener) {
-        NodeStatus.RELATION.tell(List.of(status()), listener);
+    /** Returns the active configuration, or null before the first. Any thread. */
+    public @Nullable Configuration configuration() {
+        NodeState.InForce active = state.inForce();
+        return active == null ? null : active.frontDoor();
+    }
+
+    /** Reports all values that a scrape with this status would have. */
+    public void tell(NodeStatus status, SampleListener listener) {
+        NodeStatus.RELATION.tell(List.of(status), listener);
         StoreMember store = member == null ? null : member.running();
         if (store != null) {
             MemberRow.RELATION.tell(List.of(MemberRow.of(store)), listener);

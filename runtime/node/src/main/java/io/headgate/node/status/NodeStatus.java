@@ -245,7 +245,11 @@ public record NodeStatus(
                     reportedPart("delivery", "State of event delivery; null if it is unused.", DeliveryRow.RELATION),
                     reportedRows("drills", "Drill plans whose readiness has been checked.", ReadinessStatus.RELATION),
                     reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
-                    reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION))
+                    reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION),
+                    reportedPart(
+                            "console",
+                            "Use of the web console; null until it is first requested.",
+                            ConsoleRow.RELATION))
             .withAll(FilterTypes.OF_ROUTES.stream()
                     .map(type -> FilterRow.<NodeStatus>column(type, status -> status.filters(type)))
                     .toList())

@@ -53,6 +53,7 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
                             "Total number of responses.",
                             row -> row.counted.responses(),
                             shown("RESPONSES")),
+                    count("serverErrors", "Responses with a 5xx status.", row -> row.counted.responses(5)),
                     number("5xx %", RouteRow::percentFailed),
                     counts(
                             "byClass",

@@ -36,11 +36,14 @@ import io.headgate.systables.RequestRecorder;
 import io.headgate.systables.StatementCancellation;
 import io.headgate.systables.StoreTables;
 import io.headgate.systables.SystemTableDefinition;
+import io.headgate.systables.TrafficHistory;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.EventRow;
 import io.headgate.telemetry.MetricDescriptor;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.telemetry.SampleListener;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,6 +81,13 @@ public final class NodeTables implements NodeComponent {
 
     private final MetricHistoryRecorder history;
     private final RequestRecorder requests = new RequestRecorder();
+    private final TrafficHistory traffic = new TrafficHistory(System.nanoTime());
+
+    /** Written and read by any query. Null before the first. */
+    private volatile @Nullable QueriedStatus lastStatus;
+
+    /** A status and the query that it was taken for. Neither outlives that query for long. */
+    private record QueriedStatus(WeakReference<SystemTable.Request> query, WeakReference<NodeStatus> status) {}
 
     // Guarded by this object's monitor.
     /** Null while nobody is answered. */
@@ -104,7 +114,13 @@ public final class NodeTables implements NodeComponent {
         this.admin = admin;
         events = context.events();
         context.proxy().watchExchanges(requests::part);
-        history = MetricHistoryRecorder.begin(listener -> admin.get().tell(listener));
+        history = MetricHistoryRecorder.begin(this::sample);
+    }
+
+    private void sample(SampleListener listener, long nowMillis) {
+        NodeStatus status = admin.get().status();
+        traffic.record(status.stats(), nowMillis, System.nanoTime());
+        admin.get().tell(status, listener);
     }
 
     /** Returns the SQL engine, which is created on first use. It has user tables if the node has a store. */
@@ -131,11 +147,41 @@ public final class NodeTables implements NodeComponent {
 
     /** All there are, those of the other nodes included. */
     public List<SystemTable> all() {
-        String self = node == null ? HostName.local() : node.name();
-        List<SystemTable> tables = new ArrayList<>(new FleetTables(self, own(), others()).tables());
+        List<SystemTable> tables = new ArrayList<>(ofAllNodes());
         tables.addAll(ofStore());
         tables.addAll(delivery.get());
         return List.copyOf(tables);
+    }
+
+    /** Returns the name under which this node's rows appear. */
+    public String self() {
+        return node == null ? HostName.local() : node.name();
+    }
+
+    /** Returns the tables of node state, with the rows of all nodes. */
+    public List<SystemTableDefinition> ofAllNodes() {
+        return new FleetTables(self(), own(), others()).tables();
+    }
+
+    /** Like {@link #ofAllNodes}, but no other node is queried. */
+    public List<SystemTableDefinition> ofThisNode() {
+        return new FleetTables(self(), own(), /* others= */ null).tables();
+    }
+
+    /** Returns the node's client of the store, or null if it has no store. The caller must not close it. */
+    public @Nullable Store store() {
+        return store;
+    }
+
+    /** Taking a status visits every endpoint and route on every event loop, so the tables of a query share one. */
+    private NodeStatus status(SystemTable.Request query) {
+        QueriedStatus last = lastStatus;
+        NodeStatus status = last != null && last.query.refersTo(query) ? last.status.get() : null;
+        if (status == null) {
+            status = admin.get().status();
+            lastStatus = new QueriedStatus(new WeakReference<>(query), new WeakReference<>(status));
+        }
+        return status;
     }
 
     /** What this node says of itself. */
@@ -147,7 +193,7 @@ public final class NodeTables implements NodeComponent {
                     "nodes",
                     "Nodes, with their versions and state.",
                     NodeStatus.RELATION,
-                    _ -> List.of(admin.get().status())));
+                    query -> List.of(status(query))));
             // The status has only some rows of these tables.
             Set<String> partial = Set.of("events", "topics", "topics_states", "subscriptions");
             known.removeIf(table -> partial.contains(table.name()));
@@ -172,6 +218,7 @@ public final class NodeTables implements NodeComponent {
                     EventRow.RELATION,
                     _ -> events.since(0)));
             known.addAll(requests.tables());
+            known.add(traffic.table());
             known.addAll(history.tables(NodeAdmin.metrics().stream()
                     .map(MetricDescriptor::labels)
                     .flatMap(List::stream)

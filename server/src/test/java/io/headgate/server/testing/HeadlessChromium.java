@@ -1,4 +1,4 @@
-package io.headgate.server.auth;
+package io.headgate.server.testing;
 
 import io.headgate.testkit.Await;
 import io.headgate.testkit.ProcessTree;
@@ -11,6 +11,8 @@ import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Chromium with a new profile, driven through the DevTools protocol. It reaches loopback only. For one thread. */
-final class HeadlessChromium implements AutoCloseable {
+public final class HeadlessChromium implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -32,13 +34,15 @@ final class HeadlessChromium implements AutoCloseable {
     private final Process process;
 
     /** Starts the process, without waiting for it. It resolves only {@code host}, and accepts any certificate. */
-    HeadlessChromium(Path profile, String host) throws IOException {
+    public HeadlessChromium(Path profile, String host) throws IOException {
         portFile = Files.createDirectories(profile).resolve("DevToolsActivePort");
         var builder = new ProcessBuilder(
                         "chromium",
                         "--headless",
                         "--no-sandbox",
                         "--disable-gpu",
+                        "--hide-scrollbars",
+                        "--window-size=1360,900",
                         "--disable-background-networking",
                         "--no-proxy-server",
                         "--ignore-certificate-errors",
@@ -51,7 +55,7 @@ final class HeadlessChromium implements AutoCloseable {
         process = builder.start();
     }
 
-    Tab open(String url) throws Exception {
+    public Tab open(String url) throws Exception {
         Await.until(
                 TIMEOUT,
                 () -> "Chromium",
@@ -67,6 +71,8 @@ final class HeadlessChromium implements AutoCloseable {
                 .buildAsync(URI.create(target.path("webSocketDebuggerUrl").asString()), responses)
                 .get();
         var tab = new Tab(socket, responses.received);
+        // Only one tab is in front, and the others would neither poll nor keep their focus.
+        tab.send("Emulation.setFocusEmulationEnabled", Map.of("enabled", true));
         tab.navigate(url);
         return tab;
     }
@@ -88,7 +94,8 @@ final class HeadlessChromium implements AutoCloseable {
         }
     }
 
-    static final class Tab {
+    /** One page. */
+    public static final class Tab implements AutoCloseable {
         private final WebSocket socket;
         private final BlockingQueue<String> responses;
         private int lastId;
@@ -99,28 +106,83 @@ final class HeadlessChromium implements AutoCloseable {
             this.responses = responses;
         }
 
-        void navigate(String url) throws Exception {
+        public void navigate(String url) throws Exception {
             send("Page.navigate", Map.of("url", url));
         }
 
         /** Returns the string that an expression or its promise yields, or else the whole response. */
-        String evaluate(String expression) throws Exception {
+        public String evaluate(String expression) throws Exception {
             JsonNode response = send("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true));
             JsonNode value = response.at("/result/result/value");
             return value.isString() ? value.asString() : response.toString();
         }
 
         /** Waits until the page's URL and text, joined by a space, contain this. */
-        void await(String expected) throws Exception {
+        public void await(String expected) throws Exception {
             Await.until(TIMEOUT, () -> expected + " in " + lastPage, () -> {
                 lastPage = evaluate("location.href + ' ' + document.body?.innerText");
                 return lastPage.contains(expected);
             });
         }
 
-        void press(String label) throws Exception {
+        public void press(String label) throws Exception {
             await(label);
             evaluate("document.querySelector('button').click()");
+        }
+
+        public String text() throws Exception {
+            return evaluate("document.body.innerText");
+        }
+
+        /** Waits until an expression yields a string. */
+        public void awaitValue(String expression, String expected) throws Exception {
+            Await.until(TIMEOUT, () -> expression + " is " + expected + " in " + lastPage, () -> {
+                lastPage = text();
+                return evaluate(expression).equals(expected);
+            });
+        }
+
+        /** Waits for a link or button with this text, or with an accessible name that starts so, and clicks it. */
+        public void click(String name) throws Exception {
+            awaitValue("""
+                (name => {
+                  const all = [...document.querySelectorAll('a, button')];
+                  const target = all.find(it => it.innerText === name && !it.ariaLabel)
+                    ?? all.find(it => it.ariaLabel?.startsWith(name));
+                  target?.click();
+                  return `${Boolean(target)}`;
+                })(%s)
+                """.formatted(JSON.writeValueAsString(name)), "true");
+        }
+
+        /** Waits for the field with this name, and replaces its text. */
+        public void type(String field, String text) throws Exception {
+            awaitValue("""
+                (field => (field?.focus(), field?.select(), `${Boolean(field)}`))(document.querySelector('[name=%s]'))
+                """.formatted(field), "true");
+            send("Input.insertText", Map.of("text", text));
+        }
+
+        /** Sets the width of the window, and whether the system prefers {@code light} or {@code dark} colors. */
+        public void emulate(int widthPixels, String colorScheme) throws Exception {
+            send(
+                    "Emulation.setDeviceMetricsOverride",
+                    Map.of("width", widthPixels, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+            send(
+                    "Emulation.setEmulatedMedia",
+                    Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", colorScheme))));
+        }
+
+        /** Returns the whole page as a PNG. */
+        public byte[] screenshot() throws Exception {
+            JsonNode response = send("Page.captureScreenshot", Map.of("captureBeyondViewport", true));
+            return Base64.getDecoder().decode(response.at("/result/data").asString());
+        }
+
+        @Override
+        public void close() {
+            socket.sendText(JSON.writeValueAsString(Map.of("id", ++lastId, "method", "Page.close")), true)
+                    .join();
         }
 
         private JsonNode send(String method, Map<String, Object> parameters) throws Exception {

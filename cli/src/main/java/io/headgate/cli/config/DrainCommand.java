@@ -20,12 +20,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/**
- * {@code headgate drain site} and {@code headgate undrain site}: remove a site from DNS responses on all nodes, and
- * restore it.
- */
+/** {@code headgate drain} and {@code headgate undrain}: stop and resume sending new clients to a site or endpoint. */
 @Command(mixinStandardHelpOptions = true)
-public final class SiteDrainCommand implements Callable<Integer> {
+public final class DrainCommand implements Callable<Integer> {
     private static final String DRAIN = "drain";
     private static final String OVER = "--over";
     private static final String SHARE = "--share";
@@ -38,15 +35,22 @@ public final class SiteDrainCommand implements Callable<Integer> {
     @Mixin
     private ConfigCommit commit = new ConfigCommit();
 
-    @Parameters(index = "0", paramLabel = "site", description = "The literal word site.")
+    @Parameters(index = "0", paramLabel = "site|endpoint", description = "The literal word site or endpoint.")
     private String kind = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "NAME",
-            description = "Name of a site in the shared configuration.")
-    private String site = "";
+            description = "Name of the site, or of the endpoint's pool, in the shared configuration.")
+    private String name = "";
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "ADDRESS",
+            description = "Address of the endpoint, such as 10.0.1.10:9000.")
+    private String address = "";
 
     @Option(
             names = OVER,
@@ -69,11 +73,12 @@ public final class SiteDrainCommand implements Callable<Integer> {
     private @Nullable Duration lasting;
 
     public static CommandLine drain() {
-        return named(DRAIN, "Stop sending new clients to a site. Clients that still reach it are served.");
+        return named(
+                DRAIN, "Stop sending new clients to a site or an endpoint. Clients that still reach it are served.");
     }
 
     public static CommandLine undrain() {
-        CommandLine undrain = named("undrain", "Resume sending clients to a drained site.");
+        CommandLine undrain = named("undrain", "Resume sending clients to a drained site or endpoint.");
         for (String option : List.of(OVER, SHARE, FOR)) {
             undrain.getCommandSpec().remove(undrain.getCommandSpec().findOption(option));
         }
@@ -81,25 +86,47 @@ public final class SiteDrainCommand implements Callable<Integer> {
     }
 
     private static CommandLine named(String name, String description) {
-        var command = new CommandLine(new SiteDrainCommand());
+        var command = new CommandLine(new DrainCommand());
         command.getCommandSpec().name(name).usageMessage().description(description);
         return command;
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        if (!kind.equals("site") || site.isEmpty()) {
-            String meant = site.isEmpty() && !kind.equals("site") ? kind : "NAME";
-            throw new ParameterException(
-                    spec.commandLine(),
-                    (kind + " " + site).strip() + " (expected: " + spec.name() + " site " + meant + ")");
+        return kind.equals("endpoint") ? changeEndpoint() : changeSite();
+    }
+
+    private int changeSite() throws InterruptedException {
+        if (!kind.equals("site") || name.isEmpty() || !address.isEmpty()) {
+            throw misuse("site " + (name.isEmpty() && !kind.equals("site") ? kind : "NAME"));
         }
         SiteDrain drain = spec.name().equals(DRAIN) ? howDrained() : null;
+        return commit(new ConfigChange.Drain(name, drain), spec.name() + " site " + name);
+    }
+
+    private int changeEndpoint() throws InterruptedException {
+        if (address.isEmpty()) {
+            throw misuse("endpoint POOL ADDRESS");
+        }
+        for (String option : List.of(OVER, SHARE, FOR)) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new ParameterException(spec.commandLine(), option + " applies only to sites");
+            }
+        }
+        var change = new ConfigChange.DrainEndpoint(name, address, spec.name().equals(DRAIN));
+        return commit(change, change.summary());
+    }
+
+    private ParameterException misuse(String expected) {
+        String given = String.join(" ", kind, name, address).strip();
+        return new ParameterException(spec.commandLine(), given + " (expected: " + spec.name() + " " + expected + ")");
+    }
+
+    private int commit(ConfigChange change, String message) throws InterruptedException {
         return commit.run(
                 Path.of("").toAbsolutePath(),
-                spec.name() + " site " + site,
-                (editor, signature) ->
-                        editor.apply(List.of(new ConfigChange.Drain(site, drain)), commit.force(), signature));
+                message,
+                (editor, signature) -> editor.apply(List.of(change), commit.force(), signature));
     }
 
     private SiteDrain howDrained() {

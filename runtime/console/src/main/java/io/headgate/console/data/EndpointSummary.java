@@ -1,0 +1,86 @@
+package io.headgate.console.data;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One endpoint as all nodes see it.
+ *
+ * @param state a word or two for the worst that any node reports
+ * @param reason the cause of that state; empty if there is nothing to add
+ * @param searchText its names in lower case
+ */
+public record EndpointSummary(
+        String pool, String id, RowGroup nodes, StatusLevel level, String state, String reason, String searchText) {
+
+    /** Summarises the rows of the table {@code endpoints}, given the server errors that it has recently caused. */
+    static EndpointSummary of(RowGroup nodes, List<DataRow> recentErrors) {
+        String pool = nodes.text("pool");
+        String id = nodes.text("id");
+        Status status = status(nodes, recentErrors);
+        return new EndpointSummary(
+                pool, id, nodes, status.level, status.state, status.reason, (pool + " " + id).toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the summary of one node's row. */
+    public static EndpointSummary ofNode(DataRow row) {
+        return of(new RowGroup(List.of(row)), List.of());
+    }
+
+    private record Status(StatusLevel level, String state, String reason) {}
+
+    private static Status status(RowGroup nodes, List<DataRow> recentErrors) {
+        String health = nodes.text("health");
+        if (health.equals("removed")) {
+            return new Status(StatusLevel.NEUTRAL, "removed", "Its last connections are closing.");
+        }
+        if (nodes.first().flag("draining")) {
+            return new Status(StatusLevel.NEUTRAL, "drained", nodes.anyText("health_reason"));
+        }
+        int unhealthy = nodes.count(row -> row.text("health").equals("unhealthy"));
+        if (unhealthy > 0) {
+            // A node that does not probe the endpoint itself only says that others have reported it.
+            String reason = nodes.longestText("health_reason");
+            return new Status(
+                    StatusLevel.BAD,
+                    "unhealthy",
+                    (reason.isEmpty() ? nodes.anyText("name_problem") : reason) + where(unhealthy, nodes));
+        }
+        int ejected = nodes.count(row -> row.count("ejected_workers") > 0);
+        if (ejected > 0) {
+            return new Status(StatusLevel.BAD, "ejected", "Too many requests in a row failed" + where(ejected, nodes));
+        }
+        if (recentErrors.size() >= RecentErrors.THRESHOLD) {
+            return new Status(StatusLevel.WARNING, "failing", RecentErrors.describe(recentErrors));
+        }
+        return new Status(
+                health.equals("pending") ? StatusLevel.NEUTRAL : StatusLevel.GOOD,
+                health,
+                nodes.anyText("name_problem"));
+    }
+
+    private static String where(int count, RowGroup nodes) {
+        return count == nodes.rows().size()
+                ? ""
+                : " (on " + count + " of " + nodes.rows().size() + " nodes)";
+    }
+
+    /** Returns whether it gets new clients. */
+    public boolean isAvailable() {
+        return level == StatusLevel.GOOD || level == StatusLevel.WARNING;
+    }
+
+    /** Returns the attempts of all nodes, including those that could not connect. */
+    public long attempts() {
+        return nodes.sum("requests") + nodes.sum("connect_failures");
+    }
+
+    /** Returns the failed attempts and connections of all nodes. */
+    public long failures() {
+        return nodes.sum("failures") + nodes.sum("connect_failures");
+    }
+
+    public boolean isDrained() {
+        return state.equals("drained");
+    }
+}

@@ -1,0 +1,237 @@
+package io.headgate.console.data;
+
+import io.headgate.admin.AdminApi;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.SiteConfig;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The state of all nodes at one time, grouped by object and indexed. Immutable. */
+public final class FleetSnapshot {
+    private static final Set<String> TABLES = Set.of(
+            "nodes",
+            "listeners",
+            "pools",
+            "endpoints",
+            "routes",
+            "dns_sites",
+            "recent_errors",
+            "limits",
+            "top_keys",
+            "share_keys",
+            "concurrency_limits",
+            "quotas",
+            "scaling",
+            "scaling_changes",
+            "certificates",
+            "managed_certificates",
+            "authenticators",
+            "kubernetes_notices",
+            "drills");
+
+    private static final Comparator<EndpointSummary> WORST_FIRST = Comparator.comparing(EndpointSummary::level);
+
+    private final FleetRows rows;
+    private final @Nullable Configuration configuration;
+    private final List<NodeSummary> nodes;
+    private final RecentErrors errors;
+    private final Map<String, HostSummary> hostsById = new LinkedHashMap<>();
+    private final Map<String, List<HostSummary>> hostsByListener = new HashMap<>();
+    private final List<HostSummary> hosts;
+    private final List<RouteSummary> routes;
+    private final SearchIndex<RouteSummary> routeIndex;
+    private final Map<List<String>, EndpointSummary> endpointsById = new HashMap<>();
+    private final List<EndpointSummary> endpoints;
+    private final SearchIndex<EndpointSummary> endpointIndex;
+    private final Map<String, PoolSummary> poolsByName = new LinkedHashMap<>();
+    private final List<PoolSummary> pools;
+    private final Map<String, Availability> bySite = new HashMap<>();
+    private final List<RowGroup> managedCertificates;
+    private final List<RowGroup> certificateFiles;
+    private final DnsOverview dns;
+    private final List<AttentionItem> attention;
+
+    /** The number of endpoints that get new clients, and of all. */
+    public record Availability(int available, int total) {
+        private static final Availability NONE = new Availability(0, 0);
+
+        private Availability plus(Availability other) {
+            return new Availability(available + other.available, total + other.total);
+        }
+    }
+
+    /** Queries all nodes. Blocks. */
+    FleetSnapshot(ConsoleSources sources, AdminApi api, Instant now) throws IOException {
+        rows = FleetRows.read(sources, TABLES, List.of());
+        configuration = sources.configuration().get();
+        nodes = NodeSummary.all(rows, sources.peers().get());
+        errors = new RecentErrors(rows.rows("recent_errors"), now);
+        List<DataRow> dnsSites = rows.where("dns_sites", "node", sources.node());
+        hosts = indexHosts(dnsSites);
+        routes = hosts.stream().flatMap(host -> host.routes().stream()).toList();
+        endpoints = indexEndpoints();
+        routeIndex = new SearchIndex<>(routes, RouteSummary::searchText);
+        endpointIndex = new SearchIndex<>(endpoints, EndpointSummary::searchText);
+        pools = indexPools();
+        managedCertificates = byExpiry(RowGroup.of(rows.rows("managed_certificates"), "name"), "not_after");
+        certificateFiles = byExpiry(RowGroup.of(rows.rows("certificates"), "file", "ends"), "ends");
+        dns = DnsOverview.of(dnsSites, api);
+        attention = FleetAttention.of(this, now);
+    }
+
+    private List<HostSummary> indexHosts(List<DataRow> dnsSites) {
+        Map<List<String>, RowGroup> counters = new HashMap<>();
+        RowGroup.of(rows.rows("routes"), "host", "name")
+                .forEach(group -> counters.put(List.of(group.text("host"), group.text("name")), group));
+        Map<String, List<DataRow>> sites = dnsSites.stream().collect(Collectors.groupingBy(row -> row.text("host")));
+        for (HostConfig host : configuration == null ? List.<HostConfig>of() : configuration.hosts()) {
+            String id = host.id();
+            List<RouteSummary> its = host.routes().stream()
+                    .map(route -> RouteSummary.of(id, route, counters.get(List.of(id, route.name()))))
+                    .toList();
+            var summary =
+                    HostSummary.of(host, its, sites.getOrDefault(host.pattern().toString(), List.of()));
+            hostsById.put(id, summary);
+            host.listeners().forEach(listener -> add(hostsByListener, listener, summary));
+        }
+        return List.copyOf(hostsById.values());
+    }
+
+    private List<EndpointSummary> indexEndpoints() {
+        List<EndpointSummary> all = new ArrayList<>();
+        for (RowGroup group : RowGroup.of(rows.rows("endpoints"), "pool", "id")) {
+            var endpoint = EndpointSummary.of(group, errors.current(errors.of(group.text("pool"), group.text("id"))));
+            all.add(endpoint);
+            endpointsById.put(List.of(endpoint.pool(), endpoint.id()), endpoint);
+            bySite.merge(group.text("site"), new Availability(endpoint.isAvailable() ? 1 : 0, 1), Availability::plus);
+        }
+        all.sort(WORST_FIRST);
+        return all;
+    }
+
+    private List<PoolSummary> indexPools() {
+        Map<String, List<EndpointSummary>> members = new HashMap<>();
+        endpoints.forEach(endpoint -> add(members, endpoint.pool(), endpoint));
+        Map<String, List<RouteSummary>> users = new HashMap<>();
+        routes.forEach(route -> route.config().pools().forEach(pool -> add(users, pool, route)));
+        for (RowGroup group : RowGroup.of(rows.rows("pools"), "name")) {
+            String name = group.text("name");
+            poolsByName.put(
+                    name,
+                    PoolSummary.of(group, members.getOrDefault(name, List.of()), users.getOrDefault(name, List.of())));
+        }
+        return poolsByName.values().stream()
+                .sorted(Comparator.comparing(PoolSummary::level))
+                .toList();
+    }
+
+    private static List<RowGroup> byExpiry(List<RowGroup> certificates, String column) {
+        return certificates.stream()
+                .sorted(Comparator.comparing(
+                        group -> Objects.requireNonNullElse(group.first().time(column), Instant.EPOCH)))
+                .toList();
+    }
+
+    private static <T> void add(Map<String, List<T>> lists, String key, T item) {
+        lists.computeIfAbsent(key, _ -> new ArrayList<>()).add(item);
+    }
+
+    /** Returns the tables that have no summary of their own. */
+    public FleetRows rows() {
+        return rows;
+    }
+
+    /** Returns null if this node has no configuration yet. */
+    public @Nullable Configuration configuration() {
+        return configuration;
+    }
+
+    public List<SiteConfig> sites() {
+        return configuration == null ? List.of() : configuration.sites();
+    }
+
+    public List<NodeSummary> nodes() {
+        return nodes;
+    }
+
+    public RecentErrors errors() {
+        return errors;
+    }
+
+    public List<HostSummary> hosts() {
+        return hosts;
+    }
+
+    public List<HostSummary> hostsOn(String listener) {
+        return hostsByListener.getOrDefault(listener, List.of());
+    }
+
+    public Optional<HostSummary> host(String id) {
+        return Optional.ofNullable(hostsById.get(id));
+    }
+
+    public List<RouteSummary> findRoutes(String query) {
+        return routeIndex.find(query);
+    }
+
+    /** Returns all pools, the worst first. */
+    public List<PoolSummary> pools() {
+        return pools;
+    }
+
+    public Optional<PoolSummary> pool(String name) {
+        return Optional.ofNullable(poolsByName.get(name));
+    }
+
+    /** Returns all endpoints, the worst first. */
+    public List<EndpointSummary> endpoints() {
+        return endpoints;
+    }
+
+    public List<EndpointSummary> findEndpoints(String query) {
+        return endpointIndex.find(query);
+    }
+
+    public Optional<EndpointSummary> endpoint(String pool, String id) {
+        return Optional.ofNullable(endpointsById.get(List.of(pool, id)));
+    }
+
+    public Availability availability() {
+        return bySite.values().stream().reduce(Availability.NONE, Availability::plus);
+    }
+
+    public Availability availability(String site) {
+        return bySite.getOrDefault(site, Availability.NONE);
+    }
+
+    /** Returns the names with managed certificates, the earliest expiry first. */
+    public List<RowGroup> managedCertificates() {
+        return managedCertificates;
+    }
+
+    /** Returns the certificate files, the earliest expiry first. */
+    public List<RowGroup> certificateFiles() {
+        return certificateFiles;
+    }
+
+    public DnsOverview dns() {
+        return dns;
+    }
+
+    /** Returns the problems that the nodes report, the worst first. */
+    public List<AttentionItem> attention() {
+        return attention;
+    }
+}

@@ -1,0 +1,33 @@
+package io.headgate.console.data;
+
+import io.headgate.configuration.explain.MatchSummary;
+import io.headgate.configuration.model.RouteConfig;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One route of this node's configuration, with the counters of all nodes.
+ *
+ * @param nodes its rows in the table {@code routes}; null if a reload has just added it
+ * @param searchText its host, name, conditions and pools in lower case
+ */
+public record RouteSummary(
+        String host,
+        RouteConfig config,
+        String conditions,
+        @Nullable RowGroup nodes,
+        String searchText) {
+    static RouteSummary of(String host, RouteConfig config, @Nullable RowGroup nodes) {
+        String conditions = MatchSummary.of(config.match());
+        String text = String.join(" ", host, config.name(), conditions, String.join(" ", config.pools()));
+        return new RouteSummary(host, config, conditions, nodes, text.toLowerCase(Locale.ROOT));
+    }
+
+    public long responses() {
+        return nodes == null ? 0 : nodes.sum("responses");
+    }
+
+    public long serverErrors() {
+        return nodes == null ? 0 : nodes.sum("server_errors");
+    }
+}

@@ -1,0 +1,32 @@
+package io.headgate.console.data;
+
+/** The sections of docs/operations/troubleshooting.md to which the console links. */
+public enum RunbookSection {
+    SERVER_ERRORS("clients-get-502-503-or-504"),
+    ENDPOINT("an-endpoint-is-unhealthy-or-ejected"),
+    PANIC("unhealthy-endpoints-still-get-traffic"),
+    CERTIFICATE("clients-get-certificate-warnings"),
+    AUTHENTICATOR("an-authenticator-has-a-problem"),
+    DELIVERY("events-are-not-delivered-or-publishers-get-507"),
+    REJECTED("a-configuration-change-has-no-effect"),
+    KUBERNETES("a-kubernetes-object-has-no-effect"),
+    SITE("a-site-gets-no-clients"),
+    NODE_LOST("a-node-is-lost"),
+    NODE_SILENT("a-node-does-not-respond-to-queries"),
+    NODE_NOT_READY("a-node-is-not-ready"),
+    NO_LEADER("the-store-has-no-leader"),
+    MEMBER("a-store-member-is-down"),
+    STORE_FULL("writes-fail-with-database-space-exceeded"),
+    SCALING("a-pool-does-not-scale"),
+    DRILL("a-drill-does-not-start");
+
+    private final String anchor;
+
+    RunbookSection(String anchor) {
+        this.anchor = anchor;
+    }
+
+    public String anchor() {
+        return anchor;
+    }
+}

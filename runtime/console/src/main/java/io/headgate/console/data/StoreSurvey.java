@@ -1,0 +1,162 @@
+package io.headgate.console.data;
+
+import io.grpc.StatusRuntimeException;
+import io.headgate.etcd.EtcdConnection;
+import io.headgate.etcd.EtcdMethods;
+import io.headgate.etcd.EtcdProto.Member;
+import io.headgate.etcd.EtcdProto.MemberListRequest;
+import io.headgate.etcd.EtcdProto.StatusRequest;
+import io.headgate.etcd.EtcdProto.StatusResponse;
+import io.headgate.member.StoreConnectionSettings;
+import io.headgate.member.StoreEndpoint;
+import io.headgate.member.StoreText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The members of the store, and the status of each. Neither request needs a quorum. */
+public record StoreSurvey(List<MemberStatus> members) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** From this share of the quota on, a member's size needs attention. */
+    private static final int FULL_PERCENT = 80;
+
+    /**
+     * One member.
+     *
+     * @param status null if it has not responded
+     * @param problem why it has not responded, or the errors that it reports
+     */
+    public record MemberStatus(
+            String name, String url, @Nullable StatusResponse status, String problem) {
+        public String role() {
+            if (status == null) {
+                return "unreachable";
+            }
+            if (status.getLeader() == 0) {
+                return "no leader";
+            }
+            if (status.getLeader() == status.getHeader().getMemberId()) {
+                return "leader";
+            }
+            return status.getIsLearner() ? "learner" : "follower";
+        }
+
+        public StatusLevel level() {
+            return status == null || status.getLeader() == 0 || !problem.isEmpty() ? StatusLevel.BAD : StatusLevel.GOOD;
+        }
+    }
+
+    /** Queries all members concurrently. Blocks. */
+    static StoreSurvey read(StoreConnectionSettings store) throws IOException {
+        List<Member> members = list(store);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<CompletableFuture<MemberStatus>> statuses = members.stream()
+                    .map(member -> CompletableFuture.supplyAsync(() -> status(store, member), threads))
+                    .toList();
+            return new StoreSurvey(statuses.stream()
+                    .map(CompletableFuture::join)
+                    .sorted(Comparator.comparing(MemberStatus::name))
+                    .toList());
+        }
+    }
+
+    private static List<Member> list(StoreConnectionSettings store) throws IOException {
+        String problem = "";
+        for (StoreEndpoint endpoint : store.endpoints()) {
+            try (EtcdConnection connection = store.connection(endpoint)) {
+                return connection
+                        .call(EtcdMethods.MEMBER_LIST, MemberListRequest.getDefaultInstance(), TIMEOUT)
+                        .getMembersList();
+            } catch (StatusRuntimeException e) {
+                problem = endpoint + ": " + StoreText.reason(e.getStatus());
+            }
+        }
+        throw new IOException("no member responds (" + problem + ")");
+    }
+
+    private static MemberStatus status(StoreConnectionSettings store, Member member) {
+        String name = member.getName().isEmpty() ? StoreText.id(member.getID()) : member.getName();
+        String problem = "it has no client URL, so it may not have started yet";
+        for (String url : member.getClientURLsList()) {
+            StoreEndpoint endpoint = StoreEndpoint.parse(url).orElse(null);
+            if (endpoint == null) {
+                continue;
+            }
+            try (EtcdConnection connection = store.connection(endpoint)) {
+                StatusResponse status =
+                        connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), TIMEOUT);
+                if (status.getHeader().getMemberId() == member.getID()) {
+                    return new MemberStatus(name, url, status, String.join("; ", status.getErrorsList()));
+                }
+                problem = "from this node, its client URL leads to another member";
+            } catch (StatusRuntimeException e) {
+                problem = StoreText.reason(e.getStatus());
+            } catch (IOException e) {
+                problem = String.valueOf(e.getMessage());
+            }
+        }
+        return new MemberStatus(name, String.join(", ", member.getClientURLsList()), null, problem);
+    }
+
+    private Stream<StatusResponse> statuses() {
+        return members.stream().map(MemberStatus::status).filter(Objects::nonNull);
+    }
+
+    public Optional<MemberStatus> leader() {
+        return members.stream().filter(member -> member.role().equals("leader")).findFirst();
+    }
+
+    public long responding() {
+        return statuses().count();
+    }
+
+    /** Returns the number of log entries by which a member is behind the most advanced one. */
+    public long lag(StatusResponse status) {
+        long newest =
+                statuses().mapToLong(StatusResponse::getRaftAppliedIndex).max().orElse(0);
+        return newest - status.getRaftAppliedIndex();
+    }
+
+    /** Returns the status of the member whose data is largest. */
+    public Optional<StatusResponse> largest() {
+        return statuses().max(Comparator.comparingLong(StatusResponse::getDbSize));
+    }
+
+    public List<AttentionItem> attention() {
+        Href page = Href.to("store");
+        List<AttentionItem> items = new ArrayList<>();
+        if (statuses().allMatch(status -> status.getLeader() == 0)) {
+            String detail = responding() + " of " + members.size() + " members respond. Nodes keep serving traffic.";
+            items.add(new AttentionItem(
+                    StatusLevel.BAD, "The store has no leader", detail, page, RunbookSection.NO_LEADER));
+        }
+        for (MemberStatus member : members) {
+            if (member.status == null || (member.status.getLeader() != 0 && !member.problem.isEmpty())) {
+                String title =
+                        "Store member " + member.name + (member.status == null ? " is unreachable" : " has a problem");
+                items.add(new AttentionItem(StatusLevel.WARNING, title, member.problem, page, RunbookSection.MEMBER));
+            }
+        }
+        largest()
+                .filter(status -> status.getDbSizeQuota() > 0)
+                .map(status -> 100 * status.getDbSize() / status.getDbSizeQuota())
+                .filter(percent -> percent >= FULL_PERCENT)
+                .ifPresent(percent -> items.add(new AttentionItem(
+                        StatusLevel.WARNING,
+                        "The store uses " + percent + "% of its quota",
+                        "",
+                        page,
+                        RunbookSection.STORE_FULL)));
+        return items;
+    }
+}

@@ -1,0 +1,85 @@
+package io.headgate.console.pages;
+
+import io.headgate.console.data.DataRow;
+import io.headgate.console.data.FleetSnapshot;
+import io.headgate.console.data.RowGroup;
+import io.headgate.console.data.StatusLevel;
+import io.headgate.console.view.Banner;
+import io.headgate.console.view.Cell;
+import io.headgate.console.view.DataTable;
+import io.headgate.console.view.InputForm;
+import io.headgate.console.view.PageView;
+import java.time.Instant;
+import java.util.List;
+
+/** Managed certificates and certificate files, the earliest expiry first. Stateless. */
+final class CertificatesPage {
+    private CertificatesPage() {}
+
+    static PageView render(PageRequest request) throws InterruptedException {
+        FleetSnapshot fleet = request.fleet();
+        var view = new PageView("Certificates");
+        if (fleet.managedCertificates().isEmpty() && fleet.certificateFiles().isEmpty()) {
+            return view.add(new Banner(
+                    StatusLevel.NEUTRAL, "No certificate is in use. Set tls on a host to obtain one automatically."));
+        }
+        return view.add(InputForm.search(request.self(), "Search by name, file or state"))
+                .add(managed(
+                        request,
+                        request.search(
+                                fleet.managedCertificates(),
+                                name -> name.first().searchText("name", "issuer", "state"))))
+                .add(files(
+                        request,
+                        request.search(
+                                fleet.certificateFiles(), file -> file.first().searchText("file", "use"))));
+    }
+
+    private static DataTable<RowGroup> managed(PageRequest request, List<RowGroup> names) {
+        return new DataTable<>("Managed certificates", names)
+                .paged(request.self(), "managed")
+                .keyedBy(name -> name.text("name"))
+                .column("Name", name -> Cell.of(name.text("name")))
+                .column(
+                        "State",
+                        name -> Cell.badge(level(name.first()), name.text("state"))
+                                .withNote(
+                                        name.first().count("failures") > 0
+                                                ? name.text("last_error") + " " + name.text("advice")
+                                                : ""))
+                .column("Issuer", name -> Cell.of(name.text("issuer")))
+                .column("Expires", name -> request.time(name.first().time("not_after")))
+                .column(
+                        "Next order",
+                        name -> request.time(
+                                name.first().time(name.first().has("next_attempt") ? "next_attempt" : "renew_at")))
+                .buttons(name -> ConsoleAction.RENEW.button(request, name.text("name")));
+    }
+
+    private static StatusLevel level(DataRow name) {
+        return switch (name.text("state")) {
+            case "failed", "revoked", "expired" -> StatusLevel.BAD;
+            case "pending" -> StatusLevel.NEUTRAL;
+            default -> name.flag("is_overdue") || name.count("failures") > 0 ? StatusLevel.WARNING : StatusLevel.GOOD;
+        };
+    }
+
+    private static DataTable<RowGroup> files(PageRequest request, List<RowGroup> files) {
+        return new DataTable<>("Certificate files", files)
+                .paged(request.self(), "files")
+                .keyedBy(file -> file.text("file") + file.text("ends"))
+                .column("File", file -> Cell.code(file.text("file")))
+                .column("State", file -> state(file.first(), request.now()))
+                .column("Used by", file -> Cell.of(file.text("use")).withNote("on " + file.nodes()))
+                .column("Expires", file -> request.time(file.first().time("ends")));
+    }
+
+    private static Cell state(DataRow file, Instant now) {
+        if (file.hasPassed("ends", now)) {
+            return Cell.badge(StatusLevel.BAD, "expired");
+        }
+        return file.hasPassed("due", now)
+                ? Cell.badge(StatusLevel.WARNING, "renewal overdue")
+                : Cell.badge(StatusLevel.GOOD, "valid");
+    }
+}

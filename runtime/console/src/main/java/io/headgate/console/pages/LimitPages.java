@@ -1,0 +1,170 @@
+package io.headgate.console.pages;
+
+import io.headgate.console.data.DataRow;
+import io.headgate.console.data.FleetRows;
+import io.headgate.console.data.Href;
+import io.headgate.console.data.RowGroup;
+import io.headgate.console.data.StatusLevel;
+import io.headgate.console.view.Banner;
+import io.headgate.console.view.Cards;
+import io.headgate.console.view.Cell;
+import io.headgate.console.view.DataTable;
+import io.headgate.console.view.Formats;
+import io.headgate.console.view.PageView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** Rate limits with their keys, shares and bans; concurrency limits; quotas. Stateless. */
+final class LimitPages {
+    private LimitPages() {}
+
+    static PageView all(PageRequest request) throws InterruptedException {
+        FleetRows rows = request.fleet().rows();
+        List<DataTable<RowGroup>> tables = List.of(
+                table(request, "Rate limits", rows, "limits")
+                        .column("Limit", limit -> name(limit).linkedTo(Href.to("limit", limit.text("name"))))
+                        .column("Rate", limit -> Cell.of(limit.text("rate")).withNote("burst " + limit.text("burst")))
+                        .column("Key", limit -> Cell.of(limit.text("key")))
+                        .column(
+                                "Scope",
+                                limit -> Cell.of(limit.first().has("share_part_percent") ? "global" : "per node"))
+                        .number("Admitted", limit -> Cell.of(limit.sum("admitted")))
+                        .number("Rejected", LimitPages::rejected)
+                        .number("Banned keys", limit -> Cell.of((long) limit.max("banned"))),
+                table(request, "Concurrency limits", rows, "concurrency_limits")
+                        .column("Limit", LimitPages::name)
+                        .number(
+                                "Allowed",
+                                limit -> Cell.of(limit.sum("concurrency"))
+                                        .withNote(limit.first().flag("adaptive") ? "adaptive" : ""))
+                        .number("In flight", limit -> Cell.of(limit.sum("live")))
+                        .number("Waiting", limit -> Cell.of(limit.sum("waiting")))
+                        .number("Admitted", limit -> Cell.of(limit.sum("admitted")))
+                        .number("Rejected", LimitPages::rejected),
+                table(request, "Quotas", rows, "quotas")
+                        .column("Limit", LimitPages::name)
+                        .column("Quota", limit -> Cell.of(limit.text("quota")))
+                        .column("Key", limit -> Cell.of(limit.text("key")))
+                        .column(
+                                "Period ends",
+                                limit -> request.time(limit.first().time("period_end")))
+                        .number("Admitted", limit -> Cell.of(limit.sum("admitted")))
+                        .number("Rejected", LimitPages::rejected));
+        var view = new PageView("Limits").subtitle("Counters are the sums of all nodes, since each started.");
+        tables.forEach(view::addUnlessEmpty);
+        return tables.stream().allMatch(DataTable::isEmpty)
+                ? view.add(new Banner(
+                        StatusLevel.NEUTRAL,
+                        "No limit is configured. Define one under limits, and name it in a route."))
+                : view;
+    }
+
+    private static DataTable<RowGroup> table(PageRequest request, String title, FleetRows rows, String table) {
+        return new DataTable<>(title, RowGroup.of(rows.rows(table), "name"))
+                .paged(request.self(), table)
+                .keyedBy(limit -> limit.text("name"));
+    }
+
+    private static Cell name(RowGroup limit) {
+        return Cell.of(limit.text("name")).withNote(limit.first().flag("shadow") ? "shadow mode: rejects nothing" : "");
+    }
+
+    private static Cell rejected(RowGroup limit) {
+        long refused = limit.sum("refused");
+        return Cell.of(refused).withNote(refused == 0 ? "" : Formats.percent(refused, refused + limit.sum("admitted")));
+    }
+
+    static PageView limit(PageRequest request) throws InterruptedException {
+        String name = request.parameter("name");
+        FleetRows rows = request.fleet().rows();
+        List<DataRow> nodes = rows.where("limits", "name", name);
+        if (nodes.isEmpty()) {
+            throw PageRequest.notFound("rate limit", name);
+        }
+        var limit = new RowGroup(nodes);
+        var view = new PageView("Limit " + name)
+                .buttons(ConsoleAction.BAN.button(request, name))
+                .buttons(ConfigurationPages.definition(request, "limits/" + name))
+                .add(Cards.facts()
+                        .add("Rate", Cell.of(limit.text("rate")))
+                        .add("Burst", Cell.of(limit.first().count("burst")))
+                        .add("Key", Cell.of(limit.text("key")))
+                        .add("Admitted", Cell.of(limit.sum("admitted")))
+                        .add("Rejected", rejected(limit)))
+                .add(rejectedKeys(request, rows.where("top_keys", "limit_name", name)))
+                .add(nodes(request, nodes))
+                .addUnlessEmpty(keyShares(request, rows.where("share_keys", "limit_name", name)));
+        DataRow bans = request.optional(request.poll("the bans", "/v1/limits/bans", Map.of("limit", name)));
+        return bans == null ? view : view.add(bans(request, name, bans));
+    }
+
+    private static DataTable<RowGroup> rejectedKeys(PageRequest request, List<DataRow> rows) {
+        List<RowGroup> keys = new ArrayList<>(RowGroup.of(rows, "key"));
+        keys.sort(Comparator.comparingLong(key -> -key.sum("refused")));
+        double most = keys.isEmpty() ? 1 : Math.max(1, keys.getFirst().sum("refused"));
+        return new DataTable<>("Busiest keys", keys)
+                .paged(request.self(), "keys", 10)
+                .keyedBy(key -> key.text("key"))
+                .hint("The keys with the most rejected requests. Values of headers and cookies are truncated,"
+                        + " and those that then look alike are added up.")
+                .ifEmpty("No request has been rejected.")
+                .column("Key", key -> Cell.code(key.text("key")))
+                .column(
+                        "Rejected",
+                        key -> Cell.of(key.sum("refused")).withBar(0, key.sum("refused") / most, StatusLevel.WARNING));
+    }
+
+    private static DataTable<DataRow> nodes(PageRequest request, List<DataRow> nodes) {
+        var table = new DataTable<>("On each node", nodes)
+                .paged(request.self(), "nodes")
+                .column("Node", row -> Cell.of(row.text("node")));
+        if (nodes.getFirst().has("share_part_percent")) {
+            table.hint("A node's share applies to each key whose rate is not divided by demand.")
+                    .column("Share", row -> share(row, "share_part_percent"));
+        }
+        return table.number("Active keys", row -> Cell.of(row.count("keys")))
+                .number("Admitted", row -> Cell.of(row.count("admitted")))
+                .number("Rejected", row -> Cell.of(row.count("refused")));
+    }
+
+    private static DataTable<DataRow> keyShares(PageRequest request, List<DataRow> shares) {
+        return new DataTable<>(
+                        "Shares by demand",
+                        shares.stream()
+                                .sorted(Comparator.comparing(row -> row.text("key")))
+                                .toList())
+                .paged(request.self(), "shares")
+                .hint("The keys with the highest demand, as percentages of their rate.")
+                .column("Key", row -> Cell.code(row.text("key")))
+                .column("Node", row -> Cell.of(row.text("node")))
+                .column("Share", row -> share(row, "has_percent"))
+                .number("Demand", row -> Cell.of(Formats.withUnit(row.decimal("wants_percent"), "%")));
+    }
+
+    private static Cell share(DataRow row, String column) {
+        return Cell.of(Formats.withUnit(row.decimal(column), "%"))
+                .withBar(0, row.decimal(column) / 100, StatusLevel.NEUTRAL);
+    }
+
+    private static DataTable<DataRow> bans(PageRequest request, String limit, DataRow bans) {
+        boolean isPartial = bans.flag("incomplete") || !bans.texts("silent").isEmpty();
+        return new DataTable<>("Bans", bans.rows("bans"))
+                .paged(request.self(), "bans")
+                .keyedBy(ban -> ban.text("id") + ban.text("node"))
+                .hint(
+                        isPartial
+                                ? "The list is incomplete: a node has not responded, or has more bans than it lists."
+                                : "")
+                .ifEmpty("No key is banned.")
+                .column("Key", ban -> Cell.code(ban.text("key")).withNote(ban.text("id")))
+                .column("Kind", ban -> Cell.of(ban.flag("manual") ? "manual" : "automatic"))
+                .column("Applies on", ban -> Cell.of(ban.text("node").isEmpty() ? "all nodes" : ban.text("node")))
+                .column(
+                        "Ends",
+                        ban -> Cell.of("in " + Formats.duration(Duration.ofSeconds(ban.count("remainingSeconds")))))
+                .buttons(ban -> ConsoleAction.UNBAN.button(request, ban.text("id"), limit));
+    }
+}

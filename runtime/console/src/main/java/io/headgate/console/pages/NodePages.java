@@ -1,0 +1,88 @@
+package io.headgate.console.pages;
+
+import io.headgate.console.data.DataRow;
+import io.headgate.console.data.NodeSummary;
+import io.headgate.console.data.StatusLevel;
+import io.headgate.console.view.Banner;
+import io.headgate.console.view.Cards;
+import io.headgate.console.view.Cell;
+import io.headgate.console.view.DataTable;
+import io.headgate.console.view.InputForm;
+import io.headgate.console.view.PageView;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The page of one node, and the events of all nodes. Stateless. */
+final class NodePages {
+    private NodePages() {}
+
+    static Cell state(NodeSummary node) {
+        DataRow status = node.status();
+        return status == null
+                ? Cell.badge(StatusLevel.NEUTRAL, "unknown")
+                : Cell.badge(node.isServing() ? StatusLevel.GOOD : StatusLevel.WARNING, status.text("state"));
+    }
+
+    static PageView node(PageRequest request) throws InterruptedException {
+        String name = request.parameter("name");
+        NodeSummary node = request.fleet().nodes().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> PageRequest.notFound("running node", name));
+        var view = new PageView("Node " + name);
+        Cards facts = Cards.facts()
+                .add("State", state(node))
+                .add("Site", Cell.of(node.site()))
+                .add("Revision", Cell.of(node.revision()));
+        DataRow status = node.status();
+        if (status == null) {
+            return view.add(new Banner(
+                            StatusLevel.WARNING, "The node does not respond to queries.", List.of(node.silence())))
+                    .add(facts);
+        }
+        facts.add("Applied", request.time(status.time("configuration_applied")))
+                .add("Started", request.time(status.time("started")))
+                .add("Version", Cell.of(status.text("version")).withNote("Java " + status.text("java")))
+                .add("Event loops", Cell.of(status.count("workers")).withNote(status.text("transport")))
+                .add("Store member", Cell.of(status.text("member_name")).withNote(status.text("member_problem")))
+                .add("File", Cell.code(status.text("file")));
+        rejection(status).ifPresent(view::add);
+        List<DataRow> events =
+                Objects.requireNonNullElse(request.optional(request.data().events()), List.of());
+        return view.add(facts)
+                .add(table(
+                        request,
+                        events.stream()
+                                .filter(event -> event.text("node").equals(name))
+                                .toList()));
+    }
+
+    /** Returns the errors of a configuration that a node has rejected. */
+    static Optional<Banner> rejection(DataRow status) {
+        String message = status.text("node") + " has rejected the latest configuration, and serves the previous one.";
+        return status.has("rejected_time")
+                ? Optional.of(new Banner(StatusLevel.BAD, message, status.texts("rejected_problems")))
+                : Optional.empty();
+    }
+
+    static PageView events(PageRequest request) throws InterruptedException {
+        List<DataRow> events = request.search(
+                request.required(request.data().events()), event -> event.searchText("node", "kind", "message"));
+        return new PageView("Events")
+                .subtitle("The recent events of all nodes, including the audit log.")
+                .add(InputForm.search(request.self(), "Search by node, kind or message"))
+                .add(table(request, events));
+    }
+
+    private static DataTable<DataRow> table(PageRequest request, List<DataRow> events) {
+        return new DataTable<>("Recent events", events)
+                .paged(request.self(), "page")
+                .keyedBy(event -> event.text("node") + " " + event.count("id"))
+                .ifEmpty("No event matches.")
+                .column("Time", event -> request.time(event.time("time")))
+                .column("Node", event -> Cell.of(event.text("node")))
+                .column("Kind", event -> Cell.of(event.text("kind")))
+                .column("Message", event -> Cell.of(event.text("message")));
+    }
+}

@@ -1,0 +1,282 @@
+package io.headgate.console.pages;
+
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.console.data.AttentionItem;
+import io.headgate.console.data.DataRow;
+import io.headgate.console.data.DnsOverview;
+import io.headgate.console.data.FleetSnapshot;
+import io.headgate.console.data.FleetSnapshot.Availability;
+import io.headgate.console.data.Href;
+import io.headgate.console.data.NodeSummary;
+import io.headgate.console.data.Reading;
+import io.headgate.console.data.RunbookSection;
+import io.headgate.console.data.StatusLevel;
+import io.headgate.console.data.StoreSurvey;
+import io.headgate.console.data.TimeRange;
+import io.headgate.console.data.TrafficSeries;
+import io.headgate.console.data.TrafficSeries.Point;
+import io.headgate.console.view.Banner;
+import io.headgate.console.view.Button;
+import io.headgate.console.view.Cards;
+import io.headgate.console.view.Cell;
+import io.headgate.console.view.DataTable;
+import io.headgate.console.view.Formats;
+import io.headgate.console.view.PageBlock;
+import io.headgate.console.view.PageView;
+import io.headgate.console.view.TimeCharts;
+import io.headgate.console.view.TimeCharts.Line;
+import io.headgate.fleet.membership.NodeRegistry;
+import io.headgate.report.Chart;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The whole fleet on one page: its traffic, its problems, its sites and its nodes. Stateless. */
+final class OverviewPage {
+    private static final int ROWS = 8;
+
+    /** Beyond these, problems have a common cause, and the lists of pools and endpoints show it better. */
+    private static final int MAX_PROBLEMS = 200;
+
+    private OverviewPage() {}
+
+    static PageView render(PageRequest request) throws InterruptedException {
+        FleetSnapshot fleet = request.fleet();
+        TrafficSeries traffic = request.optional(request.data().traffic());
+        boolean hasStore = request.sources().store() != null;
+        StoreSurvey store = hasStore ? request.optional(request.data().members()) : null;
+        List<NodeRegistry.Entry> absent = Objects.requireNonNullElse(
+                hasStore ? request.optional(request.data().absentNodes()) : null, List.of());
+        // The store's last list may be older than a node's return.
+        Set<String> running = fleet.nodes().stream().map(NodeSummary::name).collect(Collectors.toSet());
+        absent = absent.stream().filter(node -> !running.contains(node.node())).toList();
+
+        Configuration configuration = fleet.configuration();
+        var view = new PageView("Overview")
+                .subtitle(configuration == null ? "This node has no configuration yet." : configuration.summary())
+                .add(figures(fleet, traffic, absent, store))
+                .add(attention(request, fleet, absent, store));
+        if (traffic != null) {
+            view.add(charts(request, traffic));
+        }
+        return view.addUnlessEmpty(sites(request, fleet))
+                .addUnlessEmpty(dns(fleet.dns()))
+                .add(nodes(request, fleet))
+                .addUnlessEmpty(absentNodes(request, absent));
+    }
+
+    private static Cards figures(
+            FleetSnapshot fleet,
+            @Nullable TrafficSeries traffic,
+            List<NodeRegistry.Entry> absent,
+            @Nullable StoreSurvey store) {
+        Point now = traffic == null ? Point.UNKNOWN : traffic.current();
+        long serving = fleet.nodes().stream().filter(NodeSummary::isServing).count();
+        long nodes = fleet.nodes().size() + lost(absent).count();
+        Availability endpoints = fleet.availability();
+        Cards cards = Cards.figures()
+                .add("Requests", Cell.of(Formats.withUnit(now.rate(), "/s")).withNote("all nodes"))
+                .add(
+                        "Server errors",
+                        Cell.of(Formats.withUnit(now.errorPercent(), "%")).withNote("of responses"))
+                .add(
+                        "Latency, p99",
+                        Cell.of(Formats.millis(now.p99Millis())).withNote("p50 " + Formats.millis(now.p50Millis())))
+                .add(
+                        "Endpoints",
+                        Cell.of(fraction(endpoints.available(), endpoints.total()))
+                                .withNote("available"))
+                .add("Nodes", Cell.of(fraction(serving, nodes)).withNote("serving"));
+        return store == null
+                ? cards
+                : cards.add(
+                        "Store",
+                        Cell.of(fraction(store.responding(), store.members().size()))
+                                .withNote("members respond"));
+    }
+
+    private static String fraction(long part, long whole) {
+        return Formats.count(part) + " of " + Formats.count(whole);
+    }
+
+    private static Stream<NodeRegistry.Entry> lost(List<NodeRegistry.Entry> absent) {
+        return absent.stream().filter(node -> node.state() == NodeRegistry.State.LOST);
+    }
+
+    private static PageBlock attention(
+            PageRequest request, FleetSnapshot fleet, List<NodeRegistry.Entry> absent, @Nullable StoreSurvey store)
+            throws InterruptedException {
+        List<AttentionItem> items = new ArrayList<>(store == null ? List.of() : store.attention());
+        lost(absent)
+                .forEach(node -> items.add(new AttentionItem(
+                        StatusLevel.BAD,
+                        "Node " + node.node() + " is lost",
+                        "It has died, or cannot reach the store",
+                        Href.to("events").with("q", node.node()),
+                        RunbookSection.NODE_LOST)));
+        items.addAll(DeliveryPages.attention(request, fleet));
+        int total = items.size() + fleet.attention().size();
+        if (total == 0) {
+            boolean isKnown = request.readings().stream().allMatch(Reading::isCurrent);
+            return isKnown
+                    ? new Banner(StatusLevel.GOOD, "Nothing needs attention.")
+                    : new Banner(StatusLevel.NEUTRAL, "No problem is known, but some data is missing.");
+        }
+        fleet.attention().stream().limit(MAX_PROBLEMS).forEach(items::add);
+        items.sort(AttentionItem.WORST_FIRST);
+        return new DataTable<>("Needs attention (" + Formats.count(total) + ")", items)
+                .paged(request.self(), "problems", ROWS)
+                .keyedBy(AttentionItem::title)
+                .column(
+                        "Severity",
+                        item -> Cell.badge(item.level(), item.level() == StatusLevel.BAD ? "critical" : "warning"))
+                .column(
+                        "Problem",
+                        item -> Cell.of(item.title()).linkedTo(item.page()).withNote(item.detail()))
+                .buttons(item -> List.of(new Button("Runbook", "Runbook: " + item.title(), Href.to(item.runbook()))));
+    }
+
+    private static PageBlock charts(PageRequest request, TrafficSeries traffic) {
+        List<Point> points = traffic.points(TimeRange.of(request.parameter("range")));
+        return new TimeCharts<>(request.self(), traffic.end(), points, Point::millis)
+                .add("Request rate", "requests/s", List.of(new Line<>("All routes", Chart.SKY_BLUE, Point::rate)))
+                .add(
+                        "Server errors",
+                        "% of responses",
+                        List.of(new Line<>("5xx", Chart.VERMILION, Point::errorPercent)))
+                .add(
+                        "Latency",
+                        "ms",
+                        List.of(
+                                new Line<>("p50", Chart.GREEN, Point::p50Millis),
+                                new Line<>("p99", Chart.ORANGE, Point::p99Millis)));
+    }
+
+    static DataTable<SiteConfig> sites(PageRequest request, FleetSnapshot fleet) {
+        return new DataTable<>("Sites", fleet.sites())
+                .paged(request.self(), "sites")
+                .keyedBy(SiteConfig::name)
+                .column("Site", site -> Cell.of(site.name()))
+                .column("State", site -> siteState(site, fleet, request.now()))
+                .column(
+                        "Nodes",
+                        site -> Cell.of(ProblemCollector.listed(fleet.nodes().stream()
+                                .filter(node -> node.site().equals(site.name()))
+                                .map(NodeSummary::name)
+                                .toList())))
+                .column("Available endpoints", site -> availability(fleet.availability(site.name())))
+                .buttons(site -> (site.drain() == null ? ConsoleAction.DRAIN_SITE : ConsoleAction.RESTORE_SITE)
+                        .button(request, site.name()));
+    }
+
+    private static Cell siteState(SiteConfig site, FleetSnapshot fleet, Instant now) {
+        SiteDrain drain = site.drain();
+        int percent = drain == null ? 0 : drain.share(Duration.between(drain.since(), now)) / 10;
+        if (drain == null || (percent == 0 && !drain.isWhole())) {
+            boolean isServed = fleet.nodes().stream()
+                    .anyMatch(node -> node.isServing() && node.site().equals(site.name()));
+            // A node that runs from a file does not know the nodes of other sites.
+            boolean hasNodes =
+                    fleet.nodes().stream().anyMatch(node -> node.site().equals(site.name()));
+            return isServed || !hasNodes
+                    ? Cell.badge(isServed ? StatusLevel.GOOD : StatusLevel.NEUTRAL, isServed ? "active" : "not drained")
+                    : Cell.badge(StatusLevel.BAD, "no node responds");
+        }
+        return Cell.badge(StatusLevel.WARNING, percent == 100 ? "drained" : percent + "% drained");
+    }
+
+    private static Cell availability(Availability endpoints) {
+        return endpoints.total() == 0
+                ? Cell.UNKNOWN
+                : Cell.of(fraction(endpoints.available(), endpoints.total()))
+                        .withBar(0, (double) endpoints.available() / endpoints.total(), StatusLevel.GOOD);
+    }
+
+    private static DataTable<DataRow> dns(DnsOverview dns) {
+        return new DataTable<>("Where DNS sends clients", dns.explanations())
+                .hint(
+                        dns.hosts() > dns.explanations().size()
+                                ? "Showing " + fraction(dns.explanations().size(), dns.hosts())
+                                        + " hosts, impaired ones first."
+                                : "")
+                .keyedBy(host -> host.text("host"))
+                .column(
+                        "Host",
+                        host -> Cell.of(host.text("host"))
+                                .linkedTo(Href.to("explain").with("host", host.text("host"))))
+                .column("Policy", host -> Cell.of(host.text("policy")))
+                .column("Clients go to", host -> Cell.of(destinations(host)).withNote(host.text("outcome")))
+                .column("Sites", OverviewPage::dnsSites);
+    }
+
+    private static String destinations(DataRow host) {
+        Stream<DataRow> sites = host.rows("sites").stream();
+        if (host.text("policy").equals("nearest") && host.text("outcome").isEmpty()) {
+            return sites.filter(site -> List.of("up", "draining").contains(site.text("state")))
+                    .map(site -> site.text("site"))
+                    .sorted()
+                    .collect(Collectors.joining(" or ", "", ", by location"));
+        }
+        return sites.filter(site -> site.count("percent") > 0)
+                .map(site -> site.text("site") + " " + site.count("percent") + "%")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static Cell dnsSites(DataRow host) {
+        List<DataRow> impaired = host.rows("sites").stream()
+                .filter(site -> !site.text("state").equals("up"))
+                .toList();
+        if (impaired.isEmpty()) {
+            return Cell.badge(StatusLevel.GOOD, "all up");
+        }
+        boolean isDown = impaired.stream().anyMatch(site -> site.text("state").equals("down"));
+        return Cell.badge(
+                isDown ? StatusLevel.BAD : StatusLevel.WARNING,
+                impaired.stream()
+                        .map(site -> site.text("site") + " " + site.text("state"))
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private static DataTable<NodeSummary> nodes(PageRequest request, FleetSnapshot fleet) {
+        return new DataTable<>("Nodes", fleet.nodes())
+                .paged(request.self(), "nodes")
+                .keyedBy(NodeSummary::name)
+                .column("Node", node -> Cell.of(node.name()).linkedTo(Href.to("node", node.name())))
+                .column("State", NodePages::state)
+                .column("Site", node -> Cell.of(node.site()))
+                .column(
+                        "Version",
+                        node -> Cell.of(
+                                node.status() == null ? "" : node.status().text("version")))
+                .column(
+                        "Started",
+                        node -> request.time(
+                                node.status() == null ? null : node.status().time("started")))
+                .number("Revision", node -> Cell.of(node.revision()));
+    }
+
+    private static DataTable<NodeRegistry.Entry> absentNodes(PageRequest request, List<NodeRegistry.Entry> absent) {
+        return new DataTable<>("Lost and stopped nodes", absent)
+                .paged(request.self(), "absent")
+                .keyedBy(NodeRegistry.Entry::node)
+                .column("Node", node -> Cell.of(node.node()))
+                .column(
+                        "State",
+                        node -> Cell.badge(
+                                node.state() == NodeRegistry.State.LOST ? StatusLevel.BAD : StatusLevel.NEUTRAL,
+                                node.state().name().toLowerCase(Locale.ROOT)))
+                .column("Site", node -> Cell.of(Objects.requireNonNullElse(node.site(), "")))
+                .column("Since", node -> request.time(DataRow.parseTime(node.since())))
+                .buttons(node -> ConsoleAction.REMOVE_NODE.button(request, node.node()));
+    }
+}

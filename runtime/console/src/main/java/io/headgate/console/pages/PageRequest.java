@@ -1,0 +1,160 @@
+package io.headgate.console.pages;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.headgate.admin.AdminApi;
+import io.headgate.admin.AdminApi.Caller;
+import io.headgate.admin.AdminServer.Refused;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.console.data.ConsoleData;
+import io.headgate.console.data.ConsoleSources;
+import io.headgate.console.data.DataRow;
+import io.headgate.console.data.FleetSnapshot;
+import io.headgate.console.data.Href;
+import io.headgate.console.data.Reading;
+import io.headgate.console.data.SearchIndex;
+import io.headgate.console.view.Cell;
+import java.io.IOException;
+import java.io.Serial;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** One request for a page, and the readings that it has used so far. Confined to one thread. */
+public final class PageRequest {
+    private final Href self;
+    private final Caller caller;
+    private final AdminConfig config;
+    private final ConsoleData data;
+    private final AdminApi api;
+    private final Instant now;
+    private final List<Reading<?>> readings = new ArrayList<>();
+
+    /** Ends a page whose main reading has no value. The frame says why. */
+    static final class NoValueException extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        private NoValueException() {
+            super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
+        }
+    }
+
+    /** @param self the page, with the parameters of its query or its form */
+    public PageRequest(Href self, Caller caller, AdminConfig config, ConsoleData data, AdminApi api, Instant now) {
+        this.self = self;
+        this.caller = caller;
+        this.config = config;
+        this.data = data;
+        this.api = api;
+        this.now = now;
+    }
+
+    Href self() {
+        return self;
+    }
+
+    /** Returns the empty string if the parameter is absent. */
+    String parameter(String name) {
+        return self.parameter(name);
+    }
+
+    /** @throws Refused unless the parameter is a whole number */
+    long number(String name) {
+        if (!parameter(name).matches("[0-9]{1,18}")) {
+            throw new Refused(400, name + ": " + parameter(name), List.of("a whole number"));
+        }
+        return Long.parseLong(parameter(name));
+    }
+
+    /** Returns those of these parameters that are present. */
+    Map<String, String> parameters(List<String> names) {
+        Map<String, String> present = new LinkedHashMap<>();
+        names.stream().filter(name -> !parameter(name).isEmpty()).forEach(name -> present.put(name, parameter(name)));
+        return present;
+    }
+
+    /** Returns the items whose text, which is in lower case, has every word of the parameter {@code q}. */
+    <T> List<T> search(List<T> items, Function<T, String> text) {
+        String query = parameter("q");
+        return query.isBlank() ? items : new SearchIndex<>(items, text).find(query);
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    boolean hasTokens() {
+        return !config.tokens().isEmpty();
+    }
+
+    ConsoleData data() {
+        return data;
+    }
+
+    ConsoleSources sources() {
+        return data.sources();
+    }
+
+    AdminApi api() {
+        return api;
+    }
+
+    Instant now() {
+        return now;
+    }
+
+    Cell time(@Nullable Instant time) {
+        return Cell.time(time, now);
+    }
+
+    /** Returns the value of a reading, or null if it has none. The frame shows its age and its problem. */
+    <T> @Nullable T optional(Reading<T> reading) {
+        readings.add(reading);
+        return reading.value();
+    }
+
+    /** Like {@link #optional}, for a reading without which there is no page. */
+    <T> T required(Reading<T> reading) {
+        T value = optional(reading);
+        if (value == null) {
+            throw new NoValueException();
+        }
+        return value;
+    }
+
+    FleetSnapshot fleet() throws InterruptedException {
+        return required(data.fleet());
+    }
+
+    /** Returns the shared response of a GET route of the admin API. */
+    Reading<DataRow> poll(String source, String path, Map<String, String> parameters) throws InterruptedException {
+        return data.api(source, caller.role(), path, parameters);
+    }
+
+    /**
+     * Runs a route of the admin API as the viewer.
+     *
+     * @throws Refused if the route does
+     */
+    DataRow call(String method, String path, Map<String, String> parameters, String body) {
+        try {
+            return DataRow.of(api.call(api.route(method, path), caller, parameters, body.getBytes(UTF_8)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    List<Reading<?>> readings() {
+        return readings;
+    }
+
+    static Refused notFound(String kind, String name) {
+        return new Refused(404, "There is no " + kind + " " + name + ". It may have been removed.", List.of());
+    }
+}

@@ -1,0 +1,187 @@
+package io.headgate.console.pages;
+
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.console.data.DataRow;
+import io.headgate.console.data.EndpointSummary;
+import io.headgate.console.data.FleetSnapshot;
+import io.headgate.console.data.HostSummary;
+import io.headgate.console.data.Href;
+import io.headgate.console.data.PoolSummary;
+import io.headgate.console.data.RowGroup;
+import io.headgate.console.data.StatusLevel;
+import io.headgate.console.view.Banner;
+import io.headgate.console.view.Cards;
+import io.headgate.console.view.Cell;
+import io.headgate.console.view.DataTable;
+import io.headgate.console.view.Formats;
+import io.headgate.console.view.InputForm;
+import io.headgate.console.view.PageView;
+import io.headgate.console.view.Tabs;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The pages that lead from a listener through its hosts, routes and pools to an endpoint. Stateless. */
+final class TrafficPages {
+    private static final String COUNTERS = "Counters are the sums of all nodes, since each started.";
+
+    private TrafficPages() {}
+
+    static Tabs tabs(PageRequest request) {
+        String page = request.self().page();
+        return new Tabs("Traffic views")
+                .add("Routing", Href.to("traffic"), page.equals("traffic"))
+                .add("Recent errors", Href.to("errors"), page.equals("errors"))
+                .add("Explain", Href.to("explain"), page.equals("explain"));
+    }
+
+    static PageView all(PageRequest request) throws InterruptedException {
+        FleetSnapshot fleet = request.fleet();
+        var tables = new TrafficTables(request, fleet);
+        PageView view = new PageView("Traffic")
+                .subtitle(COUNTERS)
+                .add(tabs(request))
+                .add(InputForm.search(request.self(), "Search hosts, routes, pools and endpoints"));
+        String query = request.parameter("q");
+        if (query.isBlank()) {
+            return view.add(tables.listeners(RowGroup.of(fleet.rows().rows("listeners"), "name")))
+                    .addUnlessEmpty(tables.hosts(fleet.hosts()))
+                    .addUnlessEmpty(tables.pools(fleet.pools()));
+        }
+        List<DataTable<?>> found = List.of(
+                tables.hosts(request.search(fleet.hosts(), HostSummary::searchText)),
+                tables.routes("Routes", fleet.findRoutes(query)),
+                tables.pools(request.search(fleet.pools(), pool -> pool.name().toLowerCase(Locale.ROOT))),
+                tables.endpoints(fleet.findEndpoints(query)));
+        found.forEach(view::addUnlessEmpty);
+        return found.stream().allMatch(DataTable::isEmpty)
+                ? view.add(new Banner(StatusLevel.NEUTRAL, "No host, route, pool or endpoint matches."))
+                : view;
+    }
+
+    static PageView listener(PageRequest request) throws InterruptedException {
+        String name = request.parameter("name");
+        FleetSnapshot fleet = request.fleet();
+        List<DataRow> nodes = fleet.rows().where("listeners", "name", name);
+        if (nodes.isEmpty()) {
+            throw PageRequest.notFound("listener", name);
+        }
+        var tables = new TrafficTables(request, fleet);
+        return new PageView("Listener " + name)
+                .subtitle("Protocol " + nodes.getFirst().text("protocol"))
+                .add(new DataTable<>("On each node", nodes)
+                        .paged(request.self(), "nodes")
+                        .column("Node", row -> Cell.of(row.text("node")))
+                        .column("Address", row -> Cell.code(row.text("bind")))
+                        .number("Open", row -> Cell.of(row.count("open")))
+                        .number("Accepted", row -> Cell.of(row.count("accepted")))
+                        .number("Refused", row -> Cell.of(row.count("refused")))
+                        .number("TLS failures", row -> Cell.of(row.count("tls_failures"))))
+                .addUnlessEmpty(tables.hosts(fleet.hostsOn(name)))
+                .addUnlessEmpty(tables.pools(layer4Pools(fleet, name)));
+    }
+
+    private static List<PoolSummary> layer4Pools(FleetSnapshot fleet, String listener) {
+        Configuration configuration = fleet.configuration();
+        List<ListenerConfig> listeners = configuration == null ? List.of() : configuration.listeners();
+        return listeners.stream()
+                .flatMap(each -> each.name().equals(listener) && each instanceof ListenerConfig.Layer4 layer4
+                        ? layer4.pools().stream()
+                        : Stream.empty())
+                .flatMap(pool -> fleet.pool(pool).stream())
+                .toList();
+    }
+
+    static PageView host(PageRequest request) throws InterruptedException {
+        String name = request.parameter("name");
+        FleetSnapshot fleet = request.fleet();
+        HostSummary host = fleet.host(name).orElseThrow(() -> PageRequest.notFound("host", name));
+        var tables = new TrafficTables(request, fleet);
+        HostConfig config = host.config();
+        return new PageView("Host " + name)
+                .subtitle(COUNTERS)
+                .buttons(ConfigurationPages.definition(request, "hosts/" + name))
+                .add(Cards.facts()
+                        .add("Listeners", Cell.of(ProblemCollector.listed(config.listeners())))
+                        .add(
+                                "Aliases",
+                                Cell.of(ProblemCollector.listed(config.aliases().stream()
+                                        .map(String::valueOf)
+                                        .toList())))
+                        .add("Route order", Cell.of(config.routeOrder().word()))
+                        .add("Responses", Cell.of(host.responses()))
+                        .add("Server errors", Cell.of(Formats.percent(host.serverErrors(), host.responses()))))
+                .addUnlessEmpty(tables.routes("Routes", host.routes()))
+                .addUnlessEmpty(tables.pools(config.pools().stream()
+                        .flatMap(pool -> fleet.pool(pool).stream())
+                        .toList()))
+                .addUnlessEmpty(new DataTable<>("DNS", host.dnsSites())
+                        .column("Site", site -> Cell.of(site.text("site")))
+                        .column("State", ExplainPage::siteState)
+                        .column("Reason", site -> Cell.of(site.text("reason"))));
+    }
+
+    static PageView pool(PageRequest request) throws InterruptedException {
+        String name = request.parameter("name");
+        FleetSnapshot fleet = request.fleet();
+        PoolSummary pool = fleet.pool(name).orElseThrow(() -> PageRequest.notFound("pool", name));
+        var tables = new TrafficTables(request, fleet);
+        return new PageView("Pool " + name)
+                .subtitle(COUNTERS)
+                .buttons(ConfigurationPages.definition(request, "pools/" + name))
+                .add(Cards.facts()
+                        .add("Available endpoints", TrafficTables.availability(pool))
+                        .add("Policy", Cell.of(pool.nodes().text("policy")))
+                        .add("Attempts", Cell.of(pool.requests()))
+                        .add("Failed", Cell.of(pool.failures())))
+                .add(InputForm.search(request.self(), "Search endpoints"))
+                .add(tables.endpoints(request.search(pool.endpoints(), EndpointSummary::searchText)))
+                .addUnlessEmpty(tables.routes("Routes to this pool", pool.routes()));
+    }
+
+    static PageView endpoint(PageRequest request) throws InterruptedException {
+        String pool = request.parameter("pool");
+        String id = request.parameter("id");
+        FleetSnapshot fleet = request.fleet();
+        EndpointSummary endpoint =
+                fleet.endpoint(pool, id).orElseThrow(() -> PageRequest.notFound("endpoint", id + " in pool " + pool));
+        var tables = new TrafficTables(request, fleet);
+        DataRow first = endpoint.nodes().first();
+        return new PageView("Endpoint " + id)
+                .buttons(tables.drainButton(endpoint))
+                .add(Cards.facts()
+                        .add("Health", TrafficTables.health(endpoint))
+                        .add("Pool", Cell.of(pool).linkedTo(Href.to("pool", pool)))
+                        .add("Site", Cell.of(first.text("site")))
+                        .add("Weight", Cell.of(first.count("weight")))
+                        .add("Resolves to", Cell.code(String.join(" ", first.texts("name_addresses")))))
+                .add(new DataTable<>("As each node sees it", endpoint.nodes().rows())
+                        .paged(request.self(), "nodes")
+                        .column("Node", row -> Cell.of(row.text("node")))
+                        .column("Health", row -> TrafficTables.health(EndpointSummary.ofNode(row)))
+                        .number("In flight", row -> Cell.of(row.count("in_flight")))
+                        .number("Connections", row -> Cell.of(row.count("open_connections")))
+                        .number(
+                                "Attempts",
+                                row -> Cell.of(EndpointSummary.ofNode(row).attempts()))
+                        .number("Failed", row -> Cell.of(row.count("failures") + row.count("connect_failures")))
+                        .number("Latency", row -> TrafficTables.latency(row.decimal("latency_millis"))))
+                .add(tables.errors(fleet.errors().of(pool, id))
+                        .ifEmpty("No recent request has failed at this endpoint."));
+    }
+
+    static PageView errors(PageRequest request) throws InterruptedException {
+        FleetSnapshot fleet = request.fleet();
+        List<DataRow> errors = request.search(
+                fleet.errors().all(),
+                row -> row.searchText("node", "client", "host", "route", "pool", "endpoint", "status", "reason"));
+        return new PageView("Traffic")
+                .subtitle("The latest requests that failed, or were rejected or cancelled.")
+                .add(tabs(request))
+                .add(InputForm.search(request.self(), "Search by status, reason, route, endpoint or client"))
+                .add(new TrafficTables(request, fleet).errors(errors).ifEmpty("No recent error matches."));
+    }
+}

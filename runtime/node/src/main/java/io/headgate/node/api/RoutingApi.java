@@ -1,0 +1,80 @@
+package io.headgate.node.api;
+
+import io.headgate.admin.AdminRoute;
+import io.headgate.admin.AdminRoute.Form;
+import io.headgate.admin.AdminRoute.Parameter;
+import io.headgate.admin.AdminServer.Answer;
+import io.headgate.admin.AdminServer.Refused;
+import io.headgate.admin.AdminServer.Request;
+import io.headgate.configuration.explain.RequestExplainer;
+import io.headgate.configuration.explain.RequestExplanation;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.AddressReader;
+import io.headgate.node.component.NodeComponent;
+import io.headgate.proxy.route.ProxySnapshot;
+import java.net.InetAddress;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The admin route that explains how a request would be routed. Thread-safe. */
+public final class RoutingApi implements NodeComponent {
+    /** From the block for documentation, so that it is in none of the operator's networks. */
+    private static final String DEFAULT_CLIENT = "192.0.2.1";
+
+    private record Active(Configuration configuration, ProxySnapshot snapshot) {}
+
+    /** Written by the thread that applies configurations, read by the admin server's. Null before the first. */
+    private volatile @Nullable Active active;
+
+    @Override
+    public Change prepare(Configuration next, ProxySnapshot snapshot) {
+        return () -> active = new Active(next, snapshot);
+    }
+
+    @Override
+    public Change prepareEndpoints(Configuration next, ProxySnapshot snapshot) {
+        return prepare(next, snapshot);
+    }
+
+    @Override
+    public List<AdminRoute> adminRoutes() {
+        return List.of(AdminRoute.get(
+                "/http/explain",
+                AdminRole.READ,
+                "Explain which route gets a request, without sending it",
+                RequestExplanation.class,
+                this::explain,
+                Parameter.required("url", Form.TEXT, "The request's URL."),
+                Parameter.optional("method", Form.TEXT, "Its method (default: GET)."),
+                Parameter.optional("headers", Form.TEXT, "Its headers, one per line."),
+                Parameter.optional("client", Form.TEXT, "The client's IP address (default: " + DEFAULT_CLIENT + ")."),
+                Parameter.optional("listener", Form.TEXT, "The listener (default: by the URL's port and scheme).")));
+    }
+
+    private Answer explain(Request request) {
+        Active now = active;
+        if (now == null) {
+            throw new Refused(503, "no configuration is active yet", List.of());
+        }
+        String address = request.parameters().getOrDefault("client", DEFAULT_CLIENT);
+        InetAddress client = AddressReader.unbracketed(address);
+        if (client == null) {
+            throw new Refused(400, "client: " + address, List.of("an IP address"));
+        }
+        var query = new RequestExplainer.Query(
+                request.parameters().getOrDefault("method", "GET"),
+                request.parameter("url"),
+                request.parameter("headers")
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList(),
+                client,
+                request.parameter("listener"));
+        try {
+            return Answer.json(200, new RequestExplainer(now.configuration, now.snapshot).explain(query));
+        } catch (IllegalArgumentException e) {
+            throw new Refused(400, String.valueOf(e.getMessage()), List.of());
+        }
+    }
+}

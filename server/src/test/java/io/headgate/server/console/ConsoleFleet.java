@@ -1,0 +1,278 @@
+package io.headgate.server.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.headgate.admin.AdminServer;
+import io.headgate.configuration.model.AdminConfig;
+import io.headgate.configuration.model.AdminRole;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.server.testing.LiveCommand;
+import io.headgate.server.testing.NodeProcess;
+import io.headgate.server.testing.RunningStore;
+import io.headgate.server.testing.RunningStore.Run;
+import io.headgate.testkit.Await;
+import io.headgate.testkit.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Nodes in processes of their own, each a member of their store, with a configuration that uses every feature that the
+ * console shows. Each role has a token that is the role's name. Confined to one thread.
+ */
+final class ConsoleFleet implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** Would end an attribute or a text area and run a script, if it were not escaped. */
+    static final String MARKUP = "\"></textarea><img src=x onerror=alert(1)>";
+
+    static final String TOKENS = Stream.of(AdminRole.values())
+            .map(role -> "%1$s-user: { role: %1$s, sha256: \"%2$s\" }"
+                    .formatted(role.word(), AdminConfig.Token.hash(role.word())))
+            .collect(Collectors.joining(", ", "tokens: { ", " }"));
+
+    /** The ports of one node. */
+    record Member(String name, String site, int web, int admin, int client, int peer) {}
+
+    final List<Member> members = new ArrayList<>();
+
+    /** The endpoint of the pool {@code api} that refuses connections. */
+    final String deadEndpoint = "127.0.0.1:" + FreePorts.next();
+
+    private final Path directory;
+    private final List<HttpServer> backends = new ArrayList<>();
+    private final List<NodeProcess> processes = new ArrayList<>();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    ConsoleFleet(Path directory, int size) {
+        this.directory = directory;
+        for (int i = 0; i < size; i++) {
+            String site = i % 2 == 0 ? "east" : "west";
+            members.add(new Member(
+                    site + "-" + (i / 2 + 1),
+                    site,
+                    FreePorts.next(),
+                    FreePorts.next(),
+                    FreePorts.next(),
+                    FreePorts.next()));
+        }
+    }
+
+    /** Starts the nodes, and waits until they serve the configuration. The first has the SQL listener. */
+    void start() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            backends.add(startBackend());
+        }
+        assertThat(RunningStore.headgate(
+                                "certs",
+                                "sealing-key",
+                                directory.resolve("sealing.keys").toString())
+                        .exitCode())
+                .isZero();
+        for (Member member : members) {
+            Path home = Files.createDirectories(directory.resolve(member.name));
+            Path file = Files.writeString(home.resolve("node.yaml"), nodeFile(member));
+            processes.add(new NodeProcess(
+                    home,
+                    Map.of(),
+                    List.of(
+                            "run",
+                            file.toString(),
+                            "--data",
+                            home.resolve("data").toString(),
+                            "--workers",
+                            "1")));
+        }
+        for (Member member : members) {
+            await(member.name + " reaches the store", () -> status(member).contains("\"isUp\" : true"));
+        }
+        apply(configuration(), "Set up the shop");
+        for (Member member : members) {
+            await(member.name + " serves", () -> status(member).contains("\"state\" : \"serving\""));
+        }
+    }
+
+    private String nodeFile(Member member) {
+        String cluster = members.stream()
+                .map(each -> each.name + ": \"http://127.0.0.1:" + each.peer + "\"")
+                .collect(Collectors.joining(", "));
+        return """
+            node: { name: %s, site: %s, gossip: "127.0.0.1:%d", sealing-keys: ../sealing.keys, files: [/usr/bin] }
+            store: {}
+            member: { client: "http://127.0.0.1:%d", peer: "http://127.0.0.1:%d", cluster: { %s } }
+            admin: { bind: "127.0.0.1:%d", %s }
+            listeners: { web: { bind: "127.0.0.1:%d" }, secure: { bind: "127.0.0.1:%d" } }
+            dns: { bind: ["127.0.0.1:%d"] }
+            """.formatted(
+                                member.name,
+                                member.site,
+                                FreePorts.next(),
+                                member.client,
+                                member.peer,
+                                cluster,
+                                member.admin,
+                                TOKENS,
+                                member.web,
+                                FreePorts.next(),
+                                FreePorts.next())
+                + (member.equals(members.getFirst()) ? "sql: { bind: \"127.0.0.1:" + FreePorts.next() + "\" }\n" : "");
+    }
+
+    private static HttpServer startBackend() throws IOException {
+        AdminServer.limitHttpServers();
+        HttpServer server = HttpServer.create(FreePorts.nextAddress(), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(exchange.getRequestURI().getPath().endsWith("/fail") ? 500 : 200, 0);
+                exchange.getResponseBody().write(MARKUP.getBytes(UTF_8));
+            }
+        });
+        server.start();
+        return server;
+    }
+
+    String backend(int index) {
+        return "127.0.0.1:" + backends.get(index).getAddress().getPort();
+    }
+
+    String configuration() {
+        return """
+            sites: { east: { addresses: ["192.0.2.10"] }, west: { addresses: ["198.51.100.10"] } }
+            listeners: { web: { bind: "127.0.0.1:1" }, secure: { bind: "127.0.0.1:2", protocol: https } }
+            dns: { bind: ["127.0.0.1:3"], zones: { example.com: { name-servers: [ns.example.net] } } }
+            issuers: { local: {} }
+            hosts:
+              shop.example.com:
+                listeners: [web]
+                dns: { policy: failover, sites: [east, west] }
+                routes:
+                  - { name: beta, match: { path: /api, headers: { x-beta: "1" } }, pool: storefront }
+                  - { name: api, match: { path: /api }, pool: api }
+                  - { name: login, match: { path: /login, method: [POST] }, pool: storefront, limits: [logins] }
+                  - { name: orders, match: { path: /orders }, publish: orders }
+                  - { name: storefront, pool: storefront, limits: [shoppers, monthly, parallel] }
+              static.example.com:
+                listeners: [web]
+                dns: { policy: all, sites: [east, west] }
+                routes: [{ name: assets, pool: storefront }]
+              intranet.example.com: { tls: local, listeners: [secure], routes: [{ pool: storefront }] }
+            pools:
+              storefront: { endpoints: { east: ["%1$s"], west: ["%2$s"] } }
+              api:
+                health: { http: /health }
+                endpoints: { east: ["%1$s", "%3$s", "%4$s"], west: ["%2$s"] }
+            limits:
+              logins: { rate: 1/h, key: "header:x-user" }
+              shoppers: { rate: 1000/s, scope: global }
+              monthly: { quota: 1000000/month }
+              parallel: { concurrency: 100 }
+            scaling:
+              storefront:
+                pool: storefront
+                site: east
+                max-replicas: 8
+                replica: { requests: 10 }
+                actuator: { exec: { command: [/usr/bin/true] } }
+            topics: { orders: {} }
+            subscriptions: { billing: { topic: orders, pool: storefront, path: /fail, retry-schedule: [1s] } }
+            """.formatted(backend(0), backend(1), backend(2), deadEndpoint);
+    }
+
+    void apply(String yaml, String message) throws IOException {
+        Path file = Files.writeString(directory.resolve("front.yaml"), yaml);
+        headgate("apply", file.toString(), "--message", message, "--wait", "2m");
+    }
+
+    /** Runs a command against the store, which must succeed, and returns its output. */
+    String headgate(String... arguments) {
+        Run run = RunningStore.headgate(withStore(arguments));
+        assertThat(run.exitCode()).as(() -> run + logs()).isZero();
+        return run.out();
+    }
+
+    private String[] withStore(String... arguments) {
+        return Stream.concat(
+                        Stream.of(arguments),
+                        Stream.of("--endpoints", "127.0.0.1:" + members.getFirst().client, "--timeout", "60s"))
+                .toArray(String[]::new);
+    }
+
+    /** Starts a failover whose second step, {@code approve}, waits for a confirmation. */
+    LiveCommand startDrill(String question) throws IOException {
+        Path plan = Files.writeString(directory.resolve("shop.yaml"), """
+            from: east
+            to: west
+            steps:
+              announce: { wait: 1s }
+              approve: { confirm: %s }
+              settle: { wait: 1s }
+            """.formatted(Json.quoted(question)));
+        return LiveCommand.start(withStore(
+                "drill",
+                "failover",
+                plan.toString(),
+                "--force",
+                "--folder",
+                directory.resolve("drills").toString()));
+    }
+
+    /** Sends a request for the shop to a node, and returns its status. The headers are names and values. */
+    int request(Member member, String method, String path, String... headers) throws IOException {
+        var head =
+                new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: shop.example.com\r\nConnection: close\r\n");
+        for (int i = 0; i < headers.length; i += 2) {
+            head.append(headers[i]).append(": ").append(headers[i + 1]).append("\r\n");
+        }
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), member.web)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.getOutputStream().write((head + "Content-Length: 2\r\n\r\n{}").getBytes(UTF_8));
+            return Integer.parseInt(new String(socket.getInputStream().readAllBytes(), UTF_8).split(" ", 3)[1]);
+        }
+    }
+
+    private String status(Member member) throws InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.admin + "/status"))
+                .header("Authorization", "Bearer read");
+        try {
+            return http.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    void kill(int index) {
+        processes.get(index).close();
+    }
+
+    private void await(String what, Callable<Boolean> condition) throws Exception {
+        Await.until(TIMEOUT, () -> what + "\n" + logs(), condition);
+    }
+
+    String logs() {
+        return processes.stream().map(NodeProcess::said).collect(Collectors.joining("\n"));
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(NodeProcess::close);
+        backends.forEach(server -> server.stop(0));
+        http.close();
+    }
+}

@@ -1,0 +1,336 @@
+package io.headgate.server.console;
+
+import static io.headgate.server.console.ConsoleClient.encode;
+import static io.headgate.server.console.ConsoleFleet.MARKUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.yaml.Json;
+import io.headgate.console.data.RunbookSection;
+import io.headgate.console.pages.ConsolePage;
+import io.headgate.server.console.ConsoleClient.Page;
+import io.headgate.server.testing.LiveCommand;
+import io.headgate.testkit.Await;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the console's pages and changes over HTTP, on one node with a store. Each test leaves it as it was. */
+@Tag("system-console")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConsolePagesTest {
+    private final ConsoleFleet fleet;
+    private final ConsoleFleet.Member node;
+    private final ConsoleClient admin;
+
+    ConsolePagesTest(@TempDir Path directory) {
+        fleet = new ConsoleFleet(directory, 1);
+        node = fleet.members.getFirst();
+        admin = new ConsoleClient(node.admin());
+    }
+
+    @BeforeAll
+    void start() throws Exception {
+        fleet.start();
+        admin.signIn("admin");
+    }
+
+    @AfterAll
+    void stop() {
+        admin.close();
+        fleet.close();
+    }
+
+    private String revision() throws Exception {
+        return Objects.requireNonNull(admin.get("edit?name=sites/east").form().get("base"));
+    }
+
+    @Test
+    void everyLinkLeadsToAPageAndMarkupStaysText() throws Exception {
+        fleet.apply("""
+            hosts:
+              other.example.com:
+                listeners: [web]
+                routes: [{ match: { path: { regex: %1$s } }, respond: { body: %1$s } }]
+            """.formatted(Json.quoted("/" + MARKUP)), MARKUP);
+        for (int i = 0; i < 6; i++) {
+            fleet.request(node, "POST", "/login", "x-user", "<img>");
+            assertThat(fleet.request(node, "GET", "/api/fail")).isEqualTo(500);
+            fleet.request(node, "GET", "/api/ok");
+        }
+        assertThat(fleet.request(node, "POST", "/orders", "content-type", "text/plain"))
+                .isEqualTo(202);
+        runDrill();
+        admin.await("errors", "500 from the endpoint");
+        admin.await("subscription?name=billing", "evt_");
+
+        Map<String, Page> pages = crawl(List.of(
+                "overview",
+                "traffic",
+                "configuration",
+                "limits",
+                "autoscaling",
+                "certificates",
+                "deliveries",
+                "drills",
+                "store",
+                "sql",
+                "events",
+                "runbook",
+                "traffic?q=api",
+                "traffic?q=" + encode(MARKUP),
+                "explain?url=" + encode("http://other.example.com/"),
+                "explain?host=shop.example.com"));
+        pages.put(
+                "query", admin.post("query", Map.of("query", "select '%1$s' as \"<img>\" -- %1$s".formatted(MARKUP))));
+
+        assertThat(pages.keySet().stream().map(link -> link.replaceFirst("\\?.*", "")))
+                .containsAll(Stream.of(ConsolePage.values())
+                        .map(ConsolePage::path)
+                        .filter(path -> !path.equals("perform"))
+                        .toList());
+        assertThat(pages).allSatisfy((link, page) -> {
+            assertThat(page.status()).as(link + ": " + page.text()).isEqualTo(200);
+            assertThat(page.html()).as(link).doesNotContain("<img", "<script", " style=", "Cannot read");
+        });
+        assertThat(pages.entrySet().stream()
+                        .filter(page -> page.getValue().html().contains("&lt;img"))
+                        .map(page -> page.getKey().replaceFirst("\\?.*", "")))
+                .contains(
+                        "configuration",
+                        "revision",
+                        "object",
+                        "edit",
+                        "host",
+                        "traffic",
+                        "explain",
+                        "delivery",
+                        "query");
+        assertThat(fleet.logs()).doesNotContain("console: cannot");
+    }
+
+    private void runDrill() throws Exception {
+        try (LiveCommand drill = fleet.startDrill(MARKUP)) {
+            drill.await("Type yes or no");
+            Page live = admin.await("drills", "approve doing");
+            assertThat(live.html()).doesNotContain("<img");
+            assertThat(live.text()).contains("Drill 1 is in progress", "announce", "settle waiting");
+            fleet.headgate("drill", "confirm", "approve");
+            assertThat(drill.ended()).as(drill.said()).isZero();
+        }
+        admin.await("drills", "Drill 1 failover of shop from east to west done");
+    }
+
+    /** Follows all links, apart from those to further pages of a list. */
+    private Map<String, Page> crawl(List<String> start) throws Exception {
+        Map<String, Page> pages = new TreeMap<>();
+        Deque<String> links = new ArrayDeque<>(start);
+        for (String link = links.poll(); link != null; link = links.poll()) {
+            if (!pages.containsKey(link) && !link.matches(".*[?&](page|errors)=.*")) {
+                String current = link;
+                Await.until(ConsoleFleet.TIMEOUT, () -> current + " has loaded", () -> {
+                    pages.put(current, admin.get(current));
+                    return !Objects.requireNonNull(pages.get(current)).text().contains("Loading the");
+                });
+                links.addAll(Objects.requireNonNull(pages.get(link)).links());
+            }
+        }
+        return pages;
+    }
+
+    @Test
+    void theOverviewLeadsToTheFailingEndpointAndToItsRunbook() throws Exception {
+        String id = "east/" + fleet.deadEndpoint;
+        Page overview = admin.await("overview", "Endpoint " + id + " of pool api is unhealthy");
+
+        String link = "endpoint?pool=api&id=" + encode(id);
+        assertThat(overview.links()).contains(link);
+        assertThat(admin.get(link).text()).containsIgnoringCase("refused");
+        assertThat(overview.html()).contains("./runbook#" + RunbookSection.ENDPOINT.anchor());
+        assertThat(admin.get("runbook").html())
+                .contains(Stream.of(RunbookSection.values())
+                        .map(section -> "id=\"" + section.anchor() + "\"")
+                        .toList());
+    }
+
+    @Test
+    void anOperatorDrainsAndRestoresAnEndpointUnderTheirOwnName() throws Exception {
+        String endpoint = "endpoint=" + encode("east/" + fleet.backend(2)) + "&pool=api";
+        String page = "endpoint?pool=api&id=" + encode("east/" + fleet.backend(2));
+        try (var operator = new ConsoleClient(node.admin()).signIn("operate")) {
+            String before = revision();
+            assertThat(operator.get("confirm?action=drain-endpoint&" + endpoint).text())
+                    .contains("+ drained: [\"" + fleet.backend(2) + "\"]");
+            assertThat(revision()).isEqualTo(before);
+
+            assertThat(operator.perform("drain-endpoint&" + endpoint, "message", "new kernel")
+                            .text())
+                    .contains("Done.");
+            operator.await(page, "Health drained");
+            operator.await("configuration", "operate-user@east-1 new kernel");
+            assertThat(operator.get("edit?name=pools/api").status()).isEqualTo(403);
+        }
+        assertThat(admin.get("edit?name=pools/api").text())
+                .contains(fleet.backend(2))
+                .doesNotContain("drained");
+        fleet.apply(fleet.configuration(), "deploy");
+        assertThat(fleet.headgate("undrain", "endpoint", "api", fleet.backend(2)))
+                .contains("drained: - [");
+        assertThat(admin.await(page, "Drain").text()).doesNotContain("Health drained");
+    }
+
+    @Test
+    void aPoolWhoseEndpointsAreAllDrainedNeedsAttention() throws Exception {
+        String before = revision();
+        fleet.apply("pools: { spare: { endpoints: [\"127.0.0.1:9\"] } }", "add a pool");
+        String drain = "drain-endpoint&pool=spare&endpoint=127.0.0.1:9";
+        assertThat(admin.perform(drain).status()).isEqualTo(409);
+
+        admin.perform(drain, "force", "true");
+        admin.await("overview", "Pool spare has no available endpoint");
+        fleet.headgate("rollback", before);
+    }
+
+    @Test
+    void drainingTheLastSiteNeedsConsent() throws Exception {
+        admin.perform("drain-site&site=west");
+        admin.await("overview", "west drained");
+
+        Page warning = admin.get("confirm?action=drain-site&site=east");
+        assertThat(warning.text()).contains("fails a safety check", "every site is drained");
+        assertThat(admin.post("perform", warning.form()).status()).isEqualTo(409);
+        assertThat(admin.post("perform", warning.form("force", "true")).text()).contains("Done.");
+
+        admin.perform("restore-site&site=east");
+        admin.perform("restore-site&site=west");
+        admin.await("overview", "east 100% all up");
+    }
+
+    @Test
+    void anEditIsValidatedShownAndAppliedUnlessItsObjectHasChanged() throws Exception {
+        String start = revision();
+        Page editor = admin.get("edit?name=limits/parallel");
+        assertThat(editor.text()).contains("concurrency: 100");
+
+        Page invalid = admin.post("confirm", editor.form("text", "limits:\r\n  parallel: { concurency: 7 }\r\n"));
+        assertThat(invalid.text()).contains("line 2:", "concurrency", "parallel: { concurency: 7 }");
+
+        Page mine = admin.post("confirm", editor.form("text", "limits: { parallel: { concurrency: 7 } }"));
+        assertThat(mine.text()).contains("- concurrency: 100 + concurrency: 7");
+        Page rollback = admin.get("confirm?action=roll-back&revision=" + start);
+        assertThat(rollback.text()).contains("There is nothing to change.");
+
+        Page theirs = admin.post("confirm", editor.form("text", "limits: { parallel: { concurrency: 8 } }"));
+        assertThat(admin.post("perform", theirs.form()).text()).contains("Done.");
+        Page conflict = admin.post("perform", mine.form());
+        assertThat(conflict.status()).isEqualTo(409);
+        assertThat(conflict.text()).contains("after base revision " + start, "concurrency: 7");
+
+        rollback = admin.get("confirm?action=roll-back&revision=" + start);
+        fleet.apply("limits: { parallel: { concurrency: 9 } }", "meanwhile");
+        assertThat(admin.post("perform", rollback.form()).text()).contains("not at base revision");
+        assertThat(admin.perform("roll-back&revision=" + start).text()).contains("- concurrency: 9 + concurrency: 100");
+    }
+
+    @Test
+    void aReaderIsOfferedNoChangeAndCanMakeNone() throws Exception {
+        String before = revision();
+        try (var reader = new ConsoleClient(node.admin()).signIn("read")) {
+            for (String page : List.of(
+                    "overview",
+                    "configuration",
+                    "objects",
+                    "pool?name=api",
+                    "limit?name=logins",
+                    "certificates",
+                    "scaling?name=storefront",
+                    "subscription?name=billing")) {
+                assertThat(admin.await(page, "Updated").links())
+                        .as(page)
+                        .anyMatch(link -> link.matches("(confirm|edit).*"));
+                assertThat(reader.await(page, "Updated").links())
+                        .as(page)
+                        .noneMatch(link -> link.matches("(confirm|edit).*"));
+            }
+            Matcher all = Pattern.compile("expected: ([a-z, -]+)")
+                    .matcher(reader.get("confirm").text());
+            assertThat(all.find()).isTrue();
+            assertThat(all.group(1).split(", ", -1))
+                    .hasSizeGreaterThan(15)
+                    .allSatisfy(action -> assertThat(reader.post(
+                                            "perform", Map.of("action", action, "site", "east", "text", "drain: 1s"))
+                                    .status())
+                            .as(action)
+                            .isEqualTo(403));
+        }
+        assertThat(revision()).isEqualTo(before);
+    }
+
+    @Test
+    void otherChangesTakeEffect() throws Exception {
+        assertThat(admin.perform("ban&limit=logins", "key", "mallory", "for", "soon")
+                        .text())
+                .contains("for: soon", "mallory");
+        admin.perform("ban&limit=logins", "key", "mallory", "for", "1h");
+        assertThat(fleet.request(node, "POST", "/login", "x-user", "mallory")).isEqualTo(429);
+        String lift = admin.await("limit?name=logins", "manual").links().stream()
+                .filter(link -> link.contains("action=unban"))
+                .findFirst()
+                .orElseThrow();
+        admin.post("perform", admin.get(lift).form());
+        admin.await("limit?name=logins", "No key is banned");
+
+        admin.perform("pause&subscription=billing");
+        admin.await("deliveries?state=paused", "billing");
+        for (Page done : List.of(
+                admin.perform("resume&subscription=billing"),
+                admin.perform("replay&subscription=billing", "since", "2020-01-01T00:00:00Z"),
+                admin.perform("retry-all&subscription=billing"),
+                admin.perform("renew&name=intranet.example.com"),
+                admin.perform("scale&pool=storefront", "size", "3", "for", "1h"))) {
+            assertThat(done.text()).contains("Done.");
+        }
+        admin.await("scaling?name=storefront", "→ 3");
+        admin.await("scaling?name=storefront", "End the override");
+        assertThat(admin.perform("release&pool=storefront").text()).contains("Done.");
+    }
+
+    @Test
+    void sqlReadsButNeverWrites() throws Exception {
+        assertThat(admin.post("query", Map.of("query", "select name from pools order by 1"))
+                        .text())
+                .contains("2 rows name api storefront");
+        assertThat(admin.post("query", Map.of("query", "select generate_series(1, 100000000)"))
+                        .text())
+                .contains("200 rows", "cut off");
+        for (String write : List.of(
+                "create table t (a int)",
+                "select 1; create table t (a int)",
+                "select 1 as a into t",
+                "select pg_advisory_lock(1)")) {
+            assertThat(admin.post("query", Map.of("query", write)).status())
+                    .as(write)
+                    .isEqualTo(400);
+        }
+        assertThat(admin.post("query", Map.of("query", "select * from t")).text())
+                .contains("does not exist");
+
+        String values = "select count(value) > 0 as visible from keys";
+        assertThat(admin.post("query", Map.of("query", values)).text()).contains("visible t");
+        try (var reader = new ConsoleClient(node.admin()).signIn("read")) {
+            assertThat(reader.post("query", Map.of("query", values)).text()).contains("visible f");
+        }
+    }
+}
