@@ -5,6 +5,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -59,9 +60,14 @@ public final class FreePorts {
         throw new IllegalStateException("all " + PARTS + " parts of the ports from " + FIRST + " on are taken");
     }
 
+    /**
+     * The probe does not listen. A process that another thread is starting holds a copy of it for a moment, and a
+     * listening copy would keep the caller from binding the port.
+     */
     private static boolean isFree(InetSocketAddress address) {
-        try (var socket = new ServerSocket();
+        try (var socket = new Socket();
                 var _ = new DatagramSocket(address)) {
+            socket.setReuseAddress(true);
             socket.bind(address);
             return true;
         } catch (IOException _) {

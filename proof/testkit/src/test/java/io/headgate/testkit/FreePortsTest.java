@@ -1,14 +1,18 @@
 package io.headgate.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,5 +40,26 @@ class FreePortsTest {
                 var udp = new DatagramSocket(FreePorts.next(), here)) {
             assertThat(next(FreePorts.SIZE)).contains(unused).doesNotContain(tcp.getLocalPort(), udp.getLocalPort());
         }
+    }
+
+    @Test
+    void aPortCanBeBoundWhileAnotherThreadStartsProcesses() throws Exception {
+        var starts = new FutureTask<Void>(() -> {
+            for (int i = 0; i < 100; i++) {
+                new ProcessBuilder("true").start().waitFor();
+            }
+            return null;
+        });
+        Thread.ofPlatform().start(starts);
+
+        while (!starts.isDone()) {
+            InetSocketAddress address = FreePorts.nextAddress();
+            // Not listening, for the same reason as in FreePorts.
+            try (var socket = new Socket()) {
+                socket.setReuseAddress(true);
+                assertThatNoException().isThrownBy(() -> socket.bind(address));
+            }
+        }
+        starts.get();
     }
 }
