@@ -1,22 +1,13 @@
 package io.headgate.fleet;
 
 import io.headgate.balance.CookieSecret;
-import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
 import io.headgate.configuration.compile.PersistenceSecretSource;
-import io.headgate.configuration.error.Attempt;
 import io.headgate.configuration.file.AllowedDirectories;
-import io.headgate.configuration.objects.ConfigObjectId;
-import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.configuration.read.ConfigCache;
-import io.headgate.configuration.read.ReferencedFiles;
 import io.headgate.configuration.read.TopLevelReader.Scope;
-import io.headgate.configuration.yaml.SourcePosition;
-import io.headgate.configuration.yaml.YamlNode.Mapping;
-import io.headgate.configuration.yaml.YamlNode.Member;
-import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.leader.SingletonController;
 import io.headgate.fleet.membership.HealthGossipNode;
 import io.headgate.fleet.membership.LocalConfigCopy;
@@ -36,13 +27,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -64,8 +51,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** What the node's own file says at the time. */
     private final Supplier<? extends NodeOverrides> own;
 
-    private final Scope scope;
-    private final Path file;
+    private final SharedConfigReader reader;
     private final Path data;
     private final EventLog events;
     private final Runnable changed;
@@ -90,10 +76,6 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
 
     // Confined to the command's thread.
     private @Nullable LocalConfigCopy read;
-    private Map<String, Read> members = new HashMap<>();
-
-    /** An object, and where what it was read from is kept. */
-    private record Read(ConfigRevision.ObjectRef kept, Member member) {}
 
     /** Of the configuration that was read last. */
     private List<NodeReport.ZoneSerial> zones = List.of();
@@ -121,8 +103,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
             Runnable changed) {
         this.node = node;
         this.own = own;
-        this.scope = scope;
-        this.file = file;
+        reader = new SharedConfigReader(own, scope, file, data);
         this.data = data;
         this.events = events;
         this.changed = changed;
@@ -351,40 +332,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
             throw new IllegalStateException("nothing to read (expected: awaitNext before)");
         }
         read = copy;
-        return switch (Attempt.at(() -> read(copy, opening, accepted))) {
-            case Attempt.Made<ConfigResult>(var result) -> result;
-            // Somebody else has written below /headgate/config.
-            case Attempt.Failed<ConfigResult>(var why) ->
-                ConfigReader.unreadable("revision " + copy.revision().number(), why);
-        };
-    }
-
-    private ConfigResult read(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {
-        Map<String, Read> used = new HashMap<>();
-        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
-        copy.revision().objects().forEach((id, kept) -> {
-            Read its = members.get(id);
-            if (its == null || !its.kept.equals(kept)) {
-                String text = Objects.requireNonNull(copy.objects().get(id), id);
-                its = new Read(kept, ConfigObjects.member("revision " + kept.changed() + " of " + id, text));
-            }
-            used.put(id, its);
-            objects.put(ConfigObjectId.parse(id), its.member);
-        });
-        members = used;
-        Path folder = file.toAbsolutePath().normalize().getParent();
-        Mapping shared = ConfigObjects.join(
-                SourcePosition.wholeFile("revision " + copy.revision().number()), objects);
-        ConfigResult result = ConfigReader.read(
-                own.get().over(shared),
-                new ReferencedFiles(
-                                folder == null ? Path.of("").toAbsolutePath() : folder,
-                                Instant.now(),
-                                opening,
-                                accepted)
-                        .within(own.get().files())
-                        .exposing(own.get().exposure().withDataDirectory(data)),
-                scope);
+        ConfigResult result = reader.read(copy, opening, accepted);
         zones = result instanceof ConfigResult.Valid(var frontDoor, var _)
                 ? NodeReport.ZoneSerial.of(frontDoor)
                 : List.of();

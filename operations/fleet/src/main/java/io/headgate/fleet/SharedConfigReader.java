@@ -1,0 +1,97 @@
+package io.headgate.fleet;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.ConfigSource;
+import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.read.ConfigCache;
+import io.headgate.configuration.read.ReferencedFiles;
+import io.headgate.configuration.read.TopLevelReader.Scope;
+import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.membership.LocalConfigCopy;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Reads copies of the shared configuration, with a node's own settings applied. It parses only the objects that have
+ * changed since the previous copy. Confined to one thread.
+ */
+public final class SharedConfigReader {
+    private final Supplier<? extends NodeOverrides> own;
+    private final Scope scope;
+    private final Path file;
+    private final Path data;
+    private Map<String, Parsed> members = new HashMap<>();
+
+    /** An object, and the version that it was parsed from. */
+    private record Parsed(ConfigRevision.ObjectRef version, Member member) {}
+
+    /**
+     * @param own supplies the node's current settings
+     * @param scope how much of the node's configuration the store has to provide
+     * @param file the node file
+     * @param data the node's data directory
+     */
+    public SharedConfigReader(Supplier<? extends NodeOverrides> own, Scope scope, Path file, Path data) {
+        this.own = own;
+        this.scope = scope;
+        this.file = file;
+        this.data = data;
+    }
+
+    /** Reads the copy in the data directory, if there is one. */
+    public Optional<ConfigResult> readLocalCopy() {
+        return LocalConfigCopy.in(data).map(copy -> read(copy, _ -> {}, new ConfigCache()));
+    }
+
+    /** See {@link ConfigSource#read} for the last two parameters. */
+    ConfigResult read(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {
+        return switch (Attempt.at(() -> parse(copy, opening, accepted))) {
+            case Attempt.Made<ConfigResult>(var result) -> result;
+            // Another program has written below /headgate/config.
+            case Attempt.Failed<ConfigResult>(var why) ->
+                ConfigReader.unreadable("revision " + copy.revision().number(), why);
+        };
+    }
+
+    private ConfigResult parse(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {
+        Map<String, Parsed> used = new HashMap<>();
+        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
+        copy.revision().objects().forEach((id, version) -> {
+            Parsed parsed = members.get(id);
+            if (parsed == null || !parsed.version.equals(version)) {
+                String text = Objects.requireNonNull(copy.objects().get(id), id);
+                parsed = new Parsed(version, ConfigObjects.member("revision " + version.changed() + " of " + id, text));
+            }
+            used.put(id, parsed);
+            objects.put(ConfigObjectId.parse(id), parsed.member);
+        });
+        members = used;
+        Path folder = file.toAbsolutePath().normalize().getParent();
+        Mapping shared = ConfigObjects.join(
+                SourcePosition.wholeFile("revision " + copy.revision().number()), objects);
+        return ConfigReader.read(
+                own.get().over(shared),
+                new ReferencedFiles(
+                                folder == null ? Path.of("").toAbsolutePath() : folder,
+                                Instant.now(),
+                                opening,
+                                accepted)
+                        .within(own.get().files())
+                        .exposing(own.get().exposure().withDataDirectory(data)),
+                scope);
+    }
+}
