@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  *
  * @param command the benchmark that has the row
  * @param peers by the names that {@code --subjects} takes
- * @param warmUpSeconds after which Java has compiled most of what the row runs
+ * @param warmUpSeconds after which Java has compiled most of what the row runs; 0 for a row that measures new
+ *     processes, which gets a single round
  * @param most the bar; some hundredths above what docs/benchmarks.md has
  */
 record CpuBudget(String command, String row, List<String> peers, int warmUpSeconds, double most) {

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Checks in five minutes that Headgate's CPU cost is still within its budget relative to its peers, in the four most
- * important scenarios ({@code bench/quick}). A scenario that misses its budget is measured once more. Each is a
- * separate benchmark run, because they divide the machine differently.
+ * Checks in ten minutes that Headgate's CPU cost is still within its budget relative to its peers, and that a new
+ * process still meets its targets, in the most important scenarios ({@code bench/quick}). A scenario that fails is
+ * measured once more. Each is a separate benchmark run, because they divide the machine differently.
  */
 public final class QuickBenchmark {
     private static final List<String> PROXIES = List.of("haproxy", "nginx");
@@ -29,7 +29,10 @@ public final class QuickBenchmark {
             new CpuBudget("l7", "http1-128", PROXIES, 15, 1.0),
             new CpuBudget("l7", "tls-128", PROXIES, 15, 0.95),
             new CpuBudget("dns", "a-1k", List.of("gdnsd"), 8, 1.1),
-            new CpuBudget("store", "put-64", List.of("etcd"), 20, 0.6));
+            new CpuBudget("store", "put-64", List.of("etcd"), 20, 0.6),
+            new CpuBudget("store", "put-1-cold", List.of("etcd"), /* warmUpSeconds= */ 0, 1.0));
+
+    private static final List<String> COLD_ROWS = List.of("start-http1", "handover-http1");
 
     private QuickBenchmark() {}
 
@@ -51,27 +54,47 @@ public final class QuickBenchmark {
             }
             isHeld &= !finding.isBehind();
         }
+        for (String row : COLD_ROWS) {
+            boolean isMet = meetsTarget(row);
+            if (!isMet) {
+                BenchProgress.say(row + " misses its target, once more");
+                isMet = meetsTarget(row);
+            }
+            lines.add(List.of(row, "-", "-", "-", isMet ? "held" : "behind"));
+            isHeld &= isMet;
+        }
         var table = new ResultTable(/* labels= */ 2, List.of("row", "best peer", "CPU to it", "bar", ""), lines);
         BenchOutput.print("quick", arguments, List.of(), List.of(table), List.of());
         return isHeld;
     }
 
+    /** The benchmark prints its own table. */
+    private static boolean meetsTarget(String row) throws IOException, InterruptedException {
+        String cold = BenchOutput.root().resolve("bench/cold").toString();
+        var command = new ProcessBuilder(cold, "--check", "--rows", row, "--subjects", "headgate", "--rounds", "1");
+        return command.inheritIO().start().waitFor() == 0;
+    }
+
     private static CpuBudget.Finding measure(CpuBudget bar) throws IOException, InterruptedException {
         try (var folder = ScratchDirectory.in(Path.of(System.getProperty("java.io.tmpdir")))) {
-            var command = List.of(
+            var command = new ArrayList<>(List.of(
                     BenchOutput.root().resolve("bench").resolve(bar.command()).toString(),
                     "--rows",
                     bar.row(),
                     "--subjects",
                     "headgate," + String.join(",", bar.peers()),
-                    "--rounds",
-                    "5",
-                    "--seconds",
-                    "3",
-                    "--warmup",
-                    Integer.toString(bar.warmUpSeconds()),
                     "--out",
-                    folder.path().toString());
+                    folder.path().toString()));
+            command.addAll(
+                    bar.warmUpSeconds() == 0
+                            ? List.of("--rounds", "1")
+                            : List.of(
+                                    "--rounds",
+                                    "5",
+                                    "--seconds",
+                                    "3",
+                                    "--warmup",
+                                    Integer.toString(bar.warmUpSeconds())));
             int exitCode = new ProcessBuilder(command)
                     .redirectOutput(folder.path().resolve("table").toFile())
                     .redirectError(ProcessBuilder.Redirect.INHERIT)

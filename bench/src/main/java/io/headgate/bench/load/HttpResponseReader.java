@@ -25,6 +25,7 @@ final class HttpResponseReader {
     private long left = -1;
 
     private boolean hasMoreChunks;
+    private boolean isLast;
 
     /** @param expectsGzip whether responses must be compressed; only then may they be chunked */
     HttpResponseReader(boolean expectsGzip) {
@@ -61,6 +62,18 @@ final class HttpResponseReader {
         buffer.clear();
         left = -1;
         return true;
+    }
+
+    /** Returns whether the latest response announced that the server closes the connection. */
+    boolean isLast() {
+        return isLast;
+    }
+
+    /** Discards a partial response, for a new connection. */
+    void reset() {
+        buffer.clear();
+        left = -1;
+        hasMoreChunks = false;
     }
 
     /** Takes the line before a chunk out of the buffer. Returns false if it is not complete. */
@@ -100,6 +113,7 @@ final class HttpResponseReader {
         if (expectsGzip && !text.toLowerCase(Locale.ROOT).contains("\r\ncontent-encoding: gzip\r\n")) {
             throw new IOException(text + " (expected: gzip)");
         }
+        isLast = text.contains("onnection: close\r\n");
         hasMoreChunks = expectsGzip && length.isEmpty();
         if (!(text.startsWith(SUCCESS) || text.startsWith(ACCEPTED)) || (length.isEmpty() && !hasMoreChunks)) {
             throw new IOException(text + " (expected: a success with a length)");

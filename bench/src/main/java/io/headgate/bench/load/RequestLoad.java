@@ -1,6 +1,7 @@
 package io.headgate.bench.load;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -51,9 +52,11 @@ public final class RequestLoad implements SlicedLoad {
     private final Manner manner;
     private final LoadPacing pace;
     private final SplittableRandom random;
-    private final LatencySamples latencies = new LatencySamples();
+    private LatencySamples latencies = new LatencySamples();
+    private boolean reconnectsWhenClosed;
     private int inFlight;
     private long neverAsked;
+    private long failed;
     private long loadedNanos;
 
     private RequestLoad(URI url, Manner manner, LoadPacing pace, long seed) throws IOException {
@@ -136,6 +139,15 @@ public final class RequestLoad implements SlicedLoad {
         return new RequestLoad(url, Manner.NAPPING, pace, seed).with(clients);
     }
 
+    /**
+     * Makes the clients reconnect when the server closes a connection, as it does in a handover or reload. A request
+     * that was in flight on it counts as an error.
+     */
+    public RequestLoad reconnectingWhenClosed() {
+        reconnectsWhenClosed = true;
+        return this;
+    }
+
     /** Each of them has had an answer then. */
     private RequestLoad with(int count) throws IOException {
         try {
@@ -192,13 +204,21 @@ public final class RequestLoad implements SlicedLoad {
 
     private void send(long dueNanos) throws IOException {
         var client = idle.remove();
-        if (manner == Manner.RECONNECTING) {
+        if (!client.channel.isOpen()) {
+            client.answer.reset();
             client.channel = SocketChannel.open(address);
             listenTo(client);
         }
         client.dueNanos = dueNanos;
         inFlight++;
-        client.channel.write(requests.get());
+        try {
+            client.channel.write(requests.get());
+        } catch (IOException e) {
+            if (!reconnectsWhenClosed) {
+                throw e;
+            }
+            disconnected(client);
+        }
     }
 
     private void awaitAnswers() throws IOException {
@@ -219,13 +239,29 @@ public final class RequestLoad implements SlicedLoad {
                 inFlight--;
             }
         } catch (IOException _) {
-            // Its request stays under way, which is an error at the end.
+            // Unless the client reconnects, its request stays in flight, which is an error at the end.
             key.cancel();
+            if (reconnectsWhenClosed) {
+                disconnected(client);
+            }
+        }
+    }
+
+    private void disconnected(Client client) {
+        try {
+            client.channel.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (!idle.contains(client)) {
+            failed++;
+            inFlight--;
+            idle.add(client);
         }
     }
 
     private void answered(Client client) throws IOException {
-        if (manner == Manner.RECONNECTING) {
+        if (manner == Manner.RECONNECTING || (reconnectsWhenClosed && client.answer.isLast())) {
             client.channel.close();
         }
         idle.add(client);
@@ -233,12 +269,22 @@ public final class RequestLoad implements SlicedLoad {
 
     @Override
     public boolean hasErrors() {
-        return neverAsked + inFlight > 0;
+        return neverAsked + failed + inFlight > 0;
     }
 
     @Override
     public LoadResult result() {
-        return latencies.result(neverAsked + inFlight, loadedNanos);
+        return latencies.result(neverAsked + failed + inFlight, loadedNanos);
+    }
+
+    /** Returns the result since the previous call, and starts the next. */
+    public LoadResult takeResult() {
+        LoadResult result = result();
+        latencies = new LatencySamples();
+        neverAsked = 0;
+        failed = 0;
+        loadedNanos = 0;
+        return result;
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server that runs as a child process, in the foreground, with its output in a log file. {@link #close} stops it and
@@ -30,6 +31,10 @@ public final class ServerProcess implements AutoCloseable {
     private final String name;
     private final Process process;
     private final Path log;
+
+    /** The process that has taken over from the one that was started; null before a handover. */
+    private volatile @Nullable ProcessHandle successor;
+
     private final Thread hook = new Thread(this::stop, "stop-server");
 
     private ServerProcess(String name, Process process, Path log) {
@@ -54,7 +59,14 @@ public final class ServerProcess implements AutoCloseable {
         var pids = new ArrayList<Long>();
         pids.add(process.pid());
         process.descendants().map(ProcessHandle::pid).sorted().forEach(pids::add);
-        return pids;
+        ProcessHandle current = successor;
+        return current == null ? pids : List.of(current.pid());
+    }
+
+    /** Treats the successor of a handover as the server from now on, and stops it too. */
+    public void adopt(long pid) {
+        successor =
+                ProcessHandle.of(pid).orElseThrow(() -> new BenchFailure(name + ": process " + pid + " has exited"));
     }
 
     /**
@@ -189,6 +201,11 @@ public final class ServerProcess implements AutoCloseable {
         family.add(process.toHandle());
         process.descendants().forEach(family::add);
         process.destroy();
+        ProcessHandle current = successor;
+        if (current != null) {
+            family.add(current);
+            current.destroy();
+        }
         for (var member : family) {
             try {
                 member.onExit().get(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);

@@ -5,8 +5,15 @@ import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
 
-/** Starts Headgate as an HTTP proxy under test. */
-public record HeadgateHttp(HeadgateBuild headgate) implements ProxySubject {
+/**
+ * Starts Headgate as an HTTP proxy under test.
+ *
+ * @param isPlain whether to omit the routes for limits and files, so that every version gets the same configuration
+ */
+public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements ProxySubject {
+    public HeadgateHttp(HeadgateBuild headgate) {
+        this(headgate, /* isPlain= */ false);
+    }
 
     @Override
     public String name() {
@@ -92,7 +99,7 @@ public record HeadgateHttp(HeadgateBuild headgate) implements ProxySubject {
         return """
 
                       - { match: { path: /files }, files: %1$s }
-                      - { match: { path: /gzip }, files: %1$s, compress: { levels: { gzip: %2$d } } }
+                      - { match: { path: /gzip }, files: %1$s, compress: { encodings: [gzip], levels: { gzip: %2$d } } }
                 """.formatted(ServedFile.writeAll(site.folder()), ServedFile.GZIP_LEVEL);
     }
 
@@ -124,12 +131,12 @@ public record HeadgateHttp(HeadgateBuild headgate) implements ProxySubject {
     }
 
     private boolean knowsFiles() {
-        return headgate.documents("guides/static-files.md");
+        return !isPlain && headgate.documents("guides/static-files.md");
     }
 
     /** Another checkout may be an older one that rejects rate limits. */
     private boolean knowsLimits() {
-        return headgate.documents("examples/limits.yaml");
+        return !isPlain && headgate.documents("examples/limits.yaml");
     }
 
     @Override

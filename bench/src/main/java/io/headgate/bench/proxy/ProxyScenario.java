@@ -72,6 +72,12 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
         return !(body instanceof ServedFile);
     }
 
+    /** Returns whether the row needs nothing but an HTTP/1.1 backend behind a plain and a TLS listener. */
+    boolean isPlainProxying() {
+        return (body == NginxBackend.Body.SMALL || body == NginxBackend.Body.LARGE)
+                && transport != Transport.MUTUAL_TLS;
+    }
+
     int backendRequestsPerRequest() {
         return body == ProtectedBody.FORWARD_AUTH ? 2 : 1;
     }

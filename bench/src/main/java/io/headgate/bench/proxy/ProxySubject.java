@@ -15,7 +15,16 @@ import java.util.Set;
  * one backend, and add {@code X-Forwarded-For}, {@code X-Forwarded-Proto} and {@code X-Request-ID}.
  */
 public sealed interface ProxySubject extends BenchSubject
-        permits HeadgateHttp, HaproxyHttp, NginxHttp, HeadgateTcp, HaproxyTcp, NginxStream, KernelNat, NoProxy {
+        permits HeadgateHttp,
+                HaproxyHttp,
+                NginxHttp,
+                CaddyHttp,
+                TraefikHttp,
+                HeadgateTcp,
+                HaproxyTcp,
+                NginxStream,
+                KernelNat,
+                NoProxy {
 
     /**
      * Whether it reads what it forwards. One that does not has a connection to the backend for each of its clients, and
@@ -63,7 +72,7 @@ public sealed interface ProxySubject extends BenchSubject
         return BenchSubject.select(
                 arguments,
                 root,
-                List.of(new HaproxyHttp(), new NginxHttp()),
+                List.of(new HaproxyHttp(), new NginxHttp(), new CaddyHttp(), new TraefikHttp()),
                 "headgate,haproxy,nginx",
                 HeadgateHttp::new);
     }
@@ -81,6 +90,7 @@ public sealed interface ProxySubject extends BenchSubject
         for (var subject : subjects) {
             switch (subject) {
                 case HaproxyHttp _, HaproxyTcp _ -> programs.add("haproxy");
+                case CaddyHttp _, TraefikHttp _ -> programs.add(subject.name());
                 case KernelNat _ -> programs.add("nft");
                 case NginxHttp _, NginxStream _, HeadgateHttp _, HeadgateTcp _, NoProxy _ -> {}
             }

@@ -43,6 +43,7 @@ public final class StoreBenchmark {
             "out");
     private static final int KEYS = 10_000;
     private static final int MANY_KEYS = 1_000_000;
+    private static final int COLD_SECONDS = 30;
 
     /** Scenarios that manage their own clusters and have a table of their own. */
     private static final List<String> OWN_TABLES =
@@ -99,6 +100,8 @@ public final class StoreBenchmark {
                     } else if (title.equals(BeyondCacheScenario.TITLE)) {
                         disk.run(title);
                         beyondCache.run(subjects, rounds, seconds, this::add);
+                    } else if (title.equals(StoreScenario.COLD.title())) {
+                        measureCold(folder.path(), disk);
                     } else {
                         measure(StoreScenario.titled(title), folder.path(), disk);
                     }
@@ -139,6 +142,20 @@ public final class StoreBenchmark {
         } finally {
             for (var each : contestants) {
                 each.cluster().close();
+            }
+        }
+    }
+
+    /** Starts a new cluster for every round. One runs at a time, because compilers work even in an idle one. */
+    private void measureCold(Path folder, DiskProbe disk) throws IOException, InterruptedException {
+        var round = new StoreRound(CpuClock.ofThisMachine());
+        for (int number = 1; number <= rounds; number++) {
+            disk.run(StoreScenario.COLD.title());
+            for (var subject : subjects) {
+                Contestant started = Contestant.start(subject, folder);
+                try (StoreCluster cluster = started.cluster()) {
+                    add(round.measure(cluster, StoreScenario.COLD, started.keys(), number, COLD_SECONDS));
+                }
             }
         }
     }

@@ -12,9 +12,13 @@ import java.util.List;
  */
 record StoreScenario(String title, StoreLoad load) {
 
+    /** The load of {@code put-1} on a new cluster, without a warm-up. */
+    static final StoreScenario COLD = closed("put-1-cold", Operation.PUT, 1, Place.LEADER);
+
     /** Every row, in the order of the table. */
     static final List<StoreScenario> ALL = List.of(
             closed("put-1", Operation.PUT, 1, Place.LEADER),
+            COLD,
             closed("put-1-follower", Operation.PUT, 1, Place.FOLLOWERS),
             closed("put-64", Operation.PUT, 64, Place.LEADER),
             closed("put-64-spread", Operation.PUT, 64, Place.ALL),

@@ -52,6 +52,15 @@ final class RequestLoadTest {
                 body.write(1);
             }
         });
+        server.createContext("/closing", exchange -> {
+            int number = asked.incrementAndGet();
+            if (number != CONNECTIONS + 1) {
+                exchange.getResponseHeaders().add("Connection", number > CONNECTIONS ? "close" : "keep-alive");
+                exchange.sendResponseHeaders(200, 1);
+                exchange.getResponseBody().write(1);
+            }
+            exchange.close();
+        });
         server.createContext("/wrong", exchange -> {
             exchange.sendResponseHeaders(404, -1);
             exchange.close();
@@ -106,6 +115,19 @@ final class RequestLoadTest {
                     .isEqualTo(asked.get() - CONNECTIONS)
                     .isGreaterThan(first);
             assertThat(clients).hasSize(CONNECTIONS);
+        }
+    }
+
+    @Test
+    void clientsThatFollowAHandoverCountOnlyTheRequestThatWasLost() throws IOException {
+        try (var load = RequestLoad.eager(url("/closing"), CONNECTIONS).reconnectingWhenClosed()) {
+            load.go(LONG_NANOS);
+
+            var result = load.takeResult();
+            assertThat(result.errors()).isOne();
+            assertThat(result.completed()).isEqualTo(asked.get() - CONNECTIONS - 1);
+            assertThat(load.result().completed()).isZero();
+            assertThat(load.hasErrors()).isFalse();
         }
     }
 
