@@ -22,6 +22,9 @@ workers: null
 transport: ""
 site: ""
 logFormat: ""
+# With always, a new pod reports readiness only after its JIT warm-up.
+warmUp: always
+warmUpTimeout: ""
 extraArgs: []
 
 ingress:

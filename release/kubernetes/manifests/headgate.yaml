@@ -215,6 +215,7 @@ spec:
             - --http-port=8080
             - --https-port=8443
             - --probe-port=8081
+            - --warm-up=always
             - /etc/headgate/headgate.yaml
           env:
             - name: HEADGATE_OPTS

@@ -58,6 +58,8 @@ labels:
   "site" .Values.site
   "transport" .Values.transport
   "trusted-proxy" .Values.trustedProxies
+  "warm-up" .Values.warmUp
+  "warm-up-timeout" .Values.warmUpTimeout
   "workers" .Values.workers }}
 {{- range $name, $value := $options }}
   {{- if not $value }}

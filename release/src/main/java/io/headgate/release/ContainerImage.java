@@ -25,9 +25,11 @@ record ContainerImage(ReleaseInputs release) {
      * Writes the image.
      *
      * @param complete see {@link InstallationBuilder#complete}
+     * @param caches see {@link AotCaches}; may be empty
      * @param documents of which it has the licences
      */
-    void write(PackageTree complete, PackageTree documents, Path to) throws IOException, InterruptedException {
+    void write(PackageTree complete, PackageTree caches, PackageTree documents, Path to)
+            throws IOException, InterruptedException {
         PackageTree system = system();
         PackageTree program = new PackageTree();
         complete.entries()
@@ -45,7 +47,7 @@ record ContainerImage(ReleaseInputs release) {
         new OciImageWriter(layers, release.time())
                 .layer(system, "the system's libraries and Java")
                 .layer(program, "Headgate")
-                .layer(cache(complete), "the AOT cache")
+                .layer(new PackageTree().tree(HOME, caches), "the AOT cache")
                 .write("localhost/headgate:" + release.version(), release.architecture(), config(), to);
     }
 
@@ -103,27 +105,5 @@ record ContainerImage(ReleaseInputs release) {
             }
         }
         return system;
-    }
-
-    /**
-     * The cache of an installation with the same files and times as in the image. Java lets it be moved together with
-     * them.
-     */
-    private PackageTree cache(PackageTree complete) throws IOException, InterruptedException {
-        Path home = Files.createDirectory(release.scratch().resolve("home"));
-        complete.writeTo(home, release.time());
-        var training = new ProcessBuilder(home.resolve("bin/headgate").toString(), "--make-cache").inheritIO();
-        training.environment().remove("HEADGATE_JAVA_HOME");
-        int exitCode = training.start().waitFor();
-        if (exitCode != 0) {
-            throw new IOException("headgate --make-cache: exit code " + exitCode);
-        }
-        PackageTree cache = new PackageTree();
-        try (var found = Files.newDirectoryStream(home.resolve("lib"), "*.aot")) {
-            for (Path file : found) {
-                cache.file(HOME + "/lib/" + file.getFileName(), file);
-            }
-        }
-        return cache;
     }
 }

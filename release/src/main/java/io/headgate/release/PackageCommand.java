@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
         name = "headgate package",
         description = {
             "Build installable packages from this checkout. The output is reproducible, except for the AOT"
-                    + " cache in the image.",
+                    + " caches.",
             "",
             "  archive   tar.gz for this platform, with a bundled Java runtime",
             "  portable  tar.gz without a runtime, for any system with Java 25 or newer",
@@ -67,6 +67,12 @@ public final class PackageCommand implements Callable<Integer> {
             description = "Maintainer of the Debian package (default: " + DEFAULT_MAINTAINER + ", without an address).")
     private @Nullable String maintainer;
 
+    @Option(
+            names = "--training",
+            paramLabel = "SECONDS",
+            description = "Load for training each of the two AOT caches; 0 ships none (default: ${DEFAULT-VALUE}).")
+    private int trainingSeconds = 60;
+
     /** Runs on the class path of a built Headgate, with its checkout in the property {@code headgate.root}. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new PackageCommand())
@@ -87,6 +93,10 @@ public final class PackageCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(),
                     "--maintainer: " + maintainer + " (expected: NAME <ADDRESS>, with a mail address)");
+        }
+        if (trainingSeconds < 0) {
+            throw new ParameterException(
+                    spec.commandLine(), "--training: " + trainingSeconds + " (expected: 0 or more)");
         }
         Path root = Path.of(System.getProperty("headgate.root", "")).toAbsolutePath();
         Path dist = Files.createDirectories(to == null ? root.resolve("dist") : to);
@@ -121,8 +131,10 @@ public final class PackageCommand implements Callable<Integer> {
         Path runtime = release.scratch().resolve("runtime");
         LinkedRuntime.link(runtime);
         PackageTree complete = installation.complete(runtime);
+        PackageTree caches = caches(release, complete);
+        PackageTree trained = new PackageTree().tree("", complete).tree("", caches);
         if (kinds.contains(Kind.ARCHIVE)) {
-            archive(release, new PackageTree().tree("", complete).tree("", documents), made);
+            archive(release, new PackageTree().tree("", trained).tree("", documents), made);
             String system = release.isLinux() ? "-linux-" : "-macos-";
             done(made, dist.resolve(name + system + release.architecture() + ".tar.gz"));
         }
@@ -134,13 +146,23 @@ public final class PackageCommand implements Callable<Integer> {
                                 + " package, build it with --maintainer 'NAME <ADDRESS>'.");
             }
             var debian = new DebianPackage(release, maintainer == null ? DEFAULT_MAINTAINER : maintainer);
-            debian.write(complete, documents, made);
+            debian.write(trained, documents, made);
             done(made, dist.resolve("headgate_" + debian.version() + "_" + release.architecture() + ".deb"));
         }
         if (kinds.contains(Kind.IMAGE)) {
-            new ContainerImage(release).write(complete, documents, made);
+            new ContainerImage(release).write(complete, caches, documents, made);
             done(made, dist.resolve(name + "-image-" + release.architecture() + ".tar"));
         }
+    }
+
+    private PackageTree caches(ReleaseInputs release, PackageTree complete) throws IOException, InterruptedException {
+        if (trainingSeconds == 0) {
+            return new PackageTree();
+        }
+        spec.commandLine()
+                .getErr()
+                .println("headgate: training two AOT caches, with up to " + trainingSeconds + " s of load each");
+        return AotCaches.train(release, complete, trainingSeconds);
     }
 
     /** The manual, man pages and bash completion, at the paths where man and bash find them beside {@code bin}. */

@@ -8,6 +8,8 @@ import io.headgate.testkit.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +104,32 @@ final class ArchiveTest {
     }
 
     @Test
+    @Tag("exhaustive")
+    void anArchiveUsesItsOwnAotCachesUntilTheyNoLongerFit() throws Exception {
+        String archive = MadePackages.get().trained("*-linux-*.tar.gz").toString();
+        Shell.run("tar", "-xzf", archive, "--strip-components=1", "-C", folder.toString())
+                .ok();
+        String launcher = folder.resolve("bin/headgate").toString();
+        // With this option, Java exits if it cannot use the cache.
+        Map<String, String> strict = Map.of("HEADGATE_JAVA_HOME", "", "HEADGATE_OPTS", "-XX:AOTMode=on");
+
+        Shell.run(folder, strict, List.of(launcher, "--make-cache")).ok();
+
+        assertThat(folder.resolve("lib")).isDirectoryNotContaining("glob:**.aot");
+        assertThat(folder.resolve("lib/aot/store.aot")).isNotEmptyFile();
+        Shell.run(folder, strict, List.of(launcher, "store", "--help")).ok();
+
+        // As after a copy that does not preserve times.
+        Files.setLastModifiedTime(folder.resolve("lib/headgate.jar"), FileTime.from(Instant.now()));
+        assertThat(Shell.run(folder, strict, List.of(launcher, "version")).exitCode())
+                .isNotZero();
+
+        Shell.run(folder, strict, List.of(launcher, "--make-cache")).ok();
+
+        Shell.run(folder, strict, List.of(launcher, "version")).ok();
+    }
+
+    @Test
     void aCloneServesTheExample() throws Exception {
         MadePackages made = MadePackages.get();
         int port = FreePorts.next();
@@ -139,6 +167,7 @@ final class ArchiveTest {
                         Map.of("TZ", "Asia/Tokyo", "LC_ALL", "C", "HEADGATE_OPTS", ""),
                         "package",
                         "archive",
+                        "--training=0",
                         "--to",
                         again.toString())
                 .ok();

@@ -28,7 +28,7 @@ final class ImageTest {
     @Test
     void itsLayersAreWhatAContainerServesWith() throws Exception {
         Counterparts.require("skopeo", "curl");
-        Path image = MadePackages.get().image();
+        Path image = MadePackages.get().trained("*-image-*.tar");
         Path copy = folder.resolve("copy");
         // Checks every digest. Names no registry, and asks none.
         Shell.run("skopeo", "copy", "--insecure-policy", "oci-archive:" + image, "dir:" + copy)
@@ -60,7 +60,7 @@ final class ImageTest {
                     .takeWhile(line -> !line.contains("ready:"))
                     .filter(line -> line.contains("io.headgate.") && line.contains(" source: "))
                     // The JVM caches neither the classes of type switches nor those that extend picocli's old ones.
-                    .filter(line -> !line.matches(".*([$][$]TypeSwitch|UsageError).*"))
+                    .filter(line -> !line.matches(".*([$][$]TypeSwitch|UsageError|DurationConverter).*"))
                     .filter(line -> !line.matches(".*[.](process|admin|member|node|cli|server)[.].*[$][$]Lambda.*"))
                     .toList();
             assertThat(ours)

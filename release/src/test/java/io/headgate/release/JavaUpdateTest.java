@@ -119,8 +119,12 @@ final class JavaUpdateTest {
     }
 
     private void handOver(Running node, Path home, Path java) throws IOException, InterruptedException {
-        String output =
-                headgate(home, java, "handover", Long.toString(node.process().pid()));
+        String output = headgate(
+                home,
+                java,
+                "handover",
+                "--no-warm-up",
+                Long.toString(node.process().pid()));
         processes.add(ProcessHandle.of(Long.parseLong(find("process (\\d+) serves", output)))
                 .orElseThrow());
         assertThat(node.awaitEnd()).as("exit code of the old process").isZero();

@@ -59,7 +59,7 @@ final class MadePackages {
             made = new MadePackages(clone);
             cloneCheckout(clone);
             made.linkBuild();
-            made.headgate(Map.of(), "package", "archive", "portable", "deb", "--maintainer", MAINTAINER)
+            made.headgate(Map.of(), "package", "archive", "portable", "deb", "--training=0", "--maintainer", MAINTAINER)
                     .ok();
             all = made;
         }
@@ -100,15 +100,23 @@ final class MadePackages {
         return Shell.run(clone, all, command);
     }
 
-    /** Takes half a minute longer than all others, for its AOT cache. */
-    Path image() throws IOException, InterruptedException {
-        headgate(Map.of(), "package", "image").ok();
-        return find("*-image-*.tar");
+    /** Returns a package with AOT caches, which the others lack. Their training takes a minute, once. */
+    synchronized Path trained(String glob) throws IOException, InterruptedException {
+        Path trained = clone.resolve("dist-trained");
+        if (Files.notExists(trained)) {
+            headgate(Map.of(), "package", "archive", "image", "--training=1", "--to", trained.toString())
+                    .ok();
+        }
+        return find(trained, glob);
     }
 
     /** The one package whose name matches. */
     Path find(String glob) throws IOException {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(dist, glob)) {
+        return find(dist, glob);
+    }
+
+    private static Path find(Path directory, String glob) throws IOException {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, glob)) {
             var files = new ArrayList<Path>();
             found.forEach(files::add);
             assertThat(files).as(glob).hasSize(1);

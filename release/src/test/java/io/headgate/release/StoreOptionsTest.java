@@ -24,6 +24,8 @@ final class StoreOptionsTest {
         printf '%s\\n' "$@"
         """;
 
+    private static final String NO_PROFILES = "-XX:-AOTReplayTraining";
+
     @TempDir
     private Path directory = Path.of("");
 
@@ -52,11 +54,41 @@ final class StoreOptionsTest {
 
     @Test
     void theLauncherOfAnInstallationSelectsByCommand() throws Exception {
-        copy("release/launcher", "bin/headgate");
-        copy("release/find-java", "lib/find-java");
-        write("lib/contents", "build=1\nclass_path=headgate.jar\n");
+        install();
         run("bin/headgate", "--make-cache");
         assertSelection("bin/headgate", "lib/store-options", "lib/store-1.aot", "lib/headgate-1.aot");
+    }
+
+    @Test
+    void anInstallationPrefersItsOwnCachesToThoseOfThePackage() throws Exception {
+        install();
+        write("lib/aot/headgate.aot", "");
+        write("lib/aot/store.aot", "");
+
+        run("bin/headgate", "--make-cache");
+
+        assertThat(run("bin/headgate", "run")).contains("-XX:AOTCache=" + home.resolve("lib/aot/headgate.aot"));
+        assertThat(run("bin/headgate", "store")).contains("-XX:AOTCache=" + home.resolve("lib/aot/store.aot"));
+
+        run("bin/headgate", "--make-cache", "90");
+
+        assertThat(run("bin/headgate", "run")).contains("-XX:AOTCache=" + home.resolve("lib/headgate-1.aot"));
+        assertThat(Files.readAllLines(home.resolve("lib/store-1.aot"))).endsWith("--store", "--seconds", "90");
+    }
+
+    @Test
+    void aMistypedTrainingTimeKeepsTheCaches() throws Exception {
+        install();
+        run("bin/headgate", "--make-cache");
+
+        Shell.Said mistyped = Shell.run(
+                home,
+                Map.of("HEADGATE_JAVA_HOME", home.resolve("jdk").toString()),
+                List.of(home.resolve("bin/headgate").toString(), "--make-cache", "1m"));
+
+        assertThat(mistyped.exitCode()).isEqualTo(2);
+        assertThat(mistyped.text()).contains("--make-cache: 1m (expected: ");
+        assertThat(home.resolve("lib/headgate-1.aot")).exists();
     }
 
     @Test
@@ -74,6 +106,12 @@ final class StoreOptionsTest {
         }
     }
 
+    private void install() throws IOException {
+        copy("release/launcher", "bin/headgate");
+        copy("release/find-java", "lib/find-java");
+        write("lib/contents", "build=1\nclass_path=headgate.jar\n");
+    }
+
     private void assertSelection(String launcher, String options, String storeCache, String mainCache)
             throws Exception {
         String storeOptions = "@" + home.resolve(options);
@@ -82,7 +120,9 @@ final class StoreOptionsTest {
                 .contains("-XX:AOTCache=" + home.resolve(storeCache))
                 .doesNotContain("-Xms128m");
         assertThat(runWith("-Xms1g", launcher, "store", "serve")).containsSubsequence("-Xms128m", "-Xms1g");
-        assertThat(runWith("", launcher, "run")).doesNotContain("-Xms128m");
+        assertThat(runWith("", launcher, "run")).doesNotContain("-Xms128m", NO_PROFILES);
+        assertThat(run(launcher, "store", "serve")).doesNotContain(NO_PROFILES);
+        assertThat(run(launcher, "store", "get")).contains(NO_PROFILES);
         assertThat(Files.readAllLines(home.resolve(storeCache))).endsWith("train", "--store");
         for (var other : List.of(run(launcher, "run", "store"), run(launcher))) {
             assertThat(other).doesNotContain(storeOptions, "").contains("-XX:AOTCache=" + home.resolve(mainCache));

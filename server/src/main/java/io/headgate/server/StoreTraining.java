@@ -39,8 +39,7 @@ import picocli.CommandLine;
 
 /**
  * The store's part of the training run: three members in this process, one of them started by {@code headgate store
- * serve}, under the load of {@code headgate store bench}. It is short, because the cache records which classes were
- * loaded and no method profiles.
+ * serve}, under the load of {@code headgate store bench}.
  */
 final class StoreTraining {
     private static final int REQUESTS = 1_000;
@@ -70,18 +69,18 @@ final class StoreTraining {
     }
 
     /** Runs it. The folder is left with what members wrote. */
-    static void run(Path folder) throws Exception {
-        new StoreTraining(folder).run();
+    static void run(Path folder, Duration load) throws Exception {
+        new StoreTraining(folder).run(load);
     }
 
-    private void run() throws Exception {
+    private void run(Duration load) throws Exception {
         List<StoreMember> members = new ArrayList<>();
         try {
             for (Place place : others) {
                 members.add(start(place));
             }
             FutureTask<Integer> serving = serve();
-            load();
+            load(load);
             // What it has by now is read from a checkpoint and from the log.
             stop(serving);
             stop(serve());
@@ -145,10 +144,15 @@ final class StoreTraining {
         }
     }
 
-    private void load() throws Exception {
+    private void load(Duration duration) throws Exception {
         String total = Integer.toString(REQUESTS);
-        require(ask(all, "bench", "--total", total, "--keys", total));
-        require(ask(all, "bench", "--request", "get", "--total", total, "--keys", total));
+        long deadlineNanos = System.nanoTime() + duration.toNanos();
+        do {
+            require(ask(all, "bench", "--total", total, "--keys", total));
+            require(ask(all, "bench", "--request", "get", "--total", total, "--keys", total));
+            // A single client's commands are not batched, which takes other branches.
+            require(ask(all, "bench", "--total", Integer.toString(REQUESTS / 4), "--keys", total, "--clients", "1"));
+        } while (deadlineNanos - System.nanoTime() > 0);
         require(ask(List.of(served), "get", "--prefix", "bench/", "--limit", "1000"));
         watch();
         require(ask(List.of(served), "defrag"));

@@ -13,8 +13,14 @@ class TrainTest {
     @Test
     void aTrainingRunServesReloadsDrainsAndEnds() {
         int exitCode =
-                Main.commandLine().setErr(new PrintWriter(new StringWriter())).execute("train");
+                Main.commandLine().setErr(new PrintWriter(new StringWriter())).execute("train", "--seconds", "1");
         assertThat(exitCode).isZero();
+    }
+
+    @Test
+    void theStoresTrainingRunEnds() {
+        assertThat(Main.commandLine().execute("train", "--store", "--seconds", "0"))
+                .isZero();
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -26,7 +27,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Replace a running headgate run or store serve with a new process, without downtime."
                     + " The new process has the same arguments and uses the current program and"
-                    + " configuration. Returns once the new process is serving; the old one drains its"
+                    + " configuration. A node warms up first, while the old process serves."
+                    + " Returns once the new process is serving; the old one drains its"
                     + " connections. If the new process fails to start, the old one keeps serving and the"
                     + " exit code is 1.",
         },
@@ -38,20 +40,25 @@ public final class HandoverCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "PID", description = "ID of the running process.")
     private long process;
 
+    @Option(names = "--no-warm-up", description = "Take over without the JIT warm-up, which can take a minute.")
+    private boolean skipsWarmUp;
+
     @Override
     public Integer call() {
         PrintWriter out = spec.commandLine().getOut();
         try {
             Path desk = HandoverSocket.ofProcess(process);
             try (SocketChannel channel = connect(desk)) {
-                channel.write(ByteBuffer.wrap((HandoverRequestListener.ASKED + "\n").getBytes(UTF_8)));
+                String request =
+                        skipsWarmUp ? HandoverRequestListener.ASKED_WITHOUT_WARM_UP : HandoverRequestListener.ASKED;
+                channel.write(ByteBuffer.wrap((request + "\n").getBytes(UTF_8)));
                 var lines = new BufferedReader(Channels.newReader(channel, UTF_8));
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                     if (line.equals(HandoverRequestListener.DONE)) {
                         return CommandLine.ExitCode.OK;
                     }
                     if (line.startsWith(HandoverRequestListener.FAILED)) {
-                        return CommandError.say(spec, line.substring(HandoverRequestListener.FAILED.length()));
+                        return CommandError.say(spec, explain(line.substring(HandoverRequestListener.FAILED.length())));
                     }
                     out.println(line);
                     out.flush();
@@ -61,6 +68,12 @@ public final class HandoverCommand implements Callable<Integer> {
         } catch (IOException e) {
             return CommandError.say(spec, String.valueOf(e.getMessage()));
         }
+    }
+
+    private String explain(String failure) {
+        return skipsWarmUp && failure.startsWith(HandoverRequestListener.UNKNOWN_REQUEST)
+                ? "process " + process + " runs a version without --no-warm-up. Repeat the command without it."
+                : failure;
     }
 
     private SocketChannel connect(Path desk) throws IOException {

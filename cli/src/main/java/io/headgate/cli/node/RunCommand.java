@@ -2,6 +2,7 @@ package io.headgate.cli.node;
 
 import io.headgate.cli.CommandError;
 import io.headgate.cli.CommandSpecs;
+import io.headgate.cli.DurationConverter;
 import io.headgate.configuration.file.FileChangeDetector;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.handover.HandoverClient;
@@ -17,6 +18,7 @@ import io.headgate.node.config.NodeConfigWatcher;
 import io.headgate.node.config.NodeFile;
 import io.headgate.node.config.SecretFile;
 import io.headgate.node.kubernetes.KubernetesSettings;
+import io.headgate.node.warmup.WarmUpSettings;
 import io.headgate.pki.PrivateFiles;
 import io.headgate.process.ControlQueue;
 import io.headgate.process.ControlQueue.Order;
@@ -108,7 +110,20 @@ public final class RunCommand {
                         Path.class,
                         "Data directory for state that survives restarts, such as the secret for sticky"
                                 + " session cookies (default: $STATE_DIRECTORY, or else headgate in $XDG_STATE_HOME or"
-                                + " ~/.local/state)."));
+                                + " ~/.local/state)."),
+                CommandSpecs.option(
+                        "--warm-up",
+                        "WHEN",
+                        WarmUpSettings.Mode.class,
+                        "When to run synthetic traffic until the JIT compiler has compiled the data plane: handover"
+                                + " (before taking over), always (also before reporting readiness after a start) or"
+                                + " off (default: handover)."),
+                CommandSpecs.option(
+                                "--warm-up-timeout",
+                                "DURATION",
+                                Duration.class,
+                                "Maximum duration of a warm-up, 1s to 5m (default: 1m).")
+                        .converters(new DurationConverter()));
         KubernetesOptions.addTo(spec);
         spec.addOption(OptionSpec.builder("--rehearsal")
                 .hidden(true)
@@ -172,6 +187,7 @@ public final class RunCommand {
                 roundTrips,
                 data,
                 given.hasMatchedOption("--rehearsal"),
+                warmUp(given),
                 spec.root().commandLine().getParseResult().originalArgs());
         // What is left to say belongs to the end, too, and has to come to one.
         try (var end = new GracefulShutdown(manager, events);
@@ -181,6 +197,12 @@ public final class RunCommand {
         } finally {
             LibraryLog.tellTo(null);
         }
+    }
+
+    private WarmUpSettings warmUp(ParseResult given) {
+        Duration timeout = given.matchedOptionValue("--warm-up-timeout", WarmUpSettings.DEFAULT.timeout());
+        DurationConverter.check(spec, "--warm-up-timeout", timeout, WarmUpSettings.TIMEOUT);
+        return new WarmUpSettings(given.matchedOptionValue("--warm-up", WarmUpSettings.DEFAULT.mode()), timeout);
     }
 
     private int run(NodeRuntime.Settings settings, @Nullable NodeConfigWatcher own, GracefulShutdown end)
@@ -238,7 +260,7 @@ public final class RunCommand {
                             return CommandLine.ExitCode.SOFTWARE;
                         }
                         case RELOAD -> upkeep.add(witness::load);
-                        case FOLLOW, REFILL, LEAVE -> {}
+                        case FOLLOW, REFILL, READY, LEAVE -> {}
                     }
                 }
             }

@@ -123,6 +123,13 @@ public final class StatusText {
                     text,
                     "console: " + console.count("sessions") + " sessions, " + console.count("views") + " pages served");
         }
+        RowCells warmUp = status.part("warmUp");
+        if (warmUp != null) {
+            line(
+                    text,
+                    "warm-up " + warmUp.text("state") + ": " + Math.round(warmUp.decimal("seconds")) + " s, "
+                            + warmUp.count("requests") + " requests");
+        }
         RowCells before = status.part("predecessor");
         if (before != null) {
             line(

@@ -20,6 +20,8 @@ public record NodeEvent(long id, Instant time, Kind kind, String message, Sequen
     public enum Kind {
         /** The node serves its first requests. */
         READY,
+        /** A JIT warm-up has started or ended. */
+        WARM_UP,
         /** A configuration is in force. */
         APPLIED,
         /** A configuration was refused; the one before stays in force. */

@@ -11,6 +11,7 @@ import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.drill.PracticeController;
 import io.headgate.drill.run.RunStatus;
+import io.headgate.fleet.SharedConfigReader;
 import io.headgate.fleet.SharedConfigSource;
 import io.headgate.fleet.leader.SiteFailoverController;
 import io.headgate.fleet.secrets.FleetSecrets;
@@ -26,6 +27,8 @@ import io.headgate.node.config.SecretFile;
 import io.headgate.node.dns.RoundTripRecorder;
 import io.headgate.node.kubernetes.KubernetesComponent;
 import io.headgate.node.kubernetes.KubernetesSettings;
+import io.headgate.node.warmup.WarmUpComponent;
+import io.headgate.node.warmup.WarmUpSettings;
 import io.headgate.process.ControlQueue;
 import io.headgate.process.ControlQueue.Order;
 import io.headgate.process.GracefulShutdown;
@@ -45,6 +48,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +74,7 @@ public final class NodeRuntime {
     private final GracefulShutdown end;
     private final SystemdNotifier manager;
     private final EventLog events;
+    private final WarmUpComponent warmUp;
 
     /** Whether pools have other endpoints than those that are served. */
     private final AtomicBoolean isRefillDue = new AtomicBoolean();
@@ -95,6 +100,7 @@ public final class NodeRuntime {
             @Nullable Path roundTrips,
             Path data,
             boolean isRehearsal,
+            WarmUpSettings warmUp,
             List<String> arguments) {
         /** Stands for the file of a Kubernetes controller that has none, also in the status. */
         public static final Path NO_FILE = Path.of("(no file)");
@@ -119,6 +125,7 @@ public final class NodeRuntime {
         this.end = end;
         this.manager = manager;
         this.events = events;
+        warmUp = new WarmUpComponent(settings.warmUp(), settings.transport(), events);
     }
 
     /**
@@ -132,6 +139,11 @@ public final class NodeRuntime {
         String site = settings.site();
         Path roundTrips = settings.roundTrips();
         ConfigSource source = fileSource();
+        if (HandoverClient.isWarmUpAllowed(System.getenv())) {
+            // A signal that is meant for the old process, such as that of a log rotation, must not end this one.
+            Signals.on("HUP", () -> orders.give(Order.RELOAD));
+            warmUp.beforeHandover(() -> preview(source));
+        }
         var practice = new PracticeController(
                 own == null ? "" : own.atStart().name(),
                 folderOf(file),
@@ -177,6 +189,7 @@ public final class NodeRuntime {
                                 practice,
                                 events),
                         settings.kubernetes())) {
+            serving.components().add(warmUp);
             end.beforeHalt(capacity::killReplicas);
             if (shared != null) {
                 capacity.lookBy(shared::lookAround);
@@ -231,6 +244,16 @@ public final class NodeRuntime {
             return ConfigSource.ahead(file, settings.data());
         }
         return file.equals(Settings.NO_FILE) ? ConfigSource.defaults() : ConfigSource.forOverlay(file, settings.data());
+    }
+
+    /** Reads the configuration without activating or reporting it. A node of a fleet reads its local copy. */
+    private Optional<Configuration> preview(ConfigSource source) {
+        Optional<ConfigResult> result = own == null
+                ? Optional.of(source.read(_ -> {}, new ConfigCache()))
+                : new SharedConfigReader(own::now, Scope.COMPLETE, settings.file(), settings.data()).readLocalCopy();
+        return result.orElse(null) instanceof ConfigResult.Valid valid
+                ? Optional.of(valid.frontDoor())
+                : Optional.empty();
     }
 
     /**
@@ -406,12 +429,13 @@ public final class NodeRuntime {
                 // Not through the orders: routes and endpoints keep changing while a shutdown is announced.
                 kubernetes.follow(configuration, upkeep::add);
             }
-            node.admin().serving();
-            events.publish(NodeEvent.Kind.READY, summary);
-            manager.ready(summary);
-            ThreadPriorities.keep();
+            if (HandoverClient.isNamed(System.getenv())
+                    || !warmUp.beforeReadiness(configuration.inForce(), () -> orders.give(Order.READY))) {
+                reportReadiness(node, summary);
+            }
             while (true) {
                 switch (orders.take()) {
+                    case READY -> reportReadiness(node, summary);
                     case STOP -> {
                         Configuration inForce = configuration.inForce();
                         announce(inForce.announce(), inForce.tunnelDrain(), node.admin());
@@ -437,6 +461,13 @@ public final class NodeRuntime {
                 }
             }
         }
+    }
+
+    private void reportReadiness(ServingNode node, String summary) {
+        node.admin().serving();
+        events.publish(NodeEvent.Kind.READY, summary);
+        manager.ready(summary);
+        ThreadPriorities.keep();
     }
 
     /**

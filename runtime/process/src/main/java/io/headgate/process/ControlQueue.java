@@ -19,6 +19,8 @@ public final class ControlQueue {
         REFILL,
         /** The member of the store that this node is cannot go on. */
         CLOSE_MEMBER,
+        /** The warm-up that readiness waits for has ended. */
+        READY,
         /** Another process serves. */
         LEAVE,
         STOP

@@ -35,6 +35,8 @@ public final class HandoverCoordinator {
 
     private static final long END_PATIENCE_SECONDS = 5;
 
+    private static final long PROGRESS_SECONDS = 5;
+
     /** What this process does of it. */
     public interface Node {
         /** Why it cannot be handed over; null if it can. */
@@ -104,16 +106,17 @@ public final class HandoverCoordinator {
     /**
      * Hands over.
      *
+     * @param isWarmUpAllowed false makes the new process skip its warm-up
      * @param say told what happens, line by line
      * @return null when the new process serves; otherwise why it does not, and all is as before
      */
-    public @Nullable String handOver(Consumer<String> say) {
+    public @Nullable String handOver(boolean isWarmUpAllowed, Consumer<String> say) {
         String obstacle = node.obstacle();
         if (obstacle != null) {
             return obstacle;
         }
         manager.reloading("handing over to a new process", System.nanoTime());
-        try (var attempt = new Attempt(say)) {
+        try (var attempt = new Attempt(isWarmUpAllowed, say)) {
             var handover = new HandoverStateMachine(node.hasMember());
             attempt.carryOut(handover, handover.begin(System.nanoTime()));
             while (!handover.isOver()) {
@@ -126,14 +129,18 @@ public final class HandoverCoordinator {
 
     /** What one handover has open. */
     private final class Attempt implements AutoCloseable {
+        private final boolean isWarmUpAllowed;
         private final Consumer<String> say;
+        private final long startNanos = System.nanoTime();
+        private long reportedSeconds;
         private HandoverLink.@Nullable Listener door;
         private @Nullable Process process;
         private @Nullable HandoverLink link;
         private MaintenanceThread.@Nullable Hold hold;
         private @Nullable String problem;
 
-        Attempt(Consumer<String> say) {
+        Attempt(boolean isWarmUpAllowed, Consumer<String> say) {
+            this.isWarmUpAllowed = isWarmUpAllowed;
             this.say = say;
         }
 
@@ -142,6 +149,7 @@ public final class HandoverCoordinator {
             try {
                 HandoverLink from = link;
                 if (from == null && door != null) {
+                    reportWait();
                     from = door.accept(LOOK_AGAIN);
                     link = from;
                 }
@@ -152,6 +160,15 @@ public final class HandoverCoordinator {
                 return isGone ? new Input.Failed(end()) : new Input.Tick();
             } catch (IOException e) {
                 return new Input.Failed(String.valueOf(e.getMessage()));
+            }
+        }
+
+        private void reportWait() {
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+            if (seconds >= reportedSeconds + PROGRESS_SECONDS) {
+                reportedSeconds = seconds;
+                say.accept("waiting for the new process to start" + (isWarmUpAllowed ? " and warm up" : "") + ": "
+                        + seconds + " s");
             }
         }
 
@@ -263,7 +280,7 @@ public final class HandoverCoordinator {
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .redirectError(ProcessBuilder.Redirect.INHERIT);
-            HandoverClient.name(builder.environment(), waiting);
+            HandoverClient.name(builder.environment(), waiting, isWarmUpAllowed);
             process = builder.start();
             say.accept("started " + command.getFirst());
         }

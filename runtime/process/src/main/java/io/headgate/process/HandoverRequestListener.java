@@ -26,10 +26,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Listens on a Unix socket for {@code headgate handover}, starts the handover and reports its progress. A client sends
- * {@link #ASKED} and receives progress lines until one is {@link #DONE} or {@link #FAILED}.
+ * {@link #ASKED} or {@link #ASKED_WITHOUT_WARM_UP}, and receives progress lines until one is {@link #DONE} or {@link
+ * #FAILED}.
  */
 public final class HandoverRequestListener implements AutoCloseable {
     public static final String ASKED = "handover";
+    public static final String ASKED_WITHOUT_WARM_UP = "handover without warm-up";
+    public static final String UNKNOWN_REQUEST = "unknown request";
     public static final String DONE = "done";
     public static final String FAILED = "failed: ";
 
@@ -99,13 +102,13 @@ public final class HandoverRequestListener implements AutoCloseable {
                 return;
             }
             String asked = new BufferedReader(Channels.newReader(asker, UTF_8)).readLine();
-            if (!ASKED.equals(asked)) {
-                say.accept(FAILED + "unknown request (expected: " + ASKED + ")");
+            if (!ASKED.equals(asked) && !ASKED_WITHOUT_WARM_UP.equals(asked)) {
+                say.accept(FAILED + UNKNOWN_REQUEST + " (expected: " + ASKED + ")");
             } else if (!turn.tryAcquire()) {
                 say.accept(FAILED + "another handover is in progress");
             } else {
                 try {
-                    String problem = succession.handOver(say);
+                    String problem = succession.handOver(/* isWarmUpAllowed= */ ASKED.equals(asked), say);
                     say.accept(problem == null ? DONE : FAILED + problem.replace('\n', ' '));
                 } finally {
                     turn.release();

@@ -10,6 +10,8 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
@@ -34,7 +36,8 @@ public final class ThreadPriorities {
     private static final boolean IS_LINUX = Files.isDirectory(THREADS);
 
     // Names are cut to the 15 characters that Linux keeps.
-    private static final Pattern COMPILERS = Pattern.compile("C2 CompilerThre");
+    private static final Pattern COMPILERS = Pattern.compile("C[12] CompilerThre");
+    private static final Pattern OPTIMIZING_COMPILERS = Pattern.compile("C2 CompilerThre");
     private static final Pattern LOOPS = Pattern.compile("headgate-(worker|dns-ud|dns-tc)");
 
     private ThreadPriorities() {}
@@ -49,7 +52,7 @@ public final class ThreadPriorities {
 
     /** Returns how many threads of the optimizing compiler come last now. */
     public static int lowerCompilers() {
-        return each(COMPILERS, Last::come);
+        return each(OPTIMIZING_COMPILERS, Last::come);
     }
 
     /** Returns how many event loops run as soon as there is something for them. */
@@ -76,19 +79,33 @@ public final class ThreadPriorities {
         }
     }
 
+    /** Returns the directories in {@code /proc} of all JIT compiler threads; none on other systems. */
+    public static List<Path> compilerThreads() {
+        return named(COMPILERS);
+    }
+
     private static int each(Pattern names, IntPredicate change) {
         int changed = 0;
+        for (Path thread : named(names)) {
+            if (change.test(Integer.parseInt(thread.getFileName().toString()))) {
+                changed++;
+            }
+        }
+        return changed;
+    }
+
+    private static List<Path> named(Pattern names) {
+        List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
             for (Path thread : threads) {
-                if (names.matcher(name(thread)).matches()
-                        && change.test(Integer.parseInt(thread.getFileName().toString()))) {
-                    changed++;
+                if (names.matcher(name(thread)).matches()) {
+                    found.add(thread);
                 }
             }
         } catch (IOException | DirectoryIteratorException _) {
-            // There is no /proc, or it is hidden: then they stay as they are.
+            // There is no /proc, or it is hidden.
         }
-        return changed;
+        return found;
     }
 
     private static String name(Path thread) {

@@ -13,6 +13,7 @@ import io.headgate.node.kubernetes.KubernetesRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.ConsoleRow;
 import io.headgate.node.status.NodeStatus;
+import io.headgate.node.warmup.WarmUpRow;
 import io.headgate.process.JvmRow;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.telemetry.MetricDescriptor;
@@ -178,6 +179,7 @@ final class MetricsTest {
                                 List.of(new KubernetesRow.KindRow("Ingress", "watching", 1, null)),
                                 Map.of("rejected", 0L),
                                 List.of()));
+                status.put(WarmUpRow.RELATION, new WarmUpRow("finished", 9.5, 1, List.of("http")));
                 status.put(ConsoleRow.RELATION, new ConsoleRow(1, 2));
                 status.put(SqlRow.RELATION, new SqlRow("127.0.0.1:5432", /* isTls= */ false, 1, 2, 0, 3, 1, 4));
             }

@@ -113,7 +113,7 @@ class HandoverCoordinatorTest {
         var succession = new HandoverCoordinator(
                 new Node(), List.of("-c", "exit 7"), new EventLog(InstantSource.system()), manager);
 
-        assertThat(succession.handOver(_ -> {})).contains("with exit code 7");
+        assertThat(succession.handOver(/* isWarmUpAllowed= */ true, _ -> {})).contains("with exit code 7");
     }
 
     @Test
@@ -132,8 +132,8 @@ class HandoverCoordinatorTest {
         var node = new Node();
         var events = new EventLog(InstantSource.system());
 
-        String problem =
-                new HandoverCoordinator(node, List.of(), events, SystemdNotifier.of(Map.of())).handOver(_ -> {});
+        String problem = new HandoverCoordinator(node, List.of(), events, SystemdNotifier.of(Map.of()))
+                .handOver(/* isWarmUpAllowed= */ true, _ -> {});
 
         assertThat(problem).contains("the new process cannot open it");
         assertThat(node.told).containsExactly("hold", "pause", "give member", "resume", "take member back", "free");

@@ -54,7 +54,7 @@ final class HelmChartTest {
         JsonNode pod = pod(
                 "--set=allowExternalNames=true,bindAddress=::,proxyProtocol=true,workers=3,transport=nio,site=east",
                 "--set=logFormat=json,publishAddresses={lb.test,192.0.2.1},trustedProxies={10.0.0.0/8}",
-                "--set=gateway.ports=20000-20099,gateway.serviceType=NodePort",
+                "--set=gateway.ports=20000-20099,gateway.serviceType=NodePort,warmUpTimeout=20s",
                 "--set=ingress.otherClasses={nginx},ingress.withoutClass=true,ingress.defaultCertificate=a/b",
                 "--set=ingress.reserveHosts=true,ingress.ignoreAnnotations={server-snippet}");
         ParseResult run = Main.commandLine()
@@ -69,6 +69,14 @@ final class HelmChartTest {
         assertThat(arguments(pod))
                 .contains("--workers=3", "--publish-address=lb.test", "--publish-address=192.0.2.1")
                 .endsWith("/etc/headgate/headgate.yaml");
+    }
+
+    /** In a values file, Helm reads an unquoted {@code off} as false. */
+    @Test
+    void podsWarmUpUnlessThatIsSwitchedOff() throws IOException {
+        assertThat(arguments(pod())).contains("--warm-up=always");
+        assertThat(arguments(pod("--set=warmUp=off"))).contains("--warm-up=off");
+        assertThat(arguments(pod("--set=warmUp=false"))).noneMatch(argument -> argument.startsWith("--warm-up"));
     }
 
     @Test
@@ -100,6 +108,7 @@ final class HelmChartTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            warmUpTimeout=10m        | warmUpTimeout
             image=                   | image is required
             config.drain=5m          | Set terminationGracePeriodSeconds
             ingress.reserveHost=true | reserveHost

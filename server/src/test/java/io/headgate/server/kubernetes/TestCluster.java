@@ -52,7 +52,11 @@ final class TestCluster {
     /** @param values an option of Helm that sets values */
     void installChart(String values) throws IOException {
         HelmChart.helm(
-                "install", "--kubeconfig=" + api.server().kubeconfig(), "--repository-cache=" + directory, values);
+                "install",
+                "--kubeconfig=" + api.server().kubeconfig(),
+                "--repository-cache=" + directory,
+                "--set=warmUpTimeout=2s",
+                values);
     }
 
     private void installCrds() throws Exception {

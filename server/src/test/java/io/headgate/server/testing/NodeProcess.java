@@ -62,15 +62,23 @@ public final class NodeProcess implements AutoCloseable {
         return processes.getLast();
     }
 
-    /** Asks the one that serves to hand over. */
+    /** Asks the one that serves to hand over, without the warm-up. */
     public Answer handOver() {
-        long before = now().pid();
+        return execute("handover", "--no-warm-up", Long.toString(now().pid()));
+    }
+
+    /** Like {@link #handOver}, with the warm-up that the node's options ask for. */
+    public Answer handOverAfterWarmUp() {
+        return execute("handover", Long.toString(now().pid()));
+    }
+
+    private Answer execute(String... handover) {
         var out = new StringWriter();
         var err = new StringWriter();
         int exitCode = Main.commandLine()
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
-                .execute("handover", Long.toString(before));
+                .execute(handover);
         if (exitCode == 0) {
             processes.add(successor(out.toString()));
         }

@@ -257,7 +257,7 @@ final class KernelListenersTest {
         Await.until(() -> "the node is ready: " + log(), () -> log().contains("ready: "));
         ProcessHandle before = ProcessHandle.of(node.pid()).orElseThrow();
 
-        RunningStore.Run run = RunningStore.headgate("handover", Long.toString(before.pid()));
+        RunningStore.Run run = RunningStore.headgate("handover", "--no-warm-up", Long.toString(before.pid()));
 
         assertThat(run.exitCode()).as(run.err() + log()).isZero();
         ProcessHandle next = NodeProcess.successor(run.out());

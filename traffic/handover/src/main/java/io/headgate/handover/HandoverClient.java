@@ -21,6 +21,8 @@ public final class HandoverClient implements AutoCloseable {
     /** Where the old process waits. */
     private static final String VARIABLE = "HEADGATE_PREDECESSOR";
 
+    private static final String SKIP_WARM_UP = "HEADGATE_SKIP_WARM_UP";
+
     /**
      * For each answer: the old process may have to end a change of its configuration first, or to close a large store.
      */
@@ -40,9 +42,19 @@ public final class HandoverClient implements AutoCloseable {
         this.verdicts = List.copyOf(verdicts);
     }
 
-    /** Lets a process that is started with this environment find the one that waits at {@code door}. */
-    public static void name(Map<String, String> environment, Path door) {
-        environment.put(VARIABLE, door.toString());
+    /**
+     * Prepares the environment of a successor.
+     *
+     * @param socket where the old process waits for it
+     */
+    public static void name(Map<String, String> environment, Path socket, boolean isWarmUpAllowed) {
+        environment.put(VARIABLE, socket.toString());
+        environment.put(SKIP_WARM_UP, Boolean.toString(!isWarmUpAllowed));
+    }
+
+    /** Returns whether this is the environment of a successor that may warm up before it takes over. */
+    public static boolean isWarmUpAllowed(Map<String, String> environment) {
+        return isNamed(environment) && !Boolean.parseBoolean(environment.get(SKIP_WARM_UP));
     }
 
     /**
@@ -58,7 +70,7 @@ public final class HandoverClient implements AutoCloseable {
     }
 
     static HandoverClient at(Path door) throws IOException {
-        HandoverLink link = HandoverLink.to(door);
+        HandoverLink link = connect(door);
         List<Integer> descriptors = new ArrayList<>();
         List<String> verdicts = new ArrayList<>();
         try {
@@ -74,6 +86,15 @@ public final class HandoverClient implements AutoCloseable {
             descriptors.forEach(Linux::close);
             link.close();
             throw e;
+        }
+    }
+
+    private static HandoverLink connect(Path socket) throws IOException {
+        try {
+            return HandoverLink.to(socket);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot take over, because the old process has exited or given up: " + e.getMessage(), e);
         }
     }
 

@@ -285,7 +285,8 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
             case STARTING ->
                 now.inForce() == null
                         ? "no configuration is active yet"
-                        : "the first health checks have not completed yet";
+                        : Objects.requireNonNullElse(
+                                componentObjection(), "the first health checks have not completed yet");
             case SERVING -> componentObjection();
             case DRAINING -> "shutting down: send new connections to another node";
         };

@@ -33,6 +33,7 @@ import io.headgate.node.kernel.KernelEndpointRow;
 import io.headgate.node.kubernetes.KubernetesRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.NodeState.Phase;
+import io.headgate.node.warmup.WarmUpRow;
 import io.headgate.process.BuildInfo;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.ratelimit.ConcurrencyLimitRow;
@@ -202,6 +203,7 @@ public record NodeStatus(
                             row -> row.predecessor != null && row.predecessor.isEnding(),
                             gauge("headgate_predecessor_ending"),
                             notInJson()),
+                    reportedPart("warmUp", "JIT warm-up of this process; null if there was none.", WarmUpRow.RELATION),
                     text("transport", "I/O transport in use, such as epoll.", NodeStatus::transport),
                     count("workers", "Number of event loops.", NodeStatus::workers, gauge("headgate_workers")),
                     count(
