@@ -1,7 +1,7 @@
 package io.headgate.bench.kubernetes;
 
-import io.headgate.bench.process.ExternalCommand;
 import io.headgate.bench.process.ServerLaunch;
+import io.headgate.bench.proxy.TraefikHttp;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +15,7 @@ record TraefikController() implements ControllerSubject {
 
     @Override
     public String version() throws IOException, InterruptedException {
-        return ExternalCommand.output("traefik", "version")
-                .lines()
-                .findFirst()
-                .orElse("")
-                .replaceFirst("Version: +", "");
+        return new TraefikHttp().version();
     }
 
     @Override

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Starts Traefik as an HTTP proxy under test. It cannot generate request IDs, so it sends a constant one. */
-record TraefikHttp() implements ProxySubject {
+public record TraefikHttp() implements ProxySubject {
     @Override
     public String name() {
         return "traefik";
@@ -15,7 +15,11 @@ record TraefikHttp() implements ProxySubject {
 
     @Override
     public String version() throws IOException, InterruptedException {
-        return ExternalCommand.output(name(), "version").lines().findFirst().orElse("");
+        return ExternalCommand.output(name(), "version")
+                .lines()
+                .findFirst()
+                .orElse("")
+                .replaceFirst("Version: +", "");
     }
 
     @Override
