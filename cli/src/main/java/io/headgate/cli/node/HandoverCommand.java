@@ -71,7 +71,7 @@ public final class HandoverCommand implements Callable<Integer> {
     }
 
     private String explain(String failure) {
-        return skipsWarmUp && failure.startsWith(HandoverRequestListener.UNKNOWN_REQUEST)
+        return skipsWarmUp && failure.endsWith(HandoverRequestListener.UNKNOWN_REQUEST_SUFFIX)
                 ? "process " + process + " runs a version without --no-warm-up. Repeat the command without it."
                 : failure;
     }

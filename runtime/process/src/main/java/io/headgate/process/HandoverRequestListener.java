@@ -32,9 +32,11 @@ import org.slf4j.LoggerFactory;
 public final class HandoverRequestListener implements AutoCloseable {
     public static final String ASKED = "handover";
     public static final String ASKED_WITHOUT_WARM_UP = "handover without warm-up";
-    public static final String UNKNOWN_REQUEST = "unknown request";
     public static final String DONE = "done";
     public static final String FAILED = "failed: ";
+
+    /** The end of the response to an unknown request. Its beginning differs between versions. */
+    public static final String UNKNOWN_REQUEST_SUFFIX = "(expected: " + ASKED + ")";
 
     private static final Logger LOG = LoggerFactory.getLogger(HandoverRequestListener.class);
 
@@ -103,7 +105,7 @@ public final class HandoverRequestListener implements AutoCloseable {
             }
             String asked = new BufferedReader(Channels.newReader(asker, UTF_8)).readLine();
             if (!ASKED.equals(asked) && !ASKED_WITHOUT_WARM_UP.equals(asked)) {
-                say.accept(FAILED + UNKNOWN_REQUEST + " (expected: " + ASKED + ")");
+                say.accept(FAILED + "unknown request " + UNKNOWN_REQUEST_SUFFIX);
             } else if (!turn.tryAcquire()) {
                 say.accept(FAILED + "another handover is in progress");
             } else {
