@@ -147,44 +147,8 @@ public final class RunningNode implements AutoCloseable {
     }
 
     private static ListenerConfig onAnyPort(ListenerConfig listener) {
-        return switch (listener) {
-            case ListenerConfig.Http http ->
-                new ListenerConfig.Http(
-                        http.source(),
-                        http.name(),
-                        http.socketFile() == null ? anyPort(http.bind()) : http.bind(),
-                        http.socketFile(),
-                        http.transport(),
-                        http.http2(),
-                        http.trustedProxies(),
-                        http.proxyProtocol(),
-                        http.timeouts(),
-                        http.limits());
-            case ListenerConfig.Tcp tcp ->
-                new ListenerConfig.Tcp(
-                        tcp.source(),
-                        tcp.name(),
-                        tcp.socketFile() == null ? anyPort(tcp.bind()) : tcp.bind(),
-                        tcp.socketFile(),
-                        tcp.target(),
-                        tcp.proxyProtocolFrom(),
-                        tcp.headTimeout(),
-                        tcp.idleTimeout(),
-                        tcp.connections());
-            case ListenerConfig.RateLimit inquiries ->
-                new ListenerConfig.RateLimit(
-                        inquiries.source(),
-                        inquiries.name(),
-                        anyPort(inquiries.bind()),
-                        inquiries.tls(),
-                        inquiries.trustedProxies(),
-                        inquiries.connections(),
-                        inquiries.descriptors());
-            case ListenerConfig.Kernel kernel -> kernel;
-            case ListenerConfig.Udp udp ->
-                new ListenerConfig.Udp(
-                        udp.source(), udp.name(), anyPort(udp.bind()), udp.shares(), udp.idleTimeout(), udp.sessions());
-        };
+        boolean bindsPort = listener.socketFile() == null && !(listener instanceof ListenerConfig.Kernel);
+        return bindsPort ? listener.withBind(anyPort(listener.bind())) : listener;
     }
 
     /** Appends a component to the node's list. */

@@ -49,6 +49,50 @@ public sealed interface ListenerConfig {
         return file == null ? AddressText.of(bind()) : file.address();
     }
 
+    /** Returns this listener on another IP address or port. It must not use a Unix socket. */
+    default ListenerConfig withBind(InetSocketAddress bind) {
+        if (socketFile() != null) {
+            throw new IllegalStateException("listener " + name() + " uses a Unix socket");
+        }
+        return switch (this) {
+            case Http http ->
+                new Http(
+                        source(),
+                        name(),
+                        bind,
+                        /* socketFile= */ null,
+                        http.transport,
+                        http.http2,
+                        http.trustedProxies,
+                        http.proxyProtocol,
+                        http.timeouts,
+                        http.limits,
+                        http.externalPort);
+            case Tcp tcp ->
+                new Tcp(
+                        source(),
+                        name(),
+                        bind,
+                        /* socketFile= */ null,
+                        tcp.target,
+                        tcp.proxyProtocolFrom,
+                        tcp.headTimeout,
+                        tcp.idleTimeout,
+                        tcp.connections);
+            case Udp udp -> new Udp(source(), name(), bind, udp.shares, udp.idleTimeout, udp.sessions);
+            case Kernel kernel -> new Kernel(source(), name(), bind, kernel.transport, kernel.dataPlane, kernel.pool);
+            case RateLimit service ->
+                new RateLimit(
+                        source(),
+                        name(),
+                        bind,
+                        service.tls,
+                        service.trustedProxies,
+                        service.connections,
+                        service.descriptors);
+        };
+    }
+
     private static void checkTimeout(DurationBounds bounds, String name, Duration timeout) {
         if (!timeout.equals(DurationBounds.NONE)) {
             bounds.check(name, timeout);

@@ -112,7 +112,9 @@ final class WarmUpConfig {
                 parsed.tunnelDrain(),
                 /* dns= */ null,
                 /* delivery= */ null,
-                parsed.listeners().stream().map(this::onAnyPort).toList(),
+                parsed.listeners().stream()
+                        .map(listener -> withCertificate(listener).withBind(ANY_PORT))
+                        .toList(),
                 parsed.hosts(),
                 parsed.pools());
     }
@@ -124,7 +126,7 @@ final class WarmUpConfig {
         };
     }
 
-    /** YAML can express neither port 0 nor a certificate without files, so {@link #onAnyPort} supplies both. */
+    /** YAML can express neither port 0 nor a certificate without files, so {@link #configuration} adds both. */
     private String listeners() {
         var yaml = new StringBuilder("listeners:\n  http: { bind: '127.0.0.1:11', http2: true }\n");
         if (hasHttps()) {
@@ -192,48 +194,28 @@ final class WarmUpConfig {
         return "  %s: { %s, endpoints: %s }\n".formatted(name, keys, endpoints);
     }
 
-    private ListenerConfig onAnyPort(ListenerConfig listener) {
-        return switch (listener) {
-            case ListenerConfig.Http http ->
-                new ListenerConfig.Http(
-                        http.source(),
-                        http.name(),
-                        ANY_PORT,
-                        /* socketFile= */ null,
-                        transport(http),
-                        http.http2(),
-                        http.trustedProxies(),
-                        http.proxyProtocol(),
-                        http.timeouts(),
-                        http.limits());
-            case ListenerConfig.Tcp tcp ->
-                new ListenerConfig.Tcp(
-                        tcp.source(),
-                        tcp.name(),
-                        ANY_PORT,
-                        /* socketFile= */ null,
-                        tcp.target(),
-                        tcp.proxyProtocolFrom(),
-                        tcp.headTimeout(),
-                        tcp.idleTimeout(),
-                        tcp.connections());
-            case ListenerConfig.Udp udp ->
-                new ListenerConfig.Udp(
-                        udp.source(), udp.name(), ANY_PORT, udp.shares(), udp.idleTimeout(), udp.sessions());
-            case ListenerConfig.Kernel _, ListenerConfig.RateLimit _ ->
-                throw new IllegalArgumentException("listener: " + listener.name() + " (expected: http, tcp or udp)");
-        };
-    }
-
-    private ListenerConfig.Transport transport(ListenerConfig.Http listener) {
-        if (certificate == null || !listener.name().equals(HTTPS)) {
-            return listener.transport();
+    private ListenerConfig withCertificate(ListenerConfig listener) {
+        if (certificate == null
+                || !(listener instanceof ListenerConfig.Http http)
+                || !http.name().equals(HTTPS)) {
+            return listener;
         }
-        return new ListenerConfig.Transport.Tls(
-                List.of(ListenerConfig.Certificate.inMemory(listener.source(), HOST, certificate)),
+        var tls = new ListenerConfig.Transport.Tls(
+                List.of(ListenerConfig.Certificate.inMemory(http.source(), HOST, certificate)),
                 ListenerConfig.TlsVersion.TLS_1_2,
                 /* ciphers= */ List.of(),
                 /* groups= */ List.of(),
                 /* clientAuth= */ null);
+        return new ListenerConfig.Http(
+                http.source(),
+                http.name(),
+                http.bind(),
+                /* socketFile= */ null,
+                tls,
+                http.http2(),
+                http.trustedProxies(),
+                http.proxyProtocol(),
+                http.timeouts(),
+                http.limits());
     }
 }
