@@ -109,6 +109,15 @@ final class DebianPackageTest {
     }
 
     @Test
+    void aNegativeTrainingTimeIsRejected() {
+        var err = new StringWriter();
+        var command = new CommandLine(new PackageCommand()).setErr(new PrintWriter(err));
+
+        assertThat(command.execute("--training=-1")).isEqualTo(2);
+        assertThat(err.toString()).contains("--training: -1 (expected: 0 or more)");
+    }
+
+    @Test
     void itIsInstalledServesOnPort80IsUpgradedUnderAClientAndRemoved() throws Exception {
         Counterparts.require("curl", "systemd-analyze");
         MadePackages made = MadePackages.get();

@@ -50,6 +50,7 @@ final class StoreOptionsTest {
                 "release/store-options",
                 "server/target/headgate/store.aot",
                 "server/target/headgate/headgate.aot");
+        assertOnlyHandoverHasLowPriority("headgate");
     }
 
     @Test
@@ -57,6 +58,7 @@ final class StoreOptionsTest {
         install();
         run("bin/headgate", "--make-cache");
         assertSelection("bin/headgate", "lib/store-options", "lib/store-1.aot", "lib/headgate-1.aot");
+        assertOnlyHandoverHasLowPriority("bin/headgate");
     }
 
     @Test
@@ -128,6 +130,14 @@ final class StoreOptionsTest {
             assertThat(other).doesNotContain(storeOptions, "").contains("-XX:AOTCache=" + home.resolve(mainCache));
         }
         assertThat(Files.readAllLines(home.resolve(mainCache))).endsWith("train");
+    }
+
+    private void assertOnlyHandoverHasLowPriority(String launcher) throws Exception {
+        write("jdk/bin/java", "#!/bin/sh\nexec nice\n");
+
+        assertThat(run(launcher, "run")).containsExactly(Shell.run("nice").ok().strip());
+        assertThat(run(launcher, "handover", "1"))
+                .containsExactly(Shell.run("nice", "nice").ok().strip());
     }
 
     private List<String> run(String launcher, String... arguments) throws IOException, InterruptedException {

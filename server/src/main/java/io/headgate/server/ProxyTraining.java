@@ -75,7 +75,7 @@ final class ProxyTraining {
                 drain: 1s
                 admin: { bind: "127.0.0.1:%d" }
                 listeners:
-                  web: { bind: "127.0.0.1:%d", protocol: http, trusted-proxies: ["10.0.0.0/8"], timeouts: { idle: 30s } }
+                  web: { bind: "127.0.0.1:%d", protocol: http, trusted-proxies: [10.0.0.0/8], timeouts: { idle: 30s } }
                   edge: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: cert.pem, key: key.pem }] }
                 %s
                 limits:

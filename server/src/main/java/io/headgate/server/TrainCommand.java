@@ -39,7 +39,8 @@ final class TrainCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             // First, so that the profiles describe the data plane's use of Netty, not the store's.
-            if (new WarmUp(features(), IoTransport.AUTO).run(load) instanceof WarmUp.Outcome.Failed(var reason)) {
+            var warmUp = new WarmUp(features(), IoTransport.AUTO, WarmUp.Pace.FAST);
+            if (warmUp.run(load) instanceof WarmUp.Outcome.Failed(var reason)) {
                 throw new IOException("the warm-up failed: " + reason);
             }
             int exitCode = ProxyTraining.run(folder);

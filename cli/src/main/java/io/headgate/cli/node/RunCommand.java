@@ -246,7 +246,7 @@ public final class RunCommand {
             events.publish(NodeEvent.Kind.READY, own.atStart().summary());
             manager.ready(own.atStart().summary());
             orders.takeSignals();
-            ThreadPriorities.keep();
+            ThreadPriorities.lowerCompilersSoon();
             var witness = new WitnessNode(own, file, admin, events);
             try (var upkeep = new MaintenanceThread(witness::loadIfChanged)) {
                 while (true) {

@@ -154,7 +154,7 @@ final class StoreServeCommand {
                     + (metrics == null ? "" : ", metrics on " + served.url() + "/metrics");
             err.println("ready: " + ready);
             err.flush();
-            ThreadPriorities.keep();
+            ThreadPriorities.lowerCompilersSoon();
             HeapTrimmer.start();
             var manager = SystemdNotifier.of(System.getenv());
             manager.ready(ready);

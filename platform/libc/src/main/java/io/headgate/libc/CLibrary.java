@@ -2,8 +2,6 @@ package io.headgate.libc;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 
@@ -28,12 +26,5 @@ public final class CLibrary {
         Linker.Option[] all = Arrays.copyOf(options, options.length + 1);
         all[options.length] = Linker.Option.captureCallState(Errno.NAME);
         return link(name, signature, all);
-    }
-
-    /** Links {@code syscall(2)}. The handle takes the call's number as a long, then these, and returns a long. */
-    public static MethodHandle linkSyscall(MemoryLayout... parameters) {
-        var signature = FunctionDescriptor.of(ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG)
-                .appendArgumentLayouts(parameters);
-        return link("syscall", signature, Linker.Option.firstVariadicArg(1));
     }
 }

@@ -189,6 +189,7 @@ public final class NodeRuntime {
                                 practice,
                                 events),
                         settings.kubernetes())) {
+            // Not in the list of ServingNode, because a successor warms up before that exists.
             serving.components().add(warmUp);
             end.beforeHalt(capacity::killReplicas);
             if (shared != null) {
@@ -467,7 +468,7 @@ public final class NodeRuntime {
         node.admin().serving();
         events.publish(NodeEvent.Kind.READY, summary);
         manager.ready(summary);
-        ThreadPriorities.keep();
+        ThreadPriorities.lowerCompilersSoon();
     }
 
     /**

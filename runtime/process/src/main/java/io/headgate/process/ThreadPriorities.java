@@ -12,24 +12,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
  * Sets Linux scheduling priorities so that the event loops that serve clients run before a node's other threads. It
  * does nothing on other systems and ignores failures.
  *
- * <p>Java's optimizing compiler comes last. For its first minutes a node compiles what it runs most, for tens of
- * milliseconds at a time; where cores are few, requests wait for that, and are the slowest one in a hundred. So do
- * queries that compute for long. The quick compiler keeps its place: what waits for it is interpreted meanwhile, so a
- * node that begins on a full core would stay slow for longer. A nice value is one of a thread on Linux, and threads
- * that it starts later inherit it: {@code release/java-options} has all compilers begin with the process.
+ * <p>The optimizing compiler (C2) gets low priority. In a node's first minutes, it runs for tens of milliseconds at a
+ * time, which sets the p99 on a machine with few cores. Long SQL queries get low priority for the same reason. C1 keeps
+ * its priority, because the methods in its queue are interpreted meanwhile. On Linux a thread inherits the nice value
+ * of the thread that starts it, so {@code release/java-options} starts all compiler threads with the process.
  *
- * <p>Not by java's own {@code -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10}: these also raise the
- * collector's threads above those that serve, and warn whoever is not root.
+ * <p>Java's own {@code -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=10} would also raise the garbage
+ * collector above the event loops, and prints a warning unless the user is root.
  */
 public final class ThreadPriorities {
-    /** What setpriority(2) takes: about a tenth of the time of a busy core is left to who has it. */
+    /** The nice value of low priority. Such a thread gets about a tenth of a busy core. */
     public static final int NICE = 10;
 
     private static final Path THREADS = Path.of("/proc/self/task");
@@ -42,22 +40,20 @@ public final class ThreadPriorities {
 
     private ThreadPriorities() {}
 
-    /** Sets it in a moment, for the threads that there are then. To be called by who is ready. */
-    public static void keep() {
-        DeferredSetup.run("thread-order", () -> {
-            lowerCompilers();
-            raiseLoops();
-        });
+    /** Calls {@link #lowerCompilers} in the background. Call it when the process is ready. */
+    public static void lowerCompilersSoon() {
+        DeferredSetup.run("thread-priority", ThreadPriorities::lowerCompilers);
     }
 
-    /** Returns how many threads of the optimizing compiler come last now. */
+    /** Gives the threads of C2 low priority, and returns their number. */
     public static int lowerCompilers() {
-        return each(OPTIMIZING_COMPILERS, Last::come);
-    }
-
-    /** Returns how many event loops run as soon as there is something for them. */
-    public static int raiseLoops() {
-        return each(LOOPS, SchedulerTimeSlice::give);
+        int lowered = 0;
+        for (Path thread : named(OPTIMIZING_COMPILERS)) {
+            if (Syscalls.lower(Integer.parseInt(thread.getFileName().toString()))) {
+                lowered++;
+            }
+        }
+        return lowered;
     }
 
     /** Whether a thread of that name is an event loop that serves clients. */
@@ -65,33 +61,23 @@ public final class ThreadPriorities {
         return LOOPS.matcher(name).lookingAt();
     }
 
-    /** Has the caller's thread come last; if that is a virtual one, so do all that its processor's thread runs. */
-    public static void comeLast() {
+    /** Gives the current thread low priority. For a virtual thread, this changes its carrier. */
+    public static void lowerCurrentThread() {
         if (IS_LINUX) {
-            Last.come(0);
+            Syscalls.lower(0);
         }
     }
 
-    /** Lets another thread of the system have the processor, which {@link Thread#yield} of a virtual one does not. */
-    public static void giveWay() {
+    /** Yields the CPU to another OS thread, which {@link Thread#yield} does not do on a virtual thread. */
+    public static void yieldCarrier() {
         if (IS_LINUX) {
-            Last.giveWay();
+            Syscalls.yieldCpu();
         }
     }
 
     /** Returns the directories in {@code /proc} of all JIT compiler threads; none on other systems. */
     public static List<Path> compilerThreads() {
         return named(COMPILERS);
-    }
-
-    private static int each(Pattern names, IntPredicate change) {
-        int changed = 0;
-        for (Path thread : named(names)) {
-            if (change.test(Integer.parseInt(thread.getFileName().toString()))) {
-                changed++;
-            }
-        }
-        return changed;
     }
 
     private static List<Path> named(Pattern names) {
@@ -112,18 +98,18 @@ public final class ThreadPriorities {
         try {
             return Files.readString(thread.resolve("comm")).strip();
         } catch (IOException _) {
-            return ""; // It has ended since the folder was listed.
+            return ""; // The thread has exited.
         }
     }
 
-    /** Looked up when it is first needed. */
-    private static final class Last {
+    /** Linked on first use. */
+    private static final class Syscalls {
         private static final int PRIO_PROCESS = 0;
         private static final MethodHandle SET_PRIORITY =
                 CLibrary.link("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
         private static final MethodHandle YIELD = CLibrary.link("sched_yield", FunctionDescriptor.of(JAVA_INT));
 
-        static void giveWay() {
+        static void yieldCpu() {
             try {
                 int _ = (int) YIELD.invokeExact();
             } catch (Throwable e) {
@@ -131,8 +117,8 @@ public final class ThreadPriorities {
             }
         }
 
-        /** @param thread 0: the caller's */
-        static boolean come(int thread) {
+        /** @param thread a thread ID, or 0 for the current thread */
+        static boolean lower(int thread) {
             try {
                 return (int) SET_PRIORITY.invokeExact(PRIO_PROCESS, thread, NICE) == 0;
             } catch (Throwable e) {

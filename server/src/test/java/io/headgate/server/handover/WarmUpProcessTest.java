@@ -218,6 +218,17 @@ final class WarmUpProcessTest {
     }
 
     @Test
+    @Tag("exhaustive")
+    void aLongHandoverPrintsItsProgress() throws Exception {
+        try (NodeProcess node = run(SLOW, "--warm-up-timeout", "6s")) {
+            node.await("ready:");
+
+            assertThat(node.handOverAfterWarmUp().out())
+                    .containsPattern("waiting for the new process to start and warm up: [0-9]+ s\n");
+        }
+    }
+
+    @Test
     void theTimeoutHasARange() {
         RunningStore.Run run = RunningStore.headgate("run", "front.yaml", "--warm-up-timeout", "1h");
 

@@ -1,9 +1,7 @@
 package io.headgate.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.headgate.process.SchedulerTimeSlice;
 import io.headgate.process.ThreadPriorities;
 import io.headgate.server.testing.SystemThread;
 import io.headgate.server.torture.StorePrograms;
@@ -18,22 +16,6 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 final class ThreadPrioritiesTest {
     private final CountDownLatch end = new CountDownLatch(1);
-
-    /** A thread that does nothing until the test ends. */
-    private SystemThread idle(String name) throws IOException, InterruptedException {
-        var runs = new CountDownLatch(1);
-        Thread.ofPlatform().daemon().name(name).start(() -> {
-            runs.countDown();
-            try {
-                end.await();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        });
-        runs.await();
-        return SystemThread.named(name.substring(0, Math.min(15, name.length())))
-                .getFirst();
-    }
 
     @AfterEach
     void stop() {
@@ -70,25 +52,10 @@ final class ThreadPrioritiesTest {
     }
 
     @Test
-    void loopsRunAsSoonAsThereIsSomethingForThem() throws IOException, InterruptedException {
-        SystemThread loop = idle("headgate-worker-1-1");
-        SystemThread other = idle("another");
-        assumeTrue(SchedulerTimeSlice.of(other.number()) > 0, "Linux tells slices since 6.12");
-        long before = SchedulerTimeSlice.of(other.number());
-
-        assertThat(ThreadPriorities.raiseLoops()).isPositive();
-        assertThat(SchedulerTimeSlice.of(loop.number()))
-                .isEqualTo(SchedulerTimeSlice.SLICE_NANOS)
-                .isLessThan(before);
-        assertThat(SchedulerTimeSlice.of(other.number())).isEqualTo(before);
-        assertThat(SystemThread.named("headgate-worker").getFirst().nice()).isEqualTo(other.nice());
-    }
-
-    @Test
-    void whoComesLastDoesSoAlone() throws Exception {
+    void loweringAThreadLeavesTheOthersAlone() throws Exception {
         int before = SystemThread.named("VM Thread").getFirst().nice();
         Thread last = Thread.ofPlatform().name("comes-last").start(() -> {
-            ThreadPriorities.comeLast();
+            ThreadPriorities.lowerCurrentThread();
             try {
                 end.await();
             } catch (InterruptedException _) {

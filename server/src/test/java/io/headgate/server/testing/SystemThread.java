@@ -9,10 +9,9 @@ import java.util.List;
 /**
  * A thread of this process as the Linux kernel reports it.
  *
- * @param number by which the system knows it
  * @param nice how much less than others it gets of a busy processor
  */
-public record SystemThread(int number, int nice) {
+public record SystemThread(int nice) {
     /** Those with this in their name, of which Linux keeps 15 characters. */
     public static List<SystemThread> named(String name) throws IOException {
         List<SystemThread> found = new ArrayList<>();
@@ -28,8 +27,7 @@ public record SystemThread(int number, int nice) {
                 int end = stat.lastIndexOf(')');
                 if (stat.substring(0, end).contains(name)) {
                     String[] fields = stat.substring(end + 2).split(" ", -1);
-                    found.add(new SystemThread(
-                            Integer.parseInt(thread.getFileName().toString()), Integer.parseInt(fields[19 - 3])));
+                    found.add(new SystemThread(Integer.parseInt(fields[19 - 3])));
                 }
             }
         }

@@ -31,8 +31,6 @@ import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
 import io.headgate.node.dns.SiteHealthTracker.Effect;
 import io.headgate.node.dns.SiteHealthTracker.Input;
-import io.headgate.process.DeferredSetup;
-import io.headgate.process.ThreadPriorities;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthPeers;
 import io.headgate.proxy.health.HealthUpdate;
@@ -131,7 +129,6 @@ public final class DnsNode implements NodeComponent {
             // What still waits when this is closed is cancelled, so that nobody waits for it.
             control.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
             hearing = health.listen(control, this::hear);
-            DeferredSetup.run("dns-priority", ThreadPriorities::raiseLoops);
         }
 
         private void hear(List<HealthUpdate> verdicts) {

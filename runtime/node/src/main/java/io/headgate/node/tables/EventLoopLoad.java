@@ -32,11 +32,11 @@ final class EventLoopLoad implements PriorityWork {
 
     @Override
     public void lowerPriority() {
-        ThreadPriorities.comeLast();
+        ThreadPriorities.lowerCurrentThread();
     }
 
     @Override
     public void yieldProcessor() {
-        ThreadPriorities.giveWay();
+        ThreadPriorities.yieldCarrier();
     }
 }

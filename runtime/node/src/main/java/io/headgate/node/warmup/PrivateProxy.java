@@ -40,7 +40,9 @@ final class PrivateProxy {
         config = new WarmUpConfig(features);
         int first = resources.add(new StubHttpEndpoint()).port();
         int second = resources.add(new StubHttpEndpoint()).port();
-        int datagrams = resources.add(new StubUdpEndpoint()).port();
+        int datagrams = features.contains(WarmUpFeature.UDP)
+                ? resources.add(new StubUdpEndpoint()).port()
+                : 0;
         resources.<AutoCloseable>add(limits::abandon);
         proxy = resources.add(new Proxy(/* workers= */ 1, transport, _ -> {}));
         // Every node has this observer, and compiled code relies on its class.

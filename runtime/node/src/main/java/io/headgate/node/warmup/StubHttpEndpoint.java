@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** An HTTP/1.1 server on loopback that cycles through typical responses, with a thread per connection. Thread-safe. */
 final class StubHttpEndpoint implements Closeable {
     /** Several times what the proxy opens. Other local processes can connect too. */
-    private static final int MAX_CONNECTIONS = 128;
+    static final int MAX_CONNECTIONS = 128;
 
     /** The proxy then has to replace the connection, as it does when a real endpoint limits keep-alive. */
     private static final int REQUESTS_PER_CONNECTION = 200;

@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * calls {@link #run}; any thread may call {@link #requests}.
  */
 public final class WarmUp {
-    /** The pause after a round while the compilers are busy. It leaves them the CPU, and keeps their queue current. */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     /** The wait for the servers to close, which they do at low priority. */
@@ -28,7 +27,20 @@ public final class WarmUp {
 
     private final Set<WarmUpFeature> features;
     private final IoTransport transport;
+    private final Pace pace;
     private final AtomicLong requests = new AtomicLong();
+
+    /** The rounds after which a warm-up pauses. */
+    public enum Pace {
+        /** Those after which the compilers are busy. That leaves them the CPU, and keeps their queue current. */
+        FAST,
+
+        /**
+         * All, for a machine that serves its full load meanwhile. Low priority alone is not enough: Linux moves an
+         * event loop away from a core that is never idle, even to one that other programs almost fill.
+         */
+        GENTLE
+    }
 
     /** The result of a warm-up. */
     public sealed interface Outcome {
@@ -41,9 +53,10 @@ public final class WarmUp {
     }
 
     /** @param transport that of the node, whose code is to be compiled */
-    public WarmUp(Set<WarmUpFeature> features, IoTransport transport) {
+    public WarmUp(Set<WarmUpFeature> features, IoTransport transport, Pace pace) {
         this.features = Set.copyOf(features);
         this.transport = transport;
+        this.pace = pace;
     }
 
     /** Returns the number of requests and datagrams that have been answered so far. */
@@ -57,9 +70,14 @@ public final class WarmUp {
      * @throws InterruptedException after it has stopped the warm-up
      */
     public Outcome run(Duration timeout) throws InterruptedException {
-        ThreadPriorities.lowerCompilers();
         var work = new FutureTask<Outcome>(this::work);
-        Thread worker = Thread.ofPlatform().daemon().name("warm-up").start(work);
+        Thread worker;
+        try {
+            worker = Thread.ofPlatform().daemon().name("warm-up").start(work);
+        } catch (OutOfMemoryError e) {
+            // The process has reached its limit of threads.
+            return new Outcome.Failed(e.toString());
+        }
         try {
             return work.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
@@ -73,7 +91,8 @@ public final class WarmUp {
     }
 
     private Outcome work() throws IOException, GeneralSecurityException, InterruptedException {
-        ThreadPriorities.comeLast();
+        ThreadPriorities.lowerCompilers();
+        ThreadPriorities.lowerCurrentThread();
         try (var resources = new WarmUpResources()) {
             List<WarmUpTraffic> clients = clients(resources);
             var compilers = new JitCompilers();
@@ -87,7 +106,7 @@ public final class WarmUp {
                 if (progress.step(isCompiling)) {
                     return new Outcome.Finished();
                 }
-                if (isCompiling) {
+                if (isCompiling || pace == Pace.GENTLE) {
                     Thread.sleep(PAUSE);
                 }
             }

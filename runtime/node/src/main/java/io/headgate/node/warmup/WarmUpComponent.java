@@ -47,7 +47,7 @@ public final class WarmUpComponent implements NodeComponent {
      */
     public void beforeHandover(Supplier<Optional<Configuration>> next) throws InterruptedException {
         if (settings.mode() != WarmUpSettings.Mode.OFF) {
-            run(next.get().map(WarmUpFeature::of).orElse(Set.of()));
+            run(next.get().map(WarmUpFeature::of).orElse(Set.of()), WarmUp.Pace.GENTLE);
         }
     }
 
@@ -61,9 +61,10 @@ public final class WarmUpComponent implements NodeComponent {
         if (settings.mode() != WarmUpSettings.Mode.ALWAYS) {
             return false;
         }
+        Set<WarmUpFeature> features = WarmUpFeature.of(active);
         background = Thread.ofPlatform().daemon().name("headgate-warm-up").start(() -> {
             try {
-                run(WarmUpFeature.of(active));
+                run(features, WarmUp.Pace.FAST);
                 done.run();
             } catch (InterruptedException _) {
                 // The node is stopping.
@@ -72,12 +73,12 @@ public final class WarmUpComponent implements NodeComponent {
         return true;
     }
 
-    private void run(Set<WarmUpFeature> features) throws InterruptedException {
+    private void run(Set<WarmUpFeature> features, WarmUp.Pace pace) throws InterruptedException {
         if (features.isEmpty()) {
             return;
         }
         List<String> codes = features.stream().map(WarmUpFeature::code).toList();
-        var warmUp = new WarmUp(features, transport);
+        var warmUp = new WarmUp(features, transport, pace);
         long startNanos = System.nanoTime();
         Function<String, WarmUpRow> row = state -> new WarmUpRow(
                 state, Duration.ofNanos(System.nanoTime() - startNanos).toMillis() / 1e3, warmUp.requests(), codes);

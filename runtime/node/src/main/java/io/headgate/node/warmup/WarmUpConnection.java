@@ -16,7 +16,7 @@ final class WarmUpConnection implements Closeable {
     private static final int BUFFER_BYTES = 16 << 10;
 
     /** Other local processes can connect to a stub endpoint. */
-    private static final int MAX_LINE_LENGTH = 4 << 10;
+    static final int MAX_LINE_LENGTH = 4 << 10;
 
     private static final String CONTENT_LENGTH = "content-length: ";
     private static final String CHUNKED = "transfer-encoding: chunked";

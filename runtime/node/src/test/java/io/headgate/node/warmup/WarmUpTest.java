@@ -109,7 +109,7 @@ final class WarmUpTest {
     /** A thread that outlived the warm-up would keep its low priority. */
     @Test
     void anInterruptedWarmUpLeavesNoThreadBehind() throws Exception {
-        var warmUp = new WarmUp(EnumSet.allOf(WarmUpFeature.class), IoTransport.EPOLL);
+        var warmUp = new WarmUp(EnumSet.allOf(WarmUpFeature.class), IoTransport.EPOLL, WarmUp.Pace.GENTLE);
         var run = new FutureTask<>(() -> warmUp.run(NO_LIMIT));
         Thread caller = Thread.ofPlatform().start(run);
         Await.until("two rounds of each protocol", () -> warmUp.requests() >= 12L * WarmUpTraffic.ROUND);
@@ -150,7 +150,7 @@ final class WarmUpTest {
 
     @Test
     void itFinishesByItself() throws Exception {
-        var warmUp = new WarmUp(Set.of(WarmUpFeature.DNS), IoTransport.EPOLL);
+        var warmUp = new WarmUp(Set.of(WarmUpFeature.DNS), IoTransport.EPOLL, WarmUp.Pace.FAST);
 
         assertThat(warmUp.run(NO_LIMIT)).isEqualTo(new WarmUp.Outcome.Finished());
         assertThat(warmUp.requests()).isGreaterThanOrEqualTo(12_800);
@@ -158,14 +158,14 @@ final class WarmUpTest {
 
     @Test
     void itEndsAtItsTimeLimit() throws Exception {
-        var warmUp = new WarmUp(Set.of(WarmUpFeature.HTTP), IoTransport.EPOLL);
+        var warmUp = new WarmUp(Set.of(WarmUpFeature.HTTP), IoTransport.EPOLL, WarmUp.Pace.FAST);
 
         assertThat(warmUp.run(Duration.ZERO)).isEqualTo(new WarmUp.Outcome.TimedOut());
     }
 
     @Test
     void aFailureIsAnOutcome() throws Exception {
-        var warmUp = new WarmUp(Set.of(WarmUpFeature.TCP), IoTransport.NIO);
+        var warmUp = new WarmUp(Set.of(WarmUpFeature.TCP), IoTransport.NIO, WarmUp.Pace.FAST);
 
         assertThat(warmUp.run(NO_LIMIT))
                 .isInstanceOfSatisfying(
