@@ -16,8 +16,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,39 +58,36 @@ final class LongWorkTest {
                 .forEach(CompletableFuture::join);
     }
 
-    /** What a figure was in the rounds of the loop from now on, until it is enough. */
-    private CompletableFuture<SortedSet<Long>> inEachRound(LongSupplier figure, BooleanSupplier isEnough) {
-        var seen = new CompletableFuture<SortedSet<Long>>();
-        look(figure, isEnough, new TreeSet<>(), seen);
-        return seen.orTimeout(1, TimeUnit.MINUTES);
-    }
-
-    private void look(
-            LongSupplier figure,
-            BooleanSupplier isEnough,
-            SortedSet<Long> values,
-            CompletableFuture<SortedSet<Long>> seen) {
+    /** Records the store's size once per iteration of the loop, until it is below the limit. */
+    private void sample(long limit, SortedSet<Long> sizes, CompletableFuture<SortedSet<Long>> result) {
         Runnable once = () -> {
-            values.add(figure.getAsLong());
-            if (isEnough.getAsBoolean()) {
-                seen.complete(values);
+            sizes.add(member.keyspace().storeBytes());
+            if (sizes.first() < limit) {
+                result.complete(sizes);
             } else {
-                look(figure, isEnough, values, seen);
+                sample(limit, sizes, result);
+                prolongIteration(/* tasks= */ 1_000_000);
             }
         };
         var _ = loop.schedule(once, 0, TimeUnit.NANOSECONDS);
     }
 
+    /** Keeps the task queue from running empty, so that a worker finishes in the iteration that gave it its task. */
+    private void prolongIteration(int tasks) {
+        if (tasks > 0) {
+            loop.execute(() -> prolongIteration(tasks - 1));
+        }
+    }
+
     @Test
-    void whatWasCompactedIsFreedInManyRounds() {
+    void theLoopPollsBetweenTheStepsThatFreeCompactedVersions() {
         put(10_000, 500);
         put(10_000, 1);
-        long full = member.keyspace().storeBytes();
-        var sizes = inEachRound(
-                member.keyspace()::storeBytes, () -> member.keyspace().storeBytes() < full / 2);
+        var sizes = new CompletableFuture<SortedSet<Long>>();
+        sample(member.keyspace().storeBytes() / 2, new TreeSet<>(), sizes);
 
         member.submit(new Command.Compact(member.keyspace().revision())).join();
 
-        assertThat(sizes.join()).hasSizeGreaterThan(5);
+        assertThat(sizes.orTimeout(1, TimeUnit.MINUTES).join()).hasSizeGreaterThan(5);
     }
 }
