@@ -1,7 +1,9 @@
 package io.headgate.node.warmup;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -21,10 +23,13 @@ final class DatagramWarmUpTraffic implements WarmUpTraffic {
     /** The numbers of datagrams that each client sends at once in a round. Times the clients, {@link #ROUND}. */
     private static final List<Integer> BATCH_SIZES = List.of(1, 2, 12, 1);
 
+    /** A response that takes longer counts as lost. If it does arrive, a later round reads it. */
+    private static final int RESPONSE_TIMEOUT_MILLIS = 500;
+
     private final InetSocketAddress server;
     private final List<byte[]> datagrams;
     private final Deque<DatagramChannel> clients = new ArrayDeque<>();
-    private final ByteBuffer response = ByteBuffer.allocate(2 << 10);
+    private final byte[] response = new byte[2 << 10];
     private int next;
     private int rounds;
 
@@ -38,6 +43,7 @@ final class DatagramWarmUpTraffic implements WarmUpTraffic {
         while (clients.size() < CLIENTS) {
             clients.add(DatagramChannel.open(StandardProtocolFamily.INET));
             clients.getLast().connect(server);
+            clients.getLast().socket().setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
         }
         for (int size : BATCH_SIZES) {
             for (DatagramChannel client : clients) {
@@ -47,13 +53,21 @@ final class DatagramWarmUpTraffic implements WarmUpTraffic {
                 }
             }
             for (DatagramChannel client : clients) {
-                for (int i = 0; i < size; i++) {
-                    client.read(response.clear());
-                }
+                receive(client, size);
             }
         }
         if (++rounds % ROUNDS_PER_REPLACEMENT == 0 && rounds / ROUNDS_PER_REPLACEMENT <= MAX_REPLACEMENTS) {
             clients.remove().close();
+        }
+    }
+
+    private void receive(DatagramChannel client, int responses) throws IOException {
+        try {
+            for (int i = 0; i < responses; i++) {
+                client.socket().receive(new DatagramPacket(response, response.length));
+            }
+        } catch (SocketTimeoutException _) {
+            // Even loopback drops datagrams when a buffer is full.
         }
     }
 

@@ -59,7 +59,7 @@ public final class WarmUp {
         this.pace = pace;
     }
 
-    /** Returns the number of requests and datagrams that have been answered so far. */
+    /** Returns the number of requests and datagrams in the rounds so far. */
     public long requests() {
         return requests.get();
     }

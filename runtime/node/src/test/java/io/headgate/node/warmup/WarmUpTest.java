@@ -2,6 +2,7 @@ package io.headgate.node.warmup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.ProxyStats;
@@ -11,6 +12,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +106,28 @@ final class WarmUpTest {
                 String text = new String(query, StandardCharsets.ISO_8859_1);
                 assertThat(response[3] & 0xF).as("RCODE for %s", text).isEqualTo(text.contains("missing") ? 3 : 0);
             }
+        }
+    }
+
+    @Test
+    void aRoundContinuesAfterALostDatagram() throws Exception {
+        try (var server = new DatagramSocket(/* port= */ 0, InetAddress.ofLiteral("127.0.0.1"));
+                var clients = new DatagramWarmUpTraffic(
+                        (InetSocketAddress) server.getLocalSocketAddress(), List.of(new byte[1]))) {
+            var echoes = new FutureTask<>(() -> {
+                var packet = new DatagramPacket(new byte[1], 1);
+                server.receive(packet);
+                for (int i = 1; i < WarmUpTraffic.ROUND; i++) {
+                    server.receive(packet);
+                    server.send(packet);
+                }
+                return null;
+            });
+            Thread.ofPlatform().start(echoes);
+
+            assertTimeoutPreemptively(NO_LIMIT, clients::round);
+
+            assertThat(echoes).succeedsWithin(NO_LIMIT);
         }
     }
 
