@@ -36,7 +36,6 @@ public final class ThreadPriorities {
     // Names are cut to the 15 characters that Linux keeps.
     private static final Pattern COMPILERS = Pattern.compile("C[12] CompilerThre");
     private static final Pattern OPTIMIZING_COMPILERS = Pattern.compile("C2 CompilerThre");
-    private static final Pattern LOOPS = Pattern.compile("headgate-(worker|dns-ud|dns-tc)");
 
     private ThreadPriorities() {}
 
@@ -54,11 +53,6 @@ public final class ThreadPriorities {
             }
         }
         return lowered;
-    }
-
-    /** Whether a thread of that name is an event loop that serves clients. */
-    public static boolean isLoop(String name) {
-        return LOOPS.matcher(name).lookingAt();
     }
 
     /** Gives the current thread low priority. For a virtual thread, this changes its carrier. */
