@@ -1,6 +1,5 @@
 package io.headgate.bench.sql;
 
-import io.headgate.bench.process.BenchFailure;
 import io.headgate.bench.process.BenchPorts;
 import io.headgate.bench.process.ExternalCommand;
 import io.headgate.bench.process.ServerLaunch;
@@ -10,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -19,8 +17,8 @@ import java.util.Map;
  * starts it as the user {@code nobody}.
  */
 record PostgresSubject() implements SqlSubject {
-    /** Debian has a folder for each version. */
-    private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
+    /** The name under which {@code tools/counterparts} installs the current release's {@code pg_config}. */
+    static final String PG_CONFIG = "postgresql-newest";
 
     private static final int INITDB_SECONDS = 120;
 
@@ -70,7 +68,7 @@ record PostgresSubject() implements SqlSubject {
                 /* admin= */ null);
     }
 
-    private static List<String> command(String program, String... arguments) throws IOException {
+    private static List<String> command(String program, String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         if (System.getProperty("user.name").equals("root")) {
             command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
@@ -80,14 +78,8 @@ record PostgresSubject() implements SqlSubject {
         return command;
     }
 
-    private static String program(String name) throws IOException {
-        try (var versions = Files.list(VERSIONS)) {
-            return versions.max(Comparator.naturalOrder())
-                    .orElseThrow(() -> new BenchFailure(VERSIONS + ": empty (expected: a version of PostgreSQL)"))
-                    .resolve("bin")
-                    .resolve(name)
-                    .toString();
-        }
+    private static String program(String name) throws IOException, InterruptedException {
+        return ExternalCommand.output(PG_CONFIG, "--bindir").strip() + "/" + name;
     }
 
     @Override

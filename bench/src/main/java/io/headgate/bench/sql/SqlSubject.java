@@ -29,7 +29,7 @@ sealed interface SqlSubject extends BenchSubject permits HeadgateSql, PostgresSu
         var programs = new LinkedHashSet<String>();
         for (var subject : subjects) {
             switch (subject) {
-                case PostgresSubject _ -> programs.add("pg_ctlcluster");
+                case PostgresSubject _ -> programs.add(PostgresSubject.PG_CONFIG);
                 case HeadgateSql _, SqliteSubject _ -> {}
             }
         }
