@@ -205,8 +205,14 @@ record GradientLimit(State state, double limit, long bestNanos, double cutFrom, 
             return new GradientLimit(State.FOLLOW, range.clamp(seen.most(seen.nanos)), seen.nanos, 0, 0, 0);
         }
         return switch (state) {
-            case START ->
-                isGood && !isUnproven(seen) ? to(state, 2 * limit, range) : cut(State.SEARCH, SEARCH_CUT, seen, range);
+            case START -> {
+                if (!isGood) {
+                    // The queue was still growing, so this window's latency is too low for its concurrency. Compared
+                    // with it, a cut would seem useless. The next window is the baseline instead.
+                    yield to(State.SEARCH, SEARCH_CUT * seen.peak, range);
+                }
+                yield isUnproven(seen) ? cut(State.SEARCH, SEARCH_CUT, seen, range) : to(state, 2 * limit, range);
+            }
             case SEARCH, DOUBT -> cut(state, SEARCH_CUT, seen, range);
             case FOLLOW -> {
                 if (!isGood) {

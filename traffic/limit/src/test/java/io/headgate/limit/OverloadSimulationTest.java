@@ -7,9 +7,12 @@ import io.headgate.limit.SimulatedPool.Phase;
 import io.headgate.limit.SimulatedPool.Second;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which requests an overloaded pool serves. */
 class OverloadSimulationTest {
@@ -64,17 +67,29 @@ class OverloadSimulationTest {
         long workNanos = tc.draw(integers(5, 50), "workMillis") * MILLI;
         double capacity = servers * 1e9 / workNanos;
         double load = capacity * tc.draw(integers(5, 30), "loadTenths") / 10;
+        // The means of a slow pool vary too much over fewer requests.
+        int end = 20 + (int) Math.max(40, 10_000 / capacity);
+        assertBusyAndQuick(new Phase(0, servers, workNanos, normal(load), 0), tc.draw(integers(0, 1_000), "seed"), end);
+    }
+
+    /** With these seeds, the latency after the first cut is about that of the growing queue before it. */
+    @ParameterizedTest
+    @CsvSource({"1, 23, 19, 769", "1, 12, 16, 886", "2, 44, 16, 824", "4, 21, 23, 115"})
+    void aQueueThatGrowsAtTheStartIsNotTakenForTheBestLatency(int servers, int workMillis, int loadTenths, int seed) {
+        long workNanos = workMillis * MILLI;
+        double load = servers * 1e9 / workNanos * loadTenths / 10;
+        assertBusyAndQuick(new Phase(0, servers, workNanos, normal(load), 0), seed, /* endSecond= */ 60);
+    }
+
+    private static void assertBusyAndQuick(Phase phase, int seed, int endSecond) {
         ConcurrencyLimit limit = adaptive(1, PriorityPolicy.NONE);
-        List<Second> seconds = new SimulatedPool(
-                        limit,
-                        List.of(new Phase(0, servers, workNanos, normal(load), 0)),
-                        tc.draw(integers(0, 1_000), "seed"))
-                .run(60);
-        assertThat(mean(seconds, 20, 60, Second::allServed) / Math.min(load, capacity))
-                .as("served of what it can")
+        List<Second> seconds = new SimulatedPool(limit, List.of(phase), seed).run(endSecond);
+        double load = Arrays.stream(phase.perSecond()).sum();
+        assertThat(mean(seconds, 20, endSecond, Second::allServed) / Math.min(load, phase.capacity()))
+                .as("share of the possible throughput")
                 .isGreaterThan(0.8);
-        assertThat(mean(seconds, 20, 60, Second::medianNanos) / workNanos)
-                .as("times that a request takes")
+        assertThat(mean(seconds, 20, endSecond, Second::medianNanos) / phase.workNanos())
+                .as("latency relative to an idle pool")
                 .isLessThan(5);
         assertThat(limit.limit()).as("limit").isLessThan(100);
     }
