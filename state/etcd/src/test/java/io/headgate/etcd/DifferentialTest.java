@@ -12,7 +12,10 @@ import io.headgate.etcd.EtcdProto.LeaseRevokeRequest;
 import io.headgate.etcd.EtcdProto.LeaseStatus;
 import io.headgate.etcd.EtcdProto.PutRequest;
 import io.headgate.etcd.EtcdProto.RangeRequest;
+import io.headgate.etcd.EtcdProto.RequestOp;
+import io.headgate.etcd.EtcdProto.TxnRequest;
 import io.headgate.etcd.EtcdProto.WatchCreateRequest;
+import io.headgate.etcd.EtcdProto.WatchResponse;
 import io.headgate.etcd.Requests.Step;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -208,6 +211,35 @@ class DifferentialTest {
             }
             assertThat(our.told()).isEqualTo(their.told());
             assertThat(our.answers().get(1).getEvents(0).getType()).isEqualTo(KvProto.Event.EventType.DELETE);
+        }
+    }
+
+    /** etcd accepts such a transaction only if the deleted range has no end. */
+    @Test
+    void aKeyThatATransactionDeletesAndPutsAgainIsCreatedWithoutAPreviousValue() throws Exception {
+        long compacted = level();
+        var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+        var delete = DeleteRangeRequest.newBuilder().setKey(put.getKey()).setRangeEnd(LEAST);
+        var recreate = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put));
+        ask(new Step<>(EtcdClient.PUT, put));
+        ask(new Step<>(EtcdClient.TXN, recreate.build()));
+        var watch = WatchCreateRequest.newBuilder()
+                .setKey(put.getKey())
+                .setStartRevision(compacted + 1)
+                .setPrevKv(true)
+                .build();
+        try (var their = new RecordedStream(theirs);
+                var our = new RecordedStream(ours)) {
+            their.create(watch);
+            our.create(watch);
+
+            assertToldTheSame(their, our);
+            assertThat(our.answers())
+                    .flatExtracting(WatchResponse::getEventsList)
+                    .extracting(KvProto.Event::hasPrevKv)
+                    .containsExactly(false, true, false);
         }
     }
 

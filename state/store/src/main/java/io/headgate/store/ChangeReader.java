@@ -112,7 +112,9 @@ final class ChangeReader {
 
     private Event event(StoredChange change) {
         KeyValue current = view.versions.resultOf(change);
-        KeyValue previous = request.previous() ? previous(change) : null;
+        // A key that a transaction deletes and puts again existed before the revision, but not before the put.
+        boolean isCreation = !change.isDelete() && current.createRevision() == current.modRevision();
+        KeyValue previous = request.previous() && !isCreation ? previous(change) : null;
         return change.isDelete() ? new Event.Delete(current, previous) : new Event.Put(current, previous);
     }
 

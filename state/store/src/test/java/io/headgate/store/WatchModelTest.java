@@ -181,7 +181,8 @@ class WatchModelTest {
                     boolean isDelete = change.version() == 0;
                     if (watcher.request.range().contains(change.key())
                             && (isDelete ? watcher.request.deletes() : watcher.request.puts())) {
-                        var previous = watcher.request.previous() && revision - 1 >= model.compacted
+                        boolean isCreation = change.createRevision() == revision;
+                        var previous = watcher.request.previous() && !isCreation && revision - 1 >= model.compacted
                                 ? model.at(revision - 1).get(change.key())
                                 : null;
                         due.add(isDelete ? new Event.Delete(change, previous) : new Event.Put(change, previous));
