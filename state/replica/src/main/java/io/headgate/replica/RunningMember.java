@@ -444,11 +444,8 @@ public final class RunningMember implements EventMember, AutoCloseable {
                 return;
             }
             threads.workers().execute(() -> {
-                Runnable result = complete(task, completion);
                 try {
-                    // The loop polls its sockets when it runs out of tasks, which a chain of quick steps can prevent.
-                    // Only a timer that the loop sets itself waits for the next iteration.
-                    soon(() -> after(0, "completion", result));
+                    soon(complete(task, completion));
                 } catch (RejectedExecutionException _) {
                     // The loop has ended, and the member with it.
                 }

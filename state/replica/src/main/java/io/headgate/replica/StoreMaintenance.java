@@ -166,7 +166,8 @@ final class StoreMaintenance {
             isTidying = hasMore;
             persistence.tidied();
             if (hasMore) {
-                queue.add(this::tidy);
+                // Steps that finish before the event loop runs out of tasks would keep it from polling its sockets.
+                environment.after(0, "tidy", () -> queue.add(this::tidy));
             }
             queue.resume();
         });
