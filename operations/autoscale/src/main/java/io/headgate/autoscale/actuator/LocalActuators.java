@@ -133,13 +133,14 @@ public final class LocalActuators {
         isHandedOver = true;
         actuators.values().forEach(LocalActuator::letGo);
         unwanted.forEach(ReplicaProcess::letGo);
+        host.close();
     }
 
-    /** Kills all replicas that belong to this process, and does not wait. */
+    /** Kills all replicas of this process, including one that is being started. Does not wait for their exit. */
     public void kill() {
         if (ownsRegistry && !isHandedOver) {
             actuators.values().forEach(LocalActuator::close);
-            host.runs().forEach(run -> run.family().kill());
+            host.close().forEach(run -> run.family().kill());
         }
     }
 

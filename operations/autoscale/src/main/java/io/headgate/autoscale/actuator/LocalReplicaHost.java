@@ -50,6 +50,9 @@ public final class LocalReplicaHost {
     /** The runs of an earlier process that have no supervisor yet. Guarded by this. */
     private final List<ReplicaRun> unclaimed = new ArrayList<>();
 
+    /** Set without the lock, so that a forced exit does not wait for a queue of starts. Read under the lock. */
+    private volatile boolean isClosed;
+
     private record Registry(List<Entry> running) {}
 
     /**
@@ -120,8 +123,14 @@ public final class LocalReplicaHost {
         return found;
     }
 
-    /** Starts a replica's command on a free port, and adds it to the registry. */
-    ReplicaRun start(String target, int slot, List<String> command) throws IOException {
+    /**
+     * Starts a replica's command on a free port, and adds it to the registry. Holds the lock for both, so that
+     * {@link #close} misses no replica.
+     */
+    synchronized ReplicaRun start(String target, int slot, List<String> command) throws IOException {
+        if (isClosed) {
+            throw new IOException("this process is exiting");
+        }
         PrivateFiles.createFolders(data);
         int port = freePort();
         String portText = Integer.toString(port);
@@ -141,7 +150,8 @@ public final class LocalReplicaHost {
         var marked = new Family(mark, /* background= */ false);
         var run = new ReplicaRun(
                 new Entry(target, slot, leader.pid(), startedMillis(leader), port, command, marked), family);
-        add(run);
+        runs.add(run);
+        save();
         return run;
     }
 
@@ -172,10 +182,6 @@ public final class LocalReplicaHost {
         }
     }
 
-    synchronized List<ReplicaRun> runs() {
-        return List.copyOf(runs);
-    }
-
     /** Returns the runs of a target that an earlier process has left, and that have no supervisor yet. */
     synchronized List<ReplicaRun> unclaimed(String target) {
         return unclaimed.stream()
@@ -192,9 +198,17 @@ public final class LocalReplicaHost {
         return claimed;
     }
 
-    private synchronized void add(ReplicaRun run) {
-        runs.add(run);
-        save();
+    /**
+     * Leaves the registry to the next process of the node. Supervisors may still run when this returns, but they can
+     * neither start a replica nor write the registry.
+     *
+     * @return all runs, including one that was being started
+     */
+    List<ReplicaRun> close() {
+        isClosed = true;
+        synchronized (this) {
+            return List.copyOf(runs);
+        }
     }
 
     synchronized void remove(ReplicaRun run) {
@@ -203,8 +217,11 @@ public final class LocalReplicaHost {
         }
     }
 
-    /** Writes the registry. */
+    /** Writes the registry, unless the host is closed. */
     synchronized void save() {
+        if (isClosed) {
+            return;
+        }
         var stored = new Registry(runs.stream().map(ReplicaRun::entry).toList());
         try {
             PrivateFiles.createFolders(data);

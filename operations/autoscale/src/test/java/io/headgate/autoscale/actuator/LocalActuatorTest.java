@@ -234,6 +234,40 @@ final class LocalActuatorTest {
         Await.until("the exit", () -> running().isEmpty());
     }
 
+    @Test
+    void aSupervisorNeitherStartsAReplicaNorWritesTheRegistryAfterAForcedExit() throws Exception {
+        script("exec SERVER");
+        LocalActuators node = node();
+        Actuator actuator = actuator(node);
+        resize(actuator, 1);
+        Path registry = directory.resolve("data/processes.json");
+        Files.delete(registry);
+
+        node.kill();
+        Await.until("the supervisor's exit", ((LocalActuator) actuator)::isOver);
+
+        assertThat(registry).doesNotExist();
+        assertStartsNothing(node);
+    }
+
+    @Test
+    void aSupervisorStartsNoReplicaAfterAHandover() throws Exception {
+        script("exit 1");
+        LocalActuators node = node();
+
+        node.letGo();
+
+        assertStartsNothing(node);
+    }
+
+    /** A new supervisor stands in for one that had just decided to start its replica. */
+    private void assertStartsNothing(LocalActuators node) throws Exception {
+        try (Actuator late = actuator(node)) {
+            decide(1, Stage.GROWING);
+            await(late, status -> status.toString().contains("could not be started: this process is exiting"));
+        }
+    }
+
     /** The registry is in the format of release 0.1.0, whose replicas have neither a mark nor a session. */
     @Test
     void theOrphansOfAnUnmarkedReplicaAreStoppedButNoLookalike() throws Exception {
