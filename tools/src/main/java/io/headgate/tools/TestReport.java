@@ -19,6 +19,7 @@ import org.xml.sax.SAXException;
 final class TestReport {
     private static final int SLOWEST_CLASSES = 20;
     private static final int MAX_MESSAGE_LENGTH = 300;
+    private static final String CAUSE_PREFIX = "Caused by: ";
 
     private final Map<String, Double> secondsByModule = new HashMap<>();
     private final Map<String, Double> secondsByClass = new HashMap<>();
@@ -70,13 +71,22 @@ final class TestReport {
     }
 
     private static String reason(Element failure) {
-        String message = failure.getAttribute("message").strip().replaceAll("\\s+", " ");
-        return message.isEmpty()
-                ? failure.getAttribute("type")
-                : message.substring(0, Math.min(message.length(), MAX_MESSAGE_LENGTH));
+        String message = abbreviate(failure.getAttribute("message"));
+        String rootCause = failure.getTextContent()
+                .lines()
+                .filter(line -> line.startsWith(CAUSE_PREFIX))
+                .reduce((_, last) -> last)
+                .map(line -> " (caused by " + abbreviate(line.substring(CAUSE_PREFIX.length())) + ")")
+                .orElse("");
+        return (message.isEmpty() ? failure.getAttribute("type") : message) + rootCause;
     }
 
-    /** Returns one line for each failed test, with its name and the start of its message. */
+    private static String abbreviate(String message) {
+        String line = message.strip().replaceAll("\\s+", " ");
+        return line.substring(0, Math.min(line.length(), MAX_MESSAGE_LENGTH));
+    }
+
+    /** Returns one line for each failed test, with its name, the start of its message and its root cause. */
     List<String> failures() {
         return failures.stream().sorted().toList();
     }

@@ -31,6 +31,23 @@ class TestReportTest {
     }
 
     @Test
+    void aWrappedFailureNamesItsRootCause(@TempDir Path reports) throws IOException {
+        Files.writeString(reports.resolve("TEST-a.ATest.xml"), """
+                <testsuite name="a.ATest" time="1"><testcase classname="a.ATest" name="one">
+                <error message="Failed to close">a.Outer: Failed to close
+                Caused by: a.Middle
+                Caused by: java.io.IOException: not empty
+                \tSuppressed: a.Other
+                \tCaused by: a.Unrelated
+                </error></testcase></testsuite>
+                """);
+        report.add("a", reports);
+
+        assertThat(report.failures())
+                .containsExactly("a.ATest.one: Failed to close (caused by java.io.IOException: not empty)");
+    }
+
+    @Test
     void aTruncatedReportIsAFailure(@TempDir Path reports) throws IOException {
         Files.writeString(reports.resolve("TEST-a.ATest.xml"), "<testsuite name=\"a.ATest\" time=\"1\"><testca");
         report.add("a", reports);
