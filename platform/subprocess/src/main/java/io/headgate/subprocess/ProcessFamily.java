@@ -152,9 +152,9 @@ public final class ProcessFamily {
 
     /** Returns the members that run now, the oldest first. */
     public synchronized List<ProcessEntry> members() {
-        members = scan();
+        members = scan(ProcessEntry.all(), isMarked);
         for (int scans = 1; members.isEmpty() && scans < SCANS_TO_CONFIRM_EMPTY; scans++) {
-            members = scan();
+            members = scan(ProcessEntry.all(), isMarked);
         }
         return members;
     }
@@ -164,17 +164,23 @@ public final class ProcessFamily {
         return members.stream().anyMatch(ProcessEntry::isRunning) || !members().isEmpty();
     }
 
-    private List<ProcessEntry> scan() {
+    /** Returns the members that can be found without reading marks: the known ones and their relatives. */
+    private synchronized List<ProcessEntry> relatives(List<ProcessEntry> table) {
+        members = scan(table, _ -> false);
+        return members;
+    }
+
+    private List<ProcessEntry> scan(List<ProcessEntry> table, Predicate<ProcessEntry> hasMark) {
         Map<Long, ProcessEntry> found = new HashMap<>();
         members.stream().filter(ProcessEntry::isRunning).forEach(known -> found.put(known.pid(), known));
         long self = ProcessHandle.current().pid();
         List<ProcessEntry> others = new ArrayList<>();
-        for (ProcessEntry entry : ProcessEntry.all()) {
+        for (ProcessEntry entry : table) {
             if (entry.pid() == self || (leader != null && entry.started() < leader.started())) {
                 continue;
             }
             ProcessEntry known = found.get(entry.pid());
-            if ((known != null && known.isSame(entry)) || isMarked.test(entry)) {
+            if ((known != null && known.isSame(entry)) || hasMark.test(entry)) {
                 found.put(entry.pid(), entry);
             } else {
                 others.add(entry);
@@ -233,6 +239,19 @@ public final class ProcessFamily {
         }
         // The JDK's handle needs no file descriptor to signal the leader, in case none was left for the scan.
         Optional.ofNullable(process).map(Process::toHandle).ifPresent(ProcessHandle::destroyForcibly);
+    }
+
+    /**
+     * Kills many families for a caller that may run out of time. Searching for each family's mark takes seconds for
+     * dozens of them, so the members that one reading of the process table shows are killed first.
+     */
+    public static void killAll(List<ProcessFamily> families) {
+        List<ProcessEntry> table = ProcessEntry.all();
+        List<ProcessEntry> relatives = families.stream()
+                .flatMap(family -> family.relatives(table).stream())
+                .toList();
+        relatives.forEach(member -> member.handle().ifPresent(ProcessHandle::destroyForcibly));
+        families.forEach(ProcessFamily::kill);
     }
 
     /** Kills all members unless the leader has finished: a command may leave processes behind on purpose. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -93,6 +94,33 @@ final class ProcessFamilyTest {
         ProcessEntry orphan = child(family);
         family.kill();
         awaitExit(orphan);
+    }
+
+    @Test
+    void killAllKillsTheRelativesOfEveryFamilyBeforeItSearchesForMarks() throws Exception {
+        var maySearch = new CompletableFuture<Boolean>();
+        List<ProcessFamily> families = new ArrayList<>();
+        for (String text : List.of("CHILD &", "(CHILD &)", "setsid CHILD &", "(setsid CHILD &)")) {
+            long mark = ProcessFamily.newMark();
+            ProcessFamily started = ProcessFamily.startService(script(text), mark);
+            child(started);
+            families.add(ProcessFamily.adopt(
+                    started.process().pid(),
+                    _ -> true,
+                    entry -> maySearch.join() && ProcessFamily.markedWith(mark).test(entry)));
+        }
+
+        Thread killer = Thread.ofPlatform().start(() -> ProcessFamily.killAll(families));
+        try {
+            for (ProcessEntry relative : children.subList(0, 3)) {
+                awaitExit(relative);
+            }
+        } finally {
+            maySearch.complete(true);
+            killer.join();
+        }
+
+        awaitExit(children.getLast());
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.headgate.autoscale.control.ReplicaEndpoint;
 import io.headgate.autoscale.control.ScalingPlan;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Local;
 import io.headgate.pki.AddressText;
+import io.headgate.subprocess.ProcessFamily;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +141,7 @@ public final class LocalActuators {
     public void kill() {
         if (ownsRegistry && !isHandedOver) {
             actuators.values().forEach(LocalActuator::close);
-            host.close().forEach(run -> run.family().kill());
+            ProcessFamily.killAll(host.close().stream().map(ReplicaRun::family).toList());
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,9 @@ public final class LocalReplicaHost {
 
     /** Start times count from the boot time, which each JVM derives with a precision of one second. */
     private static final long START_TOLERANCE_MILLIS = 2_000;
+
+    /** No process has this PID, so older releases ignore such an entry. */
+    private static final long UNKNOWN_PID = Integer.MAX_VALUE;
 
     private final InetAddress address;
     private final Path directory;
@@ -145,20 +149,29 @@ public final class LocalReplicaHost {
         builder.environment()
                 .putAll(Map.of("PORT", portText, "HOST", AddressText.of(address), "HEADGATE_SCALING", target));
         long mark = ProcessFamily.newMark();
-        ProcessFamily family = ProcessFamily.startService(builder, mark);
-        ProcessHandle leader = family.process().toHandle();
         var marked = new Family(mark, /* background= */ false);
-        var run = new ReplicaRun(
-                new Entry(target, slot, leader.pid(), startedMillis(leader), port, command, marked), family);
-        runs.add(run);
-        save();
-        return run;
+        // If this process dies before it has recorded the PID, the next one finds the replica by its mark.
+        saveWith(List.of(new Entry(target, slot, UNKNOWN_PID, /* startedMillis= */ 0, port, command, marked)));
+        try {
+            ProcessFamily family = ProcessFamily.startService(builder, mark);
+            ProcessHandle leader = family.process().toHandle();
+            var run = new ReplicaRun(
+                    new Entry(target, slot, leader.pid(), startedMillis(leader), port, command, marked), family);
+            runs.add(run);
+            return run;
+        } finally {
+            saveWith(List.of());
+        }
     }
 
-    /** Returns a port that was free a moment ago. A replica that finds it taken exits, and restarts with another. */
+    /**
+     * Returns a port that was free a moment ago, and that no other replica is about to bind. A replica that finds it
+     * taken exits, and restarts with another.
+     */
     private int freePort() throws IOException {
         try (var probe = new ServerSocket(0, 1, address)) {
-            return probe.getLocalPort();
+            int port = probe.getLocalPort();
+            return runs.stream().anyMatch(run -> run.entry().port() == port) ? freePort() : port;
         }
     }
 
@@ -219,10 +232,14 @@ public final class LocalReplicaHost {
 
     /** Writes the registry, unless the host is closed. */
     synchronized void save() {
-        if (isClosed) {
-            return;
+        if (!isClosed) {
+            saveWith(List.of());
         }
-        var stored = new Registry(runs.stream().map(ReplicaRun::entry).toList());
+    }
+
+    private void saveWith(List<Entry> starting) {
+        var stored = new Registry(Stream.concat(runs.stream().map(ReplicaRun::entry), starting.stream())
+                .toList());
         try {
             PrivateFiles.createFolders(data);
             PrivateFiles.replace(registry, Json.line(stored).getBytes(StandardCharsets.UTF_8));

@@ -27,7 +27,7 @@ final class ReplicaRun {
      * A run in the registry file. Older releases read and write that file too.
      *
      * @param slot distinguishes the replicas of a target; the lowest free one is used first
-     * @param process the PID of the command
+     * @param process the PID of the command, or an impossible one while the command is being started
      * @param startedMillis distinguishes the command from a later process with its PID
      * @param family null if the run was started without a mark
      */

@@ -268,6 +268,33 @@ final class LocalActuatorTest {
         }
     }
 
+    @Test
+    void replicasAreRegisteredBeforeTheyRunAndGetDistinctPorts() throws Exception {
+        var host = new LocalReplicaHost(InetAddress.getLoopbackAddress(), directory, directory);
+        List<Integer> ports = new ArrayList<>();
+        // Among this many ports from the kernel, two are almost always equal.
+        for (int slot = 1; slot <= 300; slot++) {
+            ReplicaRun run = host.start("api", slot, List.of("sh", "-c", "grep -q $HEADGATE_FAMILY processes.json"));
+            assertThat(run.family().process().waitFor()).isZero();
+            ports.add(run.entry().port());
+        }
+        assertThat(ports).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aReplicaWhosePidWasNotRecordedIsReplaced() throws Exception {
+        script("exec SERVER");
+        LocalActuators crashed = node();
+        resize(actuator(crashed), 1);
+        crashed.letGo();
+        Path registry = directory.resolve("data/processes.json");
+        Files.writeString(registry, Files.readString(registry).replaceFirst("(?<=\"process\":)\\d+", "2147483647"));
+
+        resize(actuator(node()), 1);
+
+        assertThat(running()).containsExactly(started().get(1));
+    }
+
     /** The registry is in the format of release 0.1.0, whose replicas have neither a mark nor a session. */
     @Test
     void theOrphansOfAnUnmarkedReplicaAreStoppedButNoLookalike() throws Exception {
