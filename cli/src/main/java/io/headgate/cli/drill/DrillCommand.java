@@ -12,6 +12,7 @@ import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.MemberSelector;
 import io.headgate.member.MemberSettings;
 import io.headgate.member.StoreMember;
+import io.headgate.pki.FileErrors;
 import io.headgate.process.LaunchArguments;
 import io.headgate.process.SelfCommand;
 import io.headgate.replica.ReplicaSettings;
@@ -167,7 +168,7 @@ public final class DrillCommand implements Runnable {
                 return work.with(store);
             }
         } catch (IOException e) {
-            return client.failed("Cannot open the journal in " + journal + ": " + e.getMessage()
+            return client.failed("Cannot open the journal in " + journal + ": " + FileErrors.reason(journal, e)
                     + ". If another drill uses that directory, choose a different one with --folder.");
         } catch (Unavailable | IllegalStateException failed) {
             return client.failed(String.valueOf(failed.getMessage()));

@@ -1,5 +1,6 @@
 package io.headgate.ratelimit;
 
+import io.headgate.pki.FileErrors;
 import io.headgate.pki.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ public final class LimitStateFiles {
         try {
             return Files.exists(file) ? LimitSnapshot.decode(Files.readAllBytes(file)) : null;
         } catch (IOException e) {
-            problems.accept("Could not read " + file + ": " + e.getMessage()
+            problems.accept("Could not read " + file + ": " + FileErrors.reason(file, e)
                     + ". Rate limits start without the saved buckets and bans.");
             return null;
         }

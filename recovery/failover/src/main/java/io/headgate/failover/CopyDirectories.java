@@ -2,6 +2,7 @@ package io.headgate.failover;
 
 import io.headgate.failover.CommandHost.Script;
 import io.headgate.failover.DataStoreException.Kind;
+import io.headgate.pki.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ public record CopyDirectories(String name, Path folder) {
         } catch (IOException e) {
             throw new DataStoreException(
                     Kind.SETUP,
-                    "cannot create a directory for the copy in " + folder + ": " + e.getMessage()
+                    "cannot create a directory for the copy in " + folder + ": " + FileErrors.reason(folder, e)
                             + ". Check that the directory is writable.",
                     e);
         }
@@ -95,7 +96,7 @@ public record CopyDirectories(String name, Path folder) {
         try {
             Files.deleteIfExists(copy);
         } catch (IOException e) {
-            throw new DataStoreException(Kind.FAILED, "cannot remove " + copy + ": " + e.getMessage(), e);
+            throw new DataStoreException(Kind.FAILED, "cannot remove " + copy + ": " + FileErrors.reason(copy, e), e);
         }
     }
 
@@ -128,7 +129,7 @@ public record CopyDirectories(String name, Path folder) {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, folder + ": " + e.getMessage(), e);
+            throw new DataStoreException(Kind.SETUP, folder + ": " + FileErrors.reason(folder, e), e);
         }
     }
 

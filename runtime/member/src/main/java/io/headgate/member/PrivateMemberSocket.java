@@ -1,6 +1,7 @@
 package io.headgate.member;
 
 import io.headgate.events.member.EventCall;
+import io.headgate.pki.FileErrors;
 import io.headgate.store.BackupWriter;
 import io.headgate.store.Unavailable;
 import java.io.DataInputStream;
@@ -66,7 +67,7 @@ public final class PrivateMemberSocket implements AutoCloseable {
             listener.bind(UnixDomainSocketAddress.of(file));
         } catch (IOException e) {
             listener.close();
-            throw new IOException(file + ": " + e.getMessage(), e);
+            throw new IOException(file + ": " + FileErrors.reason(file, e), e);
         }
         Thread.ofVirtual().name("event-store-accept").start(this::accept);
     }
@@ -143,7 +144,7 @@ public final class PrivateMemberSocket implements AutoCloseable {
             listener.close();
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.warn("could not remove {}: {}", file, e.getMessage());
+            LOG.warn("could not remove {}: {}", file, FileErrors.reason(file, e));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.headgate.node;
 import io.headgate.configuration.error.BackgroundSteps;
 import io.headgate.configuration.model.AccessLogConfig;
 import io.headgate.configuration.yaml.SourcePosition;
+import io.headgate.pki.FileErrors;
 import io.headgate.proxy.accesslog.AccessLog;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -112,7 +113,9 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IOException(
-                    source + " access-log.path: cannot open " + path + " for appending: " + cause.getMessage(), cause);
+                    source + " access-log.path: cannot open " + path + " for appending: "
+                            + FileErrors.reason(path, cause),
+                    cause);
         } catch (TimeoutException _) {
             opened.complete(null);
             log.warn(

@@ -58,7 +58,7 @@ public final class ConfigProblemLogger implements ReloadListener {
         reported = 0;
         events.publish(
                 NodeEvent.Kind.REJECTED,
-                file + ": not applied; " + (revision == 0 ? "nothing" : "revision " + revision) + " remains active",
+                file + ": not applied" + (revision == 0 ? "" : "; revision " + revision + " remains active"),
                 fields(entry("file", file.toString()), entry("revision", revision)));
     }
 }

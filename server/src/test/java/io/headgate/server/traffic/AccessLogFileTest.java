@@ -116,7 +116,8 @@ class AccessLogFileTest {
 
         assertThatThrownBy(() -> open(path))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("front.yaml:3:13 access-log.path: cannot open " + path);
+                .hasMessage("front.yaml:3:13 access-log.path: cannot open " + path
+                        + " for appending: No such file or directory");
     }
 
     @Test

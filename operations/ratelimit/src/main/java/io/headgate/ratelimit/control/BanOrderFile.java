@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.control;
 
+import io.headgate.pki.FileErrors;
 import io.headgate.pki.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ record BanOrderFile(Path directory, Supplier<String> name) {
         try {
             return Files.exists(path()) ? BanOrders.decode(Files.readAllBytes(path())) : BanOrders.NONE;
         } catch (IOException e) {
-            throw new IOException("could not read " + path() + ": " + e.getMessage(), e);
+            throw new IOException("could not read " + path() + ": " + FileErrors.reason(path(), e), e);
         }
     }
 

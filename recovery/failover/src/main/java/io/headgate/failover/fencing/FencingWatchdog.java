@@ -7,6 +7,7 @@ import io.headgate.failover.FencingPolicy.WritePermit;
 import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.TetheredProcess;
 import io.headgate.failover.postgres.PostgresNode;
+import io.headgate.pki.FileErrors;
 import io.headgate.store.LeaseHold;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -175,7 +176,7 @@ final class FencingWatchdog {
         } catch (IOException e) {
             throw new DataStoreException(
                     Kind.SETUP,
-                    "cannot write " + file + ": " + e.getMessage()
+                    "cannot write " + file + ": " + FileErrors.reason(file, e)
                             + ". The fencing agent needs write access to that directory.",
                     e);
         }
@@ -203,7 +204,7 @@ final class FencingWatchdog {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, file + ": " + e.getMessage(), e);
+            throw new DataStoreException(Kind.SETUP, file + ": " + FileErrors.reason(file, e), e);
         }
     }
 }

@@ -16,6 +16,7 @@ import io.headgate.failover.ReplicationPosition;
 import io.headgate.failover.TetheredProcess;
 import io.headgate.failover.Waits;
 import io.headgate.failover.postgres.PostgresConnection.Row;
+import io.headgate.pki.FileErrors;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -177,7 +178,7 @@ public final class PostgresCopy {
         try {
             return Files.getFileStore(there).getUsableSpace();
         } catch (IOException e) {
-            throw new DataStoreException(Kind.SETUP, there + ": " + e.getMessage(), e);
+            throw new DataStoreException(Kind.SETUP, there + ": " + FileErrors.reason(there, e), e);
         }
     }
 

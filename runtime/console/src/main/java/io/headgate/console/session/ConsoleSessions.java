@@ -4,6 +4,7 @@ import io.headgate.configuration.model.AdminConfig;
 import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.configuration.yaml.TextFile;
+import io.headgate.pki.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -83,7 +84,7 @@ public final class ConsoleSessions {
         } catch (NoSuchFileException _) {
             // There has been no sign-in yet.
         } catch (IOException | JacksonException e) {
-            log.warn("console: cannot read {}, so users have to sign in again: {}", file, e.getMessage());
+            log.warn("console: cannot read {}, so users have to sign in again: {}", file, FileErrors.reason(file, e));
         }
     }
 

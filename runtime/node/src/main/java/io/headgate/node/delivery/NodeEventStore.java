@@ -9,6 +9,7 @@ import io.headgate.events.SubscriptionProgress;
 import io.headgate.member.PrivateMember;
 import io.headgate.node.component.NodeContext;
 import io.headgate.node.config.NodeFile;
+import io.headgate.pki.FileErrors;
 import io.headgate.store.Unavailable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -154,7 +155,8 @@ public final class NodeEventStore implements EventStore, AutoCloseable {
                 }
             }
         } catch (IOException | CompletionException e) {
-            return "this node does not use " + directory + ", which may hold undelivered events: " + e.getMessage();
+            return "this node does not use " + directory + ", which may hold undelivered events: "
+                    + FileErrors.reason(directory, e);
         }
         return undelivered + subscriptions == 0
                 ? null

@@ -5,6 +5,7 @@ import io.headgate.configuration.yaml.TextFile;
 import io.headgate.dns.map.RoundTripCollector;
 import io.headgate.dns.map.RoundTripReport;
 import io.headgate.dns.steering.ClientAddress;
+import io.headgate.pki.FileErrors;
 import io.headgate.proxy.stats.RoundTripObserver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -65,7 +66,10 @@ public final class RoundTripRecorder implements RoundTripObserver, AutoCloseable
         } catch (NoSuchFileException _) {
             LOG.debug("round-trip file {} does not exist yet", file);
         } catch (IOException | RuntimeException e) {
-            LOG.warn("cannot load the round-trip file {}: {}; starting with no measurements", file, e.getMessage());
+            LOG.warn(
+                    "cannot load the round-trip file {}: {}; starting with no measurements",
+                    file,
+                    FileErrors.reason(file, e));
         }
     }
 
