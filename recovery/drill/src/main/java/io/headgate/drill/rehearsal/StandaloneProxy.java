@@ -69,6 +69,9 @@ final class StandaloneProxy implements AutoCloseable {
     private final Path data;
     private final List<ServerSocket> pools = new ArrayList<>();
 
+    /** Holds the listeners' ports until all ports are chosen, so that the kernel assigns none twice. */
+    private final List<ServerSocket> reservations = new ArrayList<>();
+
     /** Where a listener of production is here, by its port. */
     private final Map<Integer, InetSocketAddress> listeners = new LinkedHashMap<>();
 
@@ -107,7 +110,14 @@ final class StandaloneProxy implements AutoCloseable {
                 Files.createSymbolicLink(folder.resolve(each.getFileName()), each);
             }
         }
-        Map<String, Object> alone = alone(site, doors);
+        Map<String, Object> alone;
+        try {
+            alone = alone(site, doors);
+        } finally {
+            for (ServerSocket reservation : reservations) {
+                reservation.close();
+            }
+        }
         if (listeners.isEmpty()) {
             return;
         }
@@ -219,7 +229,7 @@ final class StandaloneProxy implements AutoCloseable {
             Object protocol = listener.get("protocol");
             if (protocol == null || protocol.equals("http") || protocol.equals("https")) {
                 String bind = String.valueOf(listener.get("bind"));
-                InetSocketAddress free = free();
+                InetSocketAddress free = reservePort();
                 Map<String, Object> its = new LinkedHashMap<>();
                 its.put("bind", "127.0.0.1:" + free.getPort());
                 OF_LISTENERS.forEach(key -> {
@@ -237,10 +247,10 @@ final class StandaloneProxy implements AutoCloseable {
         return own;
     }
 
-    private static InetSocketAddress free() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (InetSocketAddress) socket.getLocalSocketAddress();
-        }
+    private InetSocketAddress reservePort() throws IOException {
+        var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        reservations.add(socket);
+        return (InetSocketAddress) socket.getLocalSocketAddress();
     }
 
     /** Gives the port of somebody who stands for a pool. */

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.StringJoiner;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,5 +40,29 @@ class StandaloneProxyTest {
                     .hasMessage("the proxy did not start: the process exited: " + lastWords);
         }
         assertThat(own).isEmptyDirectory();
+    }
+
+    /** Among this many ports from the kernel, two are almost always equal unless they are held. */
+    @Test
+    void listenersAndStubsGetDistinctPorts() throws Exception {
+        var listeners = new StringJoiner(", ");
+        var pools = new StringJoiner(", ");
+        for (int i = 1; i <= 200; i++) {
+            listeners.add("web%d: { bind: '127.0.0.1:%d' }".formatted(i, i));
+            pools.add("shop%d: { endpoints: ['127.0.0.1:8000'] }".formatted(i));
+        }
+        Path file = Files.writeString(folder.resolve("front.yaml"), """
+                sites: { east: {} }
+                listeners: { %s }
+                hosts: { "*": { routes: [{ pool: shop1 }] } }
+                pools: { %s }
+                """.formatted(listeners, pools));
+        List<String> countPorts = List.of("sh", "-c", "grep -o '127.0.0.1:[0-9]*' \"$1\" | sort -u | grep -c .");
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(20))) {
+            ProxyConfigSnapshot config = ProxyConfigSnapshot.read(file, store, folder);
+            assertThatThrownBy(() -> StandaloneProxy.start("east", config, folder.resolve("own"), countPorts))
+                    .hasMessageEndingWith("the process exited: 400");
+        }
     }
 }
