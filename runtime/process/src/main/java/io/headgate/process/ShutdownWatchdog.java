@@ -37,11 +37,16 @@ public final class ShutdownWatchdog implements AutoCloseable {
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
-                if (ended.getCount() > 0) {
-                    end.run();
-                }
+                haltUnlessClosed(end);
             }
         });
+    }
+
+    /** Halts under the lock: killing child processes can unblock the shutdown, which must not exit with 0 meanwhile. */
+    private synchronized void haltUnlessClosed(Runnable halt) {
+        if (ended.getCount() > 0) {
+            halt.run();
+        }
     }
 
     /** The first place in this program. */
@@ -54,9 +59,9 @@ public final class ShutdownWatchdog implements AutoCloseable {
         return "an unknown location";
     }
 
-    /** It has ended by itself. */
+    /** Cancels the deadline. Blocks if a forced exit has already begun. */
     @Override
-    public void close() {
+    public synchronized void close() {
         ended.countDown();
     }
 }

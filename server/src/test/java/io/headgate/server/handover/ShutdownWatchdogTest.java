@@ -9,6 +9,7 @@ import io.headgate.testkit.Await;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -26,5 +27,22 @@ class ShutdownWatchdogTest {
                 .asString()
                 .contains("forcing exit")
                 .contains("ShutdownWatchdogTest");
+    }
+
+    @Test
+    void aShutdownCannotOvertakeAForcedExit() throws Exception {
+        var halt = new Semaphore(0);
+        var watchdog = new ShutdownWatchdog(
+                Duration.ZERO,
+                Thread.currentThread(),
+                new EventLog(InstantSource.system()),
+                halt::acquireUninterruptibly);
+        Await.until("the forced exit", halt::hasQueuedThreads);
+
+        Thread shutdown = Thread.ofPlatform().daemon().start(watchdog::close);
+
+        Await.until("close to block", () -> shutdown.getState() == Thread.State.BLOCKED);
+        halt.release();
+        assertThat(shutdown.join(Await.LIMIT)).isTrue();
     }
 }
