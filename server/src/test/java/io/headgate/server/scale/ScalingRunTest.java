@@ -141,7 +141,10 @@ class ScalingRunTest {
             ProcessHandle.of(first.getFirst()).ifPresent(ProcessHandle::destroyForcibly);
             Await.until(
                     () -> "another replica in " + node.said(),
-                    () -> replicas().filter(each -> !first.contains(each)).count() == 1
+                    () -> replicas()
+                                            .filter(each -> !first.contains(each) && runs(each))
+                                            .count()
+                                    == 1
                             && column("serving").equals(2L));
             List<Long> now = replicas().toList();
 
