@@ -1,6 +1,7 @@
 package io.headgate.autoscale.actuator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.autoscale.control.ActuationStatus;
 import io.headgate.autoscale.control.Actuator;
@@ -279,6 +280,15 @@ final class LocalActuatorTest {
             ports.add(run.entry().port());
         }
         assertThat(ports).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aCommandThatCannotBeStartedIsRemovedFromTheRegistry() {
+        var host = new LocalReplicaHost(InetAddress.getLoopbackAddress(), directory, directory);
+
+        assertThatThrownBy(() -> host.start("api", 1, List.of("./missing"))).isInstanceOf(IOException.class);
+
+        assertThat(directory.resolve("processes.json")).content().doesNotContain("missing");
     }
 
     @Test
