@@ -1,9 +1,9 @@
 package io.headgate.cli;
 
+import io.headgate.pki.FileErrors;
 import io.headgate.telemetry.DisplayText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.FileSystemException;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -23,8 +23,6 @@ public final class CommandError {
 
     /** Likewise for a file or folder that could not be used, which the system often names without a reason. */
     public static int say(CommandSpec spec, IOException failure) {
-        return say(
-                spec,
-                failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage()));
+        return say(spec, FileErrors.describe(failure));
     }
 }

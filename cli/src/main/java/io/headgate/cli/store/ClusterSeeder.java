@@ -7,6 +7,7 @@ import io.headgate.member.MemberValues;
 import io.headgate.member.StoreText;
 import io.headgate.node.config.MemberConfig;
 import io.headgate.node.config.NodeFile;
+import io.headgate.pki.FileErrors;
 import io.headgate.replica.BackupRestore;
 import io.headgate.replica.MemberIdentity;
 import io.headgate.store.Keyspace;
@@ -145,7 +146,7 @@ final class ClusterSeeder {
                     filled.add(path);
                     lines.add(write(restore, source, member.getKey(), path, work));
                 } catch (IOException e) {
-                    throw new IOException(path + ": " + PendingFile.reason(e), e);
+                    throw new IOException(path + ": " + FileErrors.reason(path, e), e);
                 } catch (UncheckedIOException | Unavailable e) {
                     throw new IOException(path + ": " + e.getMessage(), e);
                 }

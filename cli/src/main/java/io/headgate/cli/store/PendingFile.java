@@ -4,7 +4,6 @@ import io.headgate.pki.PrivateFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -34,11 +33,6 @@ final class PendingFile implements Closeable {
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new ParameterException(spec.commandLine(), "FILE: " + target + " already exists. Choose a new name.");
         }
-    }
-
-    /** Describes a failure such as a full disk. Some exceptions have only a path as their message. */
-    static String reason(IOException failure) {
-        return failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage());
     }
 
     /** The file to write and sync. */

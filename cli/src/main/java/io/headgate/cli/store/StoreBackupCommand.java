@@ -6,6 +6,7 @@ import io.headgate.etcd.EtcdMethods;
 import io.headgate.member.PrivateMember;
 import io.headgate.member.PrivateMemberClient;
 import io.headgate.member.StoreText;
+import io.headgate.pki.FileErrors;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupScanner;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class StoreBackupCommand implements Callable<Integer> {
         } catch (BackupException e) {
             return client.failed(file + ":" + e.offset() + ": " + e.getMessage() + "; no backup was made");
         } catch (IOException e) {
-            return client.failed(file + ": " + PendingFile.reason(e) + "; no backup was made");
+            return client.failed(file + ": " + FileErrors.reason(file, e) + "; no backup was made");
         }
     }
 

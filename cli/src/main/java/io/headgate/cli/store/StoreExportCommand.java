@@ -5,6 +5,7 @@ import io.headgate.cli.StoreClientOptions;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.snapshot.EtcdExport;
 import io.headgate.etcd.snapshot.EtcdSnapshot;
+import io.headgate.pki.FileErrors;
 import io.headgate.store.BackupException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,7 +93,7 @@ final class StoreExportCommand implements Callable<Integer> {
         } catch (BackupException e) {
             return client.failed(source + ":" + e.offset() + ": " + e.getMessage() + NOTHING_WRITTEN);
         } catch (IOException e) {
-            return client.failed(file + ": " + PendingFile.reason(e) + NOTHING_WRITTEN);
+            return client.failed(file + ": " + FileErrors.reason(file, e) + NOTHING_WRITTEN);
         }
         print(result);
         return CommandLine.ExitCode.OK;

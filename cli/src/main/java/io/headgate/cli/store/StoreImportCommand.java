@@ -4,6 +4,7 @@ import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.etcd.snapshot.EtcdSnapshot;
 import io.headgate.etcd.snapshot.EtcdSnapshotException;
+import io.headgate.pki.FileErrors;
 import io.headgate.store.KeyRange;
 import io.headgate.store.Keyspace;
 import io.headgate.store.Operation;
@@ -69,7 +70,7 @@ final class StoreImportCommand implements Callable<Integer> {
         } catch (EtcdSnapshotException e) {
             return CommandError.say(spec, e.in(file) + "; nothing was written");
         } catch (IOException e) {
-            return CommandError.say(spec, PendingFile.reason(e) + "; nothing was written");
+            return CommandError.say(spec, FileErrors.describe(e) + "; nothing was written");
         }
     }
 

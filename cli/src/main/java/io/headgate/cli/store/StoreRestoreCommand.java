@@ -3,6 +3,7 @@ package io.headgate.cli.store;
 import io.headgate.cli.CommandError;
 import io.headgate.cli.ProgressReporter;
 import io.headgate.etcd.snapshot.EtcdSnapshot;
+import io.headgate.pki.FileErrors;
 import io.headgate.store.BackupException;
 import io.headgate.store.BackupReader;
 import io.headgate.store.Keyspace;
@@ -50,7 +51,7 @@ final class StoreRestoreCommand implements Callable<Integer> {
         } catch (BackupException e) {
             return CommandError.say(spec, file + ":" + e.offset() + ": " + e.getMessage() + "; nothing was restored");
         } catch (IOException e) {
-            return CommandError.say(spec, PendingFile.reason(e) + "; nothing was restored");
+            return CommandError.say(spec, FileErrors.describe(e) + "; nothing was restored");
         }
     }
 

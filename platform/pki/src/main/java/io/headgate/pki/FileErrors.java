@@ -13,14 +13,19 @@ import java.util.Objects;
 public final class FileErrors {
     private FileErrors() {}
 
+    /** Returns the failure's message, and adds the reason if that is only a path. */
+    public static String describe(Throwable failure) {
+        String message = Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
+        return failure instanceof FileSystemException error && error.getReason() == null
+                ? message + ": " + impliedReason(error)
+                : message;
+    }
+
     /** Returns the reason for a message that already names {@code file}. If another path failed, that is included. */
     public static String reason(Path file, Throwable failure) {
-        if (!(failure instanceof FileSystemException error)) {
-            return Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
-        }
-        String reason = Objects.requireNonNullElseGet(error.getReason(), () -> impliedReason(error));
-        String failed = error.getFile();
-        return failed == null || failed.equals(file.toString()) ? reason : failed + ": " + reason;
+        String description = describe(failure);
+        String prefix = file + ": ";
+        return description.startsWith(prefix) ? description.substring(prefix.length()) : description;
     }
 
     private static String impliedReason(FileSystemException error) {

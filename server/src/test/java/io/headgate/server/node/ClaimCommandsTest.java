@@ -68,7 +68,7 @@ class ClaimCommandsTest {
         assertThat(out.toString()).contains("write a").contains("knew of").contains("contradict one another");
         assertThat(folder.resolve("profile.svg")).content().startsWith("<svg");
         assertThat(run("coordination", "explain", claims, "--svg", claims)).isEqualTo(1);
-        assertThat(out.toString()).contains("FileAlreadyExistsException: " + claims);
+        assertThat(out.toString()).contains(claims + ": File exists");
     }
 
     @Test
