@@ -25,6 +25,7 @@ import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ManagedCertificates;
 import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WriterSites;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -68,6 +69,7 @@ public final class Proxy implements AutoCloseable {
     private final List<Layer4Listeners> layer4;
 
     private final AtomicInteger outboundRequests = new AtomicInteger();
+    private final WriterSites writers = new WriterSites();
     private final ProxyEvent.Sink events;
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
@@ -376,6 +378,17 @@ public final class Proxy implements AutoCloseable {
      */
     public void admit(String queue, int most) {
         onEachWorker(worker -> worker.held().admit(queue, most, System.nanoTime()));
+    }
+
+    /**
+     * Sets the sites that tied traffic goes to, and closes tied connections to other sites. Any thread except an event
+     * loop may call this, also before the first snapshot and during a drain. When it returns, no worker selects an
+     * endpoint at a former writer's site. It waits at most a second for the connections to close.
+     *
+     * @param siteByDataStore the empty string for no writer; an absent data store has its initial writer
+     */
+    public void followWriters(Map<String, String> siteByDataStore) {
+        writers.record(siteByDataStore);
     }
 
     /** Sends a request to a pool, on the next event loop in turn. Never blocks; any thread may call this. */

@@ -1,5 +1,6 @@
 package io.headgate.configuration.model;
 
+import io.headgate.balance.WriterTie;
 import io.headgate.configuration.yaml.ConfigKeyword;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.dns.steering.SteeredHost;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     alive the name is down
  * @param qualifier tells apart hosts that have the same pattern on different listeners; null: none. Has no YAML key.
  * @param oneLabelWildcards whether its wildcards match exactly one label instead of one or more. Has no YAML key.
+ * @param follows its tie to a data store; null: none
  */
 public record HostConfig(
         SourcePosition source,
@@ -39,7 +41,8 @@ public record HostConfig(
         List<RouteConfig> routes,
         List<String> pools,
         @Nullable String qualifier,
-        boolean oneLabelWildcards) {
+        boolean oneLabelWildcards,
+        @Nullable WriterTie follows) {
     public HostConfig {
         aliases = List.copyOf(aliases);
         listeners = List.copyOf(listeners);
@@ -76,7 +79,8 @@ public record HostConfig(
                 routes,
                 pools,
                 /* qualifier= */ null,
-                /* oneLabelWildcards= */ false);
+                /* oneLabelWildcards= */ false,
+                /* follows= */ null);
     }
 
     /** Returns the same host with this {@link #qualifier}. */
@@ -93,7 +97,8 @@ public record HostConfig(
                 routes,
                 pools,
                 text,
-                oneLabelWildcards);
+                oneLabelWildcards,
+                follows);
     }
 
     /** Returns the same host with {@link #oneLabelWildcards} set. */
@@ -110,7 +115,8 @@ public record HostConfig(
                 routes,
                 pools,
                 qualifier,
-                /* oneLabelWildcards= */ true);
+                /* oneLabelWildcards= */ true,
+                follows);
     }
 
     /** Returns its unique name in the status, metrics and logs: {@code PATTERN} or {@code PATTERN@QUALIFIER}. */
@@ -166,17 +172,7 @@ public record HostConfig(
     /** Returns the pools that may respond to a client of this host, in the order of the file. A mirror does not. */
     public Set<String> reachablePools() {
         Set<String> reachable = new LinkedHashSet<>(pools);
-        for (RouteConfig route : routes) {
-            switch (route.action()) {
-                case ActionConfig.ToPool(var pool, var _) -> reachable.add(pool);
-                case ActionConfig.Split(var shares, var _, var _) ->
-                    shares.stream()
-                            .filter(share -> share.weight() > 0)
-                            .map(ActionConfig.WeightedPool::pool)
-                            .forEach(reachable::add);
-                case ActionConfig.RedirectTo _, ActionConfig.Respond _, ActionConfig.ByFilter _ -> {}
-            }
-        }
+        routes.forEach(route -> reachable.addAll(route.reachablePools()));
         return reachable;
     }
 }

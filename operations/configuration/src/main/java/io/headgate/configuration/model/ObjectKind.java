@@ -1,5 +1,6 @@
 package io.headgate.configuration.model;
 
+import io.headgate.configuration.datastore.DataStoreConfig;
 import io.headgate.configuration.delivery.SubscriptionConfig;
 import io.headgate.configuration.delivery.TopicConfig;
 import java.util.List;
@@ -43,8 +44,11 @@ public record ObjectKind<T>(String key, String noun, boolean isForOthers) {
     public static final ObjectKind<SubscriptionConfig> SUBSCRIPTIONS =
             new ObjectKind<>("subscriptions", "subscription", /* isForOthers= */ false);
 
+    public static final ObjectKind<DataStoreConfig> DATA_STORES =
+            new ObjectKind<>("data-stores", "data store", /* isForOthers= */ true);
+
     public static final List<ObjectKind<?>> ALL =
-            List.of(SITES, LIMITS, SCALING, ISSUERS, AUTHENTICATORS, TOPICS, SUBSCRIPTIONS);
+            List.of(SITES, LIMITS, SCALING, ISSUERS, AUTHENTICATORS, TOPICS, SUBSCRIPTIONS, DATA_STORES);
 
     /** Returns the names of the objects that exist without being declared. */
     public List<String> builtInNames() {

@@ -1,5 +1,6 @@
 package io.headgate.configuration.model;
 
+import io.headgate.balance.WriterTie;
 import io.headgate.configuration.yaml.ConfigKeyword;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.IntRange;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param closeWhenDown whether an endpoint's connections are closed when it turns unhealthy
  * @param rateLimits names of the limits on what all endpoints together get
  * @param endpoints no address twice; without any, requests get 503 and connections are closed
+ * @param follows its tie to a data store; null: none
  */
 public record PoolConfig(
         SourcePosition source,
@@ -49,7 +51,8 @@ public record PoolConfig(
         boolean closeWhenDown,
         Timeouts timeouts,
         List<String> rateLimits,
-        List<EndpointConfig> endpoints) {
+        List<EndpointConfig> endpoints,
+        @Nullable WriterTie follows) {
 
     public static final DurationBounds SLOW_START = new DurationBounds(Duration.ofMillis(100), Duration.ofHours(1));
     static final IntRange PERCENT = new IntRange(0, 100);
@@ -62,6 +65,50 @@ public record PoolConfig(
         PERCENT.check("panicPercent", panicPercent);
         rateLimits = List.copyOf(rateLimits);
         endpoints = List.copyOf(endpoints);
+    }
+
+    /** Creates a pool that follows no data store. */
+    public PoolConfig(
+            SourcePosition source,
+            String name,
+            BalancingPolicyConfig policy,
+            @Nullable PersistenceConfig persistence,
+            Protocol protocol,
+            @Nullable Tls tls,
+            @Nullable ForwardedCertificates forwardClientCertificate,
+            @Nullable ProxyProtocol proxyProtocol,
+            @Nullable HealthCheckConfig health,
+            @Nullable Ejection ejection,
+            Duration slowStart,
+            Limits limits,
+            RetryBudget retryBudget,
+            int panicPercent,
+            WhenAllDown whenAllDown,
+            boolean closeWhenDown,
+            Timeouts timeouts,
+            List<String> rateLimits,
+            List<EndpointConfig> endpoints) {
+        this(
+                source,
+                name,
+                policy,
+                persistence,
+                protocol,
+                tls,
+                forwardClientCertificate,
+                proxyProtocol,
+                health,
+                ejection,
+                slowStart,
+                limits,
+                retryBudget,
+                panicPercent,
+                whenAllDown,
+                closeWhenDown,
+                timeouts,
+                rateLimits,
+                endpoints,
+                /* follows= */ null);
     }
 
     /** Returns whether requests or health checks use TLS, whose CA files may change while the pool does not. */
@@ -107,7 +154,8 @@ public record PoolConfig(
                 closeWhenDown,
                 timeouts,
                 rateLimits,
-                now);
+                now,
+                follows);
     }
 
     /** What is spoken to the endpoints. */

@@ -1,10 +1,12 @@
 package io.headgate.configuration.model;
 
+import io.headgate.balance.WriterTie;
 import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.SourcePosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of one route of a virtual host: the requests that it matches and how they are handled.
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
  * @param filters the settings of its filters, those inherited from the host included; one record per filter type
  * @param inheritedFilters the keys of the filters that are the host's defaults
  * @param headers the host's changes followed by the route's own
+ * @param follows its tie to a data store, or else its host's; null: none
  */
 public record RouteConfig(
         SourcePosition source,
@@ -33,7 +36,8 @@ public record RouteConfig(
         List<Record> filters,
         List<String> inheritedFilters,
         FilterReferences filterReferences,
-        HeadersConfig headers) {
+        HeadersConfig headers,
+        @Nullable WriterTie follows) {
     public static final IntRange COST = new IntRange(0, 1_000_000);
     public static final int DEFAULT_COST = 1;
 
@@ -43,6 +47,40 @@ public record RouteConfig(
         hostLimits = List.copyOf(hostLimits);
         filters = List.copyOf(filters);
         inheritedFilters = List.copyOf(inheritedFilters);
+    }
+
+    /** Creates a route that follows no data store. */
+    public RouteConfig(
+            SourcePosition source,
+            String name,
+            List<String> listeners,
+            Visibility visibility,
+            MatchConfig match,
+            ActionConfig action,
+            List<String> limits,
+            List<String> hostLimits,
+            int cost,
+            PriorityConfig priority,
+            List<Record> filters,
+            List<String> inheritedFilters,
+            FilterReferences filterReferences,
+            HeadersConfig headers) {
+        this(
+                source,
+                name,
+                listeners,
+                visibility,
+                match,
+                action,
+                limits,
+                hostLimits,
+                cost,
+                priority,
+                filters,
+                inheritedFilters,
+                filterReferences,
+                headers,
+                /* follows= */ null);
     }
 
     /** The pools and the routes that filters name, such as a mirror and the target of an internal redirect. */
@@ -88,6 +126,16 @@ public record RouteConfig(
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the pools of its action, except those of weight 0. */
+    public List<String> reachablePools() {
+        return action instanceof ActionConfig.Split(var shares, var _, var _)
+                ? shares.stream()
+                        .filter(share -> share.weight() > 0)
+                        .map(ActionConfig.WeightedPool::pool)
+                        .toList()
+                : pools();
     }
 
     /** Returns the pools of its action, in the order of the file. */

@@ -1,5 +1,7 @@
 package io.headgate.configuration.read;
 
+import io.headgate.balance.WriterTie;
+import io.headgate.configuration.datastore.DataStoreReader;
 import io.headgate.configuration.filter.auth.AuthRule;
 import io.headgate.configuration.filter.publish.PublishConfig;
 import io.headgate.configuration.model.HeadersConfig;
@@ -34,6 +36,7 @@ final class HostReader {
     private final DeclaredNames limits;
     private final DeclaredNames authenticators;
     private final DeclaredNames topics;
+    private final DeclaredNames dataStores;
     private final HostDnsReader dns;
     private final HostTlsReader tls;
     private final ConfigCache before;
@@ -47,6 +50,7 @@ final class HostReader {
             DeclaredNames limits,
             DeclaredNames authenticators,
             DeclaredNames topics,
+            DeclaredNames dataStores,
             HostDnsReader dns,
             HostTlsReader tls,
             ReferencedFiles files) {
@@ -57,6 +61,7 @@ final class HostReader {
         this.limits = limits;
         this.authenticators = authenticators;
         this.topics = topics;
+        this.dataStores = dataStores;
         this.dns = dns;
         this.tls = tls;
         this.before = files.accepted();
@@ -78,8 +83,9 @@ final class HostReader {
     private @Nullable HostConfig host(YamlSection section, Named entry, @Nullable HostPattern pattern) {
         var answered = section.read("dns", value -> dns.read(value, pattern));
         List<HostPattern> aliases = section.list("aliases", this::alias);
+        var follows = DataStoreReader.follows(section, dataStores);
         if (section.has("dns") && !section.has("routes")) {
-            return nameOnly(section, entry, pattern, aliases, answered);
+            return nameOnly(section, entry, pattern, aliases, answered, follows);
         }
         section.conflict("pools", "cannot be combined with routes. Name the pool in each route instead.");
         List<String> everywhere = listeners.all().stream()
@@ -97,7 +103,7 @@ final class HostReader {
         var tlsConfig = section.read("tls", tls::read);
         var order = section.word("route-order", RouteOrder.SPECIFIC, RouteOrder.values());
         boolean strictPaths = section.flag("strict-paths", false);
-        var routes = routes(section, entry, on, order);
+        var routes = routes(section, entry, on, order, follows);
         if (pattern == null || routes == null || routes.isEmpty()) {
             return null;
         }
@@ -106,11 +112,24 @@ final class HostReader {
                     .anyMatch(route -> route.filter(AuthRule.class).isPresent());
         }
         return new HostConfig(
-                entry.keyAt(), pattern, aliases, on, tlsConfig, answered, order, strictPaths, routes, List.of());
+                entry.keyAt(),
+                pattern,
+                aliases,
+                on,
+                tlsConfig,
+                answered,
+                order,
+                strictPaths,
+                routes,
+                List.of(),
+                /* qualifier= */ null,
+                /* oneLabelWildcards= */ false,
+                follows);
     }
 
     /** Reads the routes with what they inherit from the host, or reuses those of the last accepted configuration. */
-    private @Nullable List<RouteConfig> routes(YamlSection section, Named entry, List<String> on, RouteOrder order) {
+    private @Nullable List<RouteConfig> routes(
+            YamlSection section, Named entry, List<String> on, RouteOrder order, @Nullable WriterTie follows) {
         YamlValue host = entry.value();
         ConfigCache.HostRoutes known = before.routes(host.node());
         if (known != null && isStillValid(known, on)) {
@@ -130,7 +149,11 @@ final class HostReader {
         ForeignSyntax.reviewHostDefaults(host);
         List<String> hostLimits = section.read("limits", List.of(), limits::referEach);
         var reader = new RouteReader(
-                new RouteReader.Host(entry.name(), on, order, headers, hostLimits), filters, pools, limits);
+                new RouteReader.Host(entry.name(), on, order, headers, hostLimits, follows),
+                filters,
+                pools,
+                limits,
+                dataStores);
         List<RouteConfig> read = section.require(
                 "routes", value -> value.isEmptyList() ? value.wrong("at least one route") : value.list(reader::read));
         if (read != null) {
@@ -154,6 +177,7 @@ final class HostReader {
                         .allMatch(route -> pools.referAll(route.pools())
                                 && pools.referAll(route.filterReferences().pools())
                                 && limits.referAll(route.limits())
+                                && DataStoreReader.refer(route.follows(), dataStores)
                                 && topics.referAll(PublishConfig.topicsOf(route)));
     }
 
@@ -163,7 +187,8 @@ final class HostReader {
             Named entry,
             @Nullable HostPattern pattern,
             List<HostPattern> aliases,
-            @Nullable SteeredHost answered) {
+            @Nullable SteeredHost answered,
+            @Nullable WriterTie follows) {
         section.conflict("listeners", "applies only to a host with routes");
         section.conflict("tls", "applies only to a host with routes");
         List<String> behind = section.list("pools", pools::refer);
@@ -179,7 +204,10 @@ final class HostReader {
                         RouteOrder.SPECIFIC,
                         /* strictPaths= */ false,
                         List.of(),
-                        behind);
+                        behind,
+                        /* qualifier= */ null,
+                        /* oneLabelWildcards= */ false,
+                        follows);
     }
 
     private @Nullable HostPattern alias(YamlValue value) {

@@ -2,6 +2,7 @@ package io.headgate.configuration.read;
 
 import io.headgate.configuration.auth.AuthScope;
 import io.headgate.configuration.auth.AuthenticatorReader;
+import io.headgate.configuration.datastore.DataStoreReader;
 import io.headgate.configuration.delivery.read.SubscriptionReader;
 import io.headgate.configuration.delivery.read.TopicReader;
 import io.headgate.configuration.limits.LimitReader;
@@ -68,6 +69,7 @@ final class NamedObjectsReader {
     NamedObjects read(CertificateFiles files, AuthScope auth, DeclaredNames pools) {
         Map<ObjectKind<?>, YamlValue.Reader<Named, ?>> readers = Map.ofEntries(
                 reader(ObjectKind.SITES, SiteReader::read),
+                reader(ObjectKind.DATA_STORES, entry -> DataStoreReader.read(entry, names(ObjectKind.SITES))),
                 reader(ObjectKind.LIMITS, LimitReader::read),
                 reader(ObjectKind.SCALING, ScalingReader::read),
                 reader(ObjectKind.ISSUERS, entry -> new IssuerReader(files).read(entry)),

@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.configuration.datastore.DataStoreReader;
 import io.headgate.configuration.model.BalancingPolicyConfig;
 import io.headgate.configuration.model.BalancingPolicyConfig.HashKey;
 import io.headgate.configuration.model.EndpointConfig;
@@ -63,6 +64,7 @@ final class PoolReader {
 
     private final EndpointReader endpoints;
     private final DeclaredNames limitNames;
+    private final DeclaredNames dataStores;
     private final PoolReferences users;
     private final Predicate<String> isFilled;
     private final ReferencedFiles files;
@@ -71,11 +73,13 @@ final class PoolReader {
     PoolReader(
             DeclaredNames sites,
             DeclaredNames limits,
+            DeclaredNames dataStores,
             PoolReferences users,
             Predicate<String> isFilled,
             ReferencedFiles files) {
         this.endpoints = new EndpointReader(sites, files);
         limitNames = limits;
+        this.dataStores = dataStores;
         this.users = users;
         this.isFilled = isFilled;
         this.files = files;
@@ -86,7 +90,10 @@ final class PoolReader {
         YamlValue value = entry.value();
         boolean isFree = users.ofLayer4(entry.name()) == null;
         PoolConfig known = isFree ? files.accepted().pool(value.node()) : null;
-        if (known != null && known.source().equals(entry.keyAt()) && limitNames.referAll(known.rateLimits())) {
+        if (known != null
+                && known.source().equals(entry.keyAt())
+                && limitNames.referAll(known.rateLimits())
+                && DataStoreReader.refer(known.follows(), dataStores)) {
             endpoints.refer(value.peek("endpoints"));
             return known;
         }
@@ -133,6 +140,7 @@ final class PoolReader {
             checkCloseWhenDown(section, entry.name(), check != null);
         }
         List<String> rateLimits = section.read("rate-limits", List.of(), limitNames::referEach);
+        var follows = DataStoreReader.follows(section, dataStores);
         boolean mayBeEmpty = isFilled.test(entry.name());
         var servers = section.require("endpoints", value -> endpoints.read(value, mayBeEmpty));
         servers = endpoints.withDrains(servers, section.find("drained"));
@@ -177,7 +185,8 @@ final class PoolReader {
                 closeWhenDown,
                 timeouts,
                 rateLimits,
-                servers);
+                servers,
+                follows);
     }
 
     /** Refuses what cannot be done for those who use the pool. */

@@ -1,5 +1,7 @@
 package io.headgate.configuration.read;
 
+import io.headgate.balance.WriterTie;
+import io.headgate.configuration.datastore.DataStoreReader;
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.HeadersConfig;
 import io.headgate.configuration.model.HostConfig;
@@ -30,20 +32,28 @@ final class RouteReader {
             List<String> listeners,
             HostConfig.RouteOrder order,
             HeadersConfig headers,
-            List<String> limits) {}
+            List<String> limits,
+            @Nullable WriterTie follows) {}
 
     private final Host host;
     private final ActionReader actions;
     private final RouteFiltersReader filters;
     private final DeclaredNames limits;
+    private final DeclaredNames dataStores;
     private final UnreachableRoutes unreachable;
     private final Map<String, SourcePosition> seenNames = new HashMap<>();
     private int index;
 
-    RouteReader(Host host, RouteFiltersReader filters, DeclaredNames pools, DeclaredNames limits) {
+    RouteReader(
+            Host host,
+            RouteFiltersReader filters,
+            DeclaredNames pools,
+            DeclaredNames limits,
+            DeclaredNames dataStores) {
         this.host = host;
         this.filters = filters;
         this.limits = limits;
+        this.dataStores = dataStores;
         actions = new ActionReader(pools);
         unreachable = new UnreachableRoutes(host.order());
     }
@@ -60,6 +70,7 @@ final class RouteReader {
         ActionReader.ACTION_KEYS.forEach(section::has);
         section.has("limits");
         section.has("cost");
+        var follows = DataStoreReader.follows(section, dataStores);
         ActionReader.FORWARDING_KEYS.forEach(section::has);
         section.notHere("unknown key. To serve a directory, write files: DIRECTORY", "root", "alias");
         section.notHere("unknown key. Use try and fallback under files", "try_files", "try-files", "try");
@@ -96,7 +107,8 @@ final class RouteReader {
                 own.settings(),
                 own.inherited(),
                 own.references(),
-                host.headers().then(headers));
+                host.headers().then(headers),
+                follows == null ? host.follows() : follows);
     }
 
     private @Nullable String name(YamlValue value) {

@@ -77,6 +77,7 @@ public final class TopLevelReader {
         List<Named> poolNames = NamedObjectsReader.named(top.find("pools"));
         DeclaredNames sites = objects.names(ObjectKind.SITES);
         DeclaredNames limits = objects.names(ObjectKind.LIMITS);
+        DeclaredNames dataStores = objects.names(ObjectKind.DATA_STORES);
         DeclaredNames listeners = new DeclaredNames("listener", listenerNames);
         DeclaredNames pools = new DeclaredNames("pool", poolNames);
 
@@ -102,6 +103,7 @@ public final class TopLevelReader {
                         limits,
                         objects.names(ObjectKind.AUTHENTICATORS),
                         objects.names(ObjectKind.TOPICS),
+                        dataStores,
                         new HostDnsReader(sites, named.all(ObjectKind.SITES), maps),
                         new HostTlsReader(objects.names(ObjectKind.ISSUERS), clientAuth),
                         files)
@@ -112,8 +114,8 @@ public final class TopLevelReader {
                 new PoolReferences(listenerConfigs, hostConfigs, authenticators, named.all(ObjectKind.SUBSCRIPTIONS));
         var scaled = new ScalingValidator(
                 objects.entries(ObjectKind.SCALING), named.all(ObjectKind.SCALING), pools, sites, users, files);
-        var poolConfigs =
-                NamedObjectsReader.all(poolNames, new PoolReader(sites, limits, users, scaled::isFilled, files)::read);
+        var poolConfigs = NamedObjectsReader.all(
+                poolNames, new PoolReader(sites, limits, dataStores, users, scaled::isFilled, files)::read);
         LimitUseValidator.validate(hostNames, hostConfigs, named.all(ObjectKind.LIMITS));
         PoolQuotaValidator.validate(poolNames, named.all(ObjectKind.LIMITS));
         CgiRouteValidator.validate(hostNames, hostConfigs, poolConfigs);

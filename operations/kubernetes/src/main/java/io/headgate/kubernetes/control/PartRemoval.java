@@ -108,7 +108,8 @@ final class PartRemoval {
                         .toList(),
                 host.pools(),
                 host.qualifier(),
-                host.oneLabelWildcards());
+                host.oneLabelWildcards(),
+                host.follows());
     }
 
     private boolean remains(RouteConfig route) {

@@ -226,7 +226,8 @@ final class PortListeners {
                 routes.isEmpty() ? List.of(notFound(position)) : routes,
                 /* pools= */ List.of(),
                 /* qualifier= */ listenerName,
-                /* oneLabelWildcards= */ false);
+                /* oneLabelWildcards= */ false,
+                /* follows= */ null);
     }
 
     private static RouteConfig notFound(SourcePosition position) {
