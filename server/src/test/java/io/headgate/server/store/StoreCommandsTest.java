@@ -215,7 +215,8 @@ final class StoreCommandsTest {
                         null,
                         null,
                         null,
-                        null);
+                        null,
+                        /* traffic= */ null);
                 shared.ok("put", node.key().text(), node.value().text());
             }
             assertThat(RunningStore.headgate("nodes", "--endpoints", endpoint)

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param sqlFormat the newest format of SQL tables that it reads; null: the first one
  * @param sealingKeys the ids of its sealing keys; null: it has none, or its release does not report them
  * @param featureLevel its {@link ConfigRepository#FEATURE_LEVEL}; null for 0
+ * @param traffic null if its release does not report that
  */
 public record NodeReport(
         String node,
@@ -52,7 +53,8 @@ public record NodeReport(
         @Nullable String answers,
         @Nullable Integer sqlFormat,
         @Nullable List<String> sealingKeys,
-        @Nullable Integer featureLevel)
+        @Nullable Integer featureLevel,
+        @Nullable NodeTraffic traffic)
         implements FleetSecrets.Holder {
     /** The newest format of SQL tables that this release reads. */
     public static final int SQL_FORMAT = 2;
@@ -103,7 +105,8 @@ public record NodeReport(
                 null,
                 SQL_FORMAT,
                 null,
-                ConfigRepository.FEATURE_LEVEL);
+                ConfigRepository.FEATURE_LEVEL,
+                /* traffic= */ null);
     }
 
     public NodeReport serving(ConfigRevision now, Instant since) {
@@ -124,7 +127,8 @@ public record NodeReport(
                 answers,
                 sqlFormat,
                 sealingKeys,
-                featureLevel);
+                featureLevel,
+                traffic);
     }
 
     /** The same, with other versions of its zones. */
@@ -146,7 +150,8 @@ public record NodeReport(
                 answers,
                 sqlFormat,
                 sealingKeys,
-                featureLevel);
+                featureLevel,
+                traffic);
     }
 
     public NodeReport refusing(ConfigRevision newer, List<String> why) {
@@ -167,7 +172,8 @@ public record NodeReport(
                 answers,
                 sqlFormat,
                 sealingKeys,
-                featureLevel);
+                featureLevel,
+                traffic);
     }
 
     /** Returns the same report with other problems. */
@@ -189,7 +195,8 @@ public record NodeReport(
                 answers,
                 sqlFormat,
                 sealingKeys,
-                featureLevel);
+                featureLevel,
+                traffic);
     }
 
     /** The same, with what it says of its secrets. */
@@ -211,7 +218,8 @@ public record NodeReport(
                 answers,
                 sqlFormat,
                 sealingKeys,
-                featureLevel);
+                featureLevel,
+                traffic);
     }
 
     /** The same, with where it answers other nodes. */
@@ -233,7 +241,8 @@ public record NodeReport(
                 address,
                 sqlFormat,
                 sealingKeys,
-                featureLevel);
+                featureLevel,
+                traffic);
     }
 
     /** Returns the same report with other ids of sealing keys. */
@@ -255,7 +264,42 @@ public record NodeReport(
                 answers,
                 sqlFormat,
                 keyIds,
-                featureLevel);
+                featureLevel,
+                traffic);
+    }
+
+    /** Returns the same report with another {@link #traffic}. */
+    public NodeReport withTraffic(NodeTraffic next) {
+        return new NodeReport(
+                node,
+                site,
+                identity,
+                gossip,
+                revision,
+                time,
+                refused,
+                problems,
+                revisionId,
+                refusedId,
+                zones,
+                layout,
+                secrets,
+                answers,
+                sqlFormat,
+                sealingKeys,
+                featureLevel,
+                next);
+    }
+
+    /** Returns whether the node accepts clients. For an earlier release, that follows from its revisions. */
+    public ServingState servingState() {
+        if (traffic != null) {
+            return traffic.state();
+        }
+        if (revision > 0) {
+            return ServingState.SERVING;
+        }
+        return refused > 0 ? ServingState.NOT_SERVING : ServingState.STARTING;
     }
 
     public Bytes key() {

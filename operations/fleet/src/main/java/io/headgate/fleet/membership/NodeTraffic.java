@@ -1,0 +1,28 @@
+package io.headgate.fleet.membership;
+
+import io.headgate.fleet.writer.WriterRecord;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The part of a node's report that determines where clients go.
+ *
+ * @param addresses those of its site's addresses that lead to this node
+ * @param nameServers its {@code dns.bind}, as {@code HOST:PORT}
+ * @param drainRevision the revision whose drains it applies, even if it has rejected the rest of that revision
+ * @param writers the records that it follows, by data store
+ */
+public record NodeTraffic(
+        ServingState state,
+        List<String> addresses,
+        List<String> nameServers,
+        long drainRevision,
+        SortedMap<String, WriterRecord> writers) {
+    public NodeTraffic {
+        addresses = List.copyOf(addresses);
+        nameServers = List.copyOf(nameServers);
+        writers = Collections.unmodifiableSortedMap(new TreeMap<>(writers));
+    }
+}
