@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +22,62 @@ public final class BalancerPlan {
     private final List<EndpointSpec> endpoints;
     private final Map<String, Integer> indexById;
 
-    /** Endpoint indexes of the own site (all, if there is no preference) and of the others. */
-    private final int[] own;
+    private final Scope whole;
+    private final Map<String, Scope> sites;
 
-    private final int[] others;
-    private final @Nullable MaglevTable ownTable;
-    private final @Nullable MaglevTable othersTable;
+    /** The endpoints of one {@link EndpointSelection}, as indexes in the pool, and their hash tables. Immutable. */
+    final class Scope {
+        private final boolean isWhole;
+        private final int[] members;
+
+        /** The members at the own site (all, if there is no preference) and at the others. */
+        private final int[] own;
+
+        private final int[] others;
+        private final @Nullable MaglevTable ownTable;
+        private final @Nullable MaglevTable othersTable;
+
+        private Scope(boolean isWhole, IntStream indexes) {
+            this.isWhole = isWhole;
+            members = indexes.toArray();
+            own = tier(/* isOwn= */ true);
+            others = tier(/* isOwn= */ false);
+            ownTable = table(own);
+            othersTable = table(others);
+        }
+
+        private int[] tier(boolean isOwn) {
+            return Arrays.stream(members)
+                    .filter(index -> inOwnTier(index) == isOwn)
+                    .toArray();
+        }
+
+        boolean isWhole() {
+            return isWhole;
+        }
+
+        int[] members() {
+            return members;
+        }
+
+        boolean contains(int index) {
+            return isWhole || Arrays.binarySearch(members, index) >= 0;
+        }
+
+        boolean inOwnTier(int member) {
+            return !isWhole
+                    || config.ownSite().isEmpty()
+                    || endpoints.get(member).site().equals(config.ownSite());
+        }
+
+        EndpointTier newOwnTier(long seed) {
+            return newTier(own, ownTable, seed);
+        }
+
+        EndpointTier newOthersTier(long seed) {
+            return newTier(others, othersTable, seed);
+        }
+    }
 
     private BalancerPlan(BalancerConfig config, List<EndpointSpec> endpoints) {
         this.config = config;
@@ -35,10 +86,16 @@ public final class BalancerPlan {
         for (int i = 0; i < endpoints.size(); i++) {
             indexById.put(endpoints.get(i).id(), i);
         }
-        this.own = tier(/* ofOwnSite= */ true);
-        this.others = tier(/* ofOwnSite= */ false);
-        this.ownTable = table(own);
-        this.othersTable = table(others);
+        this.whole = new Scope(/* isWhole= */ true, IntStream.range(0, endpoints.size()));
+        this.sites = Map.of();
+    }
+
+    private BalancerPlan(BalancerPlan other, Map<String, Scope> sites) {
+        this.config = other.config;
+        this.endpoints = other.endpoints;
+        this.indexById = other.indexById;
+        this.whole = other.whole;
+        this.sites = sites;
     }
 
     /**
@@ -69,20 +126,28 @@ public final class BalancerPlan {
         return new BalancerPlan(config, endpoints);
     }
 
-    private int[] tier(boolean ofOwnSite) {
-        var indexes = new int[endpoints.size()];
-        int count = 0;
-        for (int i = 0; i < indexes.length; i++) {
-            if (inOwnTier(i) == ofOwnSite) {
-                indexes[count++] = i;
-            }
-        }
-        return Arrays.copyOf(indexes, count);
+    /** Returns the same plan for a pool with tied traffic, which needs {@link Balancer#at}. Builds Maglev tables. */
+    public BalancerPlan withSites() {
+        var scopes = new HashMap<String, Scope>();
+        endpoints.forEach(endpoint -> scopes.computeIfAbsent(siteOf(endpoint.site()), this::scopeAt));
+        return new BalancerPlan(this, scopes);
+    }
+
+    private Scope scopeAt(String site) {
+        return new Scope(
+                /* isWhole= */ false,
+                IntStream.range(0, endpoints.size())
+                        .filter(index -> siteOf(endpoints.get(index).site()).equals(site)));
+    }
+
+    /** Returns the site of an endpoint for tied traffic: the node's own if the endpoint has none. */
+    public String siteOf(String endpointSite) {
+        return endpointSite.isEmpty() ? config.ownSite() : endpointSite;
     }
 
     /** Draining endpoints keep their slots: only their own keys move, now and if they are taken back. */
     private @Nullable MaglevTable table(int[] indexes) {
-        if (!(config.policy() instanceof BalancingPolicy.Maglev(var tableSize))) {
+        if (indexes.length == 0 || !(config.policy() instanceof BalancingPolicy.Maglev(var tableSize))) {
             return null;
         }
         var backends = new ArrayList<MaglevTable.Backend>();
@@ -108,21 +173,28 @@ public final class BalancerPlan {
         return indexById.getOrDefault(id, -1);
     }
 
-    boolean inOwnTier(int index) {
-        return config.ownSite().isEmpty() || endpoints.get(index).site().equals(config.ownSite());
+    Scope whole() {
+        return whole;
     }
 
-    EndpointTier newOwnTier(long seed) {
-        return new EndpointTier(own, endpoints.size(), config.limits().requests(), chooser(own, ownTable, seed));
+    Map<String, Scope> sites() {
+        return sites;
     }
 
-    EndpointTier newOthersTier(long seed) {
-        return new EndpointTier(
-                others, endpoints.size(), config.limits().requests(), chooser(others, othersTable, seed));
+    Scope nowhere() {
+        return new Scope(/* isWhole= */ false, IntStream.empty());
+    }
+
+    private EndpointTier newTier(int[] indexes, @Nullable MaglevTable table, long seed) {
+        return new EndpointTier(indexes, endpoints.size(), config.limits().requests(), chooser(indexes, table, seed));
     }
 
     private EndpointChooser chooser(int[] indexes, @Nullable MaglevTable table, long seed) {
         int capacity = indexes.length;
+        if (capacity == 0) {
+            // An empty tier never chooses, so it has no table.
+            return new RoundRobinChooser(capacity, endpoints.size(), seed);
+        }
         return switch (config.policy()) {
             case BalancingPolicy.RoundRobin() -> new RoundRobinChooser(capacity, endpoints.size(), seed);
             case BalancingPolicy.Random() -> new RandomChooser(capacity);
