@@ -25,12 +25,12 @@ import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ManagedCertificates;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.upstream.WriterSites;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.unix.FileDescriptor;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -43,7 +43,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,6 +62,8 @@ public final class Proxy implements AutoCloseable {
     /** For the rest of a frame and a round trip; well within the six seconds that a process has after its drain. */
     private static final Duration CLOSE_HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration FOLLOW_TIMEOUT = Duration.ofSeconds(5);
+
     private final IoTransport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final List<ProxyWorker> workers = new ArrayList<>();
@@ -69,7 +71,7 @@ public final class Proxy implements AutoCloseable {
     private final List<Layer4Listeners> layer4;
 
     private final AtomicInteger outboundRequests = new AtomicInteger();
-    private final WriterSites writers = new WriterSites();
+
     private final ProxyEvent.Sink events;
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
@@ -84,6 +86,9 @@ public final class Proxy implements AutoCloseable {
 
     /** Written under this object's lock, read by any thread. */
     private volatile ProxySnapshot snapshot = new ProxySnapshot(0, List.of(), List.of());
+
+    /** Makes all workers receive changes of the writers in the same order. */
+    private final Object writersLock = new Object();
 
     /** Separate from this object's lock, which a drain holds for as long as it lasts. */
     private final Object certificatesLock = new Object();
@@ -382,13 +387,23 @@ public final class Proxy implements AutoCloseable {
 
     /**
      * Sets the sites that tied traffic goes to, and closes tied connections to other sites. Any thread except an event
-     * loop may call this, also before the first snapshot and during a drain. When it returns, no worker selects an
-     * endpoint at a former writer's site. It waits at most a second for the connections to close.
+     * loop may call this, also before the first snapshot and during a drain. It waits up to five seconds for the workers;
+     * one that is stalled for longer applies the change when it continues.
      *
      * @param siteByDataStore the empty string for no writer; an absent data store has its initial writer
      */
     public void followWriters(Map<String, String> siteByDataStore) {
-        writers.record(siteByDataStore);
+        Map<String, String> sites = Map.copyOf(siteByDataStore);
+        List<Future<?>> applied = new ArrayList<>();
+        synchronized (writersLock) {
+            try {
+                workers.forEach(worker -> applied.add(worker.loop().submit(() -> worker.followWriters(sites))));
+            } catch (RejectedExecutionException _) {
+                return; // The proxy is closed.
+            }
+        }
+        long deadlineNanos = System.nanoTime() + FOLLOW_TIMEOUT.toNanos();
+        applied.forEach(each -> each.awaitUninterruptibly(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 
     /** Sends a request to a pool, on the next event loop in turn. Never blocks; any thread may call this. */

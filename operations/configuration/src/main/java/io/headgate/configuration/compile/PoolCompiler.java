@@ -57,11 +57,13 @@ final class PoolCompiler {
 
     /**
      * @param drainedSites sites whose endpoints are used in need only
+     * @param tiedPools the pools that get tied traffic
      * @param contexts of TLS, which pools share
      * @throws IOException naming place and cause when a file cannot be used
      */
     @SuppressWarnings("NullAway") // it does not see @Nullable on a nested type that it reads from a class file
-    Pool pool(PoolConfig config, Set<String> drainedSites, UpstreamTlsLoader contexts) throws IOException {
+    Pool pool(PoolConfig config, Set<String> drainedSites, Set<String> tiedPools, UpstreamTlsLoader contexts)
+            throws IOException {
         List<EndpointSpec> specs = new ArrayList<>();
         List<Pool.Endpoint> endpoints = new ArrayList<>();
         for (EndpointConfig endpoint : config.endpoints()) {
@@ -101,9 +103,10 @@ final class PoolCompiler {
         };
         PoolConfig.Tls tls = config.tls();
         Pool.Timeouts defaults = Pool.Timeouts.DEFAULT;
+        BalancerPlan plan = BalancerPlan.compile(balancer, specs);
         return new Pool(
                 config.name(),
-                BalancerPlan.compile(balancer, specs),
+                tiedPools.contains(config.name()) ? plan.withSites() : plan,
                 endpoints,
                 hashKey(config),
                 protocol,

@@ -146,7 +146,8 @@ final class RouteCompiler {
                 route.visibility() != RouteConfig.Visibility.PUBLIC,
                 forwarding == null
                         ? RouteTimeouts.DEFAULT_TUNNEL
-                        : forwarding.timeouts().tunnel());
+                        : forwarding.timeouts().tunnel(),
+                route.follows());
         var compiled = new Route(
                 host.id(),
                 route.name(),

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.yaml.ConfigProblem;
@@ -17,6 +18,7 @@ import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.TieTable;
 import io.headgate.proxy.upstream.UpstreamTlsLoader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -69,6 +71,9 @@ public final class SnapshotCompiler {
 
     /** What {@link #known} goes by. */
     private Set<String> drainedSites = Set.of();
+
+    /** The pools of {@link #known} that are compiled for tied traffic. */
+    private Set<String> tiedPools = Set.of();
 
     /**
      * @param ownSite the site whose endpoints are preferred; empty for none
@@ -135,7 +140,9 @@ public final class SnapshotCompiler {
     }
 
     private ProxySnapshot compileParts(Configuration frontDoor, long revision) throws ConfigCompileException {
-        Map<String, Pool> pools = pools(frontDoor);
+        TieTable ties =
+                frontDoor.all(ObjectKind.DATA_STORES).isEmpty() ? TieTable.NONE : TieCompiler.compile(frontDoor);
+        Map<String, Pool> pools = pools(frontDoor, ties.pools());
         IdentityHashMap<HostConfig, CompiledHost> compiled = hostCompiler.compile(frontDoor);
         Map<String, List<HostConfig>> hostsByListener = new HashMap<>();
         for (HostConfig host : frontDoor.hosts()) {
@@ -176,10 +183,11 @@ public final class SnapshotCompiler {
                 listeners,
                 List.copyOf(pools.values()),
                 IdentityHeaders.removal(frontDoor),
-                SecretParameters.of(frontDoor));
+                SecretParameters.of(frontDoor),
+                ties);
     }
 
-    private Map<String, Pool> pools(Configuration frontDoor) throws ConfigCompileException {
+    private Map<String, Pool> pools(Configuration frontDoor, Set<String> tied) throws ConfigCompileException {
         Set<String> drained = drainedElsewhere(frontDoor.sites());
         if (!drained.equals(drainedSites)) {
             drainedSites = drained;
@@ -190,7 +198,8 @@ public final class SnapshotCompiler {
         var used = new IdentityHashMap<PoolConfig, Pool>(frontDoor.pools().size());
         var contexts = new UpstreamTlsLoader(lastPools.values());
         for (PoolConfig config : frontDoor.pools()) {
-            Pool before = known.get(config);
+            boolean isTied = tied.contains(config.name());
+            Pool before = isTied == tiedPools.contains(config.name()) ? known.get(config) : null;
             Pool pool = before != null && !config.usesTls()
                     ? before
                     : ConfigCompileException.or(
@@ -198,11 +207,12 @@ public final class SnapshotCompiler {
                             "pools." + config.name(),
                             () -> before != null && PoolCompiler.isCurrent(before, config, contexts)
                                     ? before
-                                    : poolCompiler.pool(config, drainedSites, contexts));
+                                    : poolCompiler.pool(config, drainedSites, tied, contexts));
             pools.put(config.name(), pool);
             used.put(config, pool);
         }
         known = used;
+        tiedPools = tied;
         lastPools = pools;
         return pools;
     }

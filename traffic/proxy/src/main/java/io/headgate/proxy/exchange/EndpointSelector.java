@@ -3,17 +3,20 @@ package io.headgate.proxy.exchange;
 import io.headgate.balance.Balancer;
 import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointOutcome;
+import io.headgate.balance.EndpointSelection;
 import io.headgate.balance.EndpointState;
 import io.headgate.balance.KeyHash;
 import io.headgate.balance.StickyCookieCodec;
 import io.headgate.balance.StickyCookies;
 import io.headgate.balance.TriedEndpoints;
+import io.headgate.balance.WriterTie;
 import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ClientBindings;
 import io.headgate.proxy.upstream.ConnectionPool;
@@ -35,6 +38,9 @@ public final class EndpointSelector {
     private final ProxyWorker worker;
     private final TriedEndpoints tried = new TriedEndpoints();
     private @Nullable WorkerPool pool;
+    /** The tie of the request's route; the pool may have one too. */
+    private @Nullable WriterTie routeTie;
+
     private long keyHash;
     /**
      * Tag of the endpoint that persistence asks for, or {@link StickyCookieCodec#INVALID}: its index may change between
@@ -69,6 +75,7 @@ public final class EndpointSelector {
     /** Any endpoint of {@code pool} will do. */
     public void begin(WorkerPool pool) {
         this.pool = pool;
+        routeTie = null;
         keyHash = 0;
         persistedTag = StickyCookieCodec.INVALID;
         binding = null;
@@ -144,6 +151,30 @@ public final class EndpointSelector {
         return cookies.read(request.bytes(), (int) (range >>> 32), (int) range, worker.epochSeconds());
     }
 
+    /** Ties a request that has begun, unless it is tied already. */
+    void tie(@Nullable WriterTie ofRoute) {
+        if (routeTie == null) {
+            routeTie = ofRoute;
+        }
+    }
+
+    /** Returns why a tie rejects the request now, or null if none does. */
+    @Nullable
+    DisconnectReason rejection() {
+        return requirePool().rejection(routeTie);
+    }
+
+    /** Returns the reason to report when {@link #next} has found no endpoint. */
+    String whyNone() {
+        DisconnectReason rejection = pool == null ? null : rejection();
+        return (rejection == null ? DisconnectReason.NO_ENDPOINT : rejection).code();
+    }
+
+    /** Returns whether there is an attempt, at an endpoint that its tie no longer allows. */
+    boolean mustLeave() {
+        return upstream != null && requirePool().mustLeave(upstream.endpoint(), routeTie);
+    }
+
     /** Goes on with what is the pool of that name by now. False if there is none. */
     boolean renewPool() {
         WorkerPool newest = worker.findPool(requirePool().pool().name());
@@ -175,14 +206,15 @@ public final class EndpointSelector {
     public int next(long nowNanos) {
         WorkerPool from = requirePool();
         Balancer balancer = from.balancer();
+        EndpointSelection among = from.selection(routeTie);
         StickyCookies cookies = from.cookies();
         ConnectionPool own = binding == null ? null : binding.upstream();
         int index = own == null ? -1 : balancer.indexOf(own.endpoint().id());
         if (index < 0 && cookies != null) {
             index = cookies.endpoint(persistedTag);
         }
-        if (index < 0 || tried.contains(balancer.endpoint(index)) || !balancer.accepts(index, /* persisted= */ true)) {
-            index = balancer.pick(keyHash, worker.random(), tried, nowNanos);
+        if (index < 0 || tried.contains(balancer.endpoint(index)) || !among.accepts(index, /* persisted= */ true)) {
+            index = among.pick(keyHash, worker.random(), tried, nowNanos);
             if (index < 0) {
                 from.publishEvents();
                 return index;

@@ -1,5 +1,6 @@
 package io.headgate.proxy.exchange;
 
+import io.headgate.balance.WriterTie;
 import io.headgate.http.BodyFraming;
 import io.headgate.http.RequestHead;
 import io.headgate.http.ResponseHead;
@@ -18,9 +19,12 @@ import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RetryAfter;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.TieTable;
 import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HttpWorkerListener;
@@ -536,6 +540,24 @@ public final class Exchange {
 
     private @Nullable ExchangeListener listener() {
         return filtered == null ? null : filtered.listener();
+    }
+
+    public WriterFollower follower() {
+        return forwarding;
+    }
+
+    /** Returns the tie that the active configuration has for the request's route, which may be of an earlier one. */
+    @Nullable
+    WriterTie configuredTie(String pool) {
+        TieTable ties = worker.pools().writers().ties();
+        return route == null ? null : ties.byRoute().get(new TieTable.RouteToPool(route.host(), route.name(), pool));
+    }
+
+    /** Counts a request that its tie rejects or ends. */
+    void count(DisconnectReason reason) {
+        if (routeStats != null) {
+            routeStats.add(reason, 1);
+        }
     }
 
     /** There is another try. */

@@ -14,12 +14,14 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.WebSocketHandshake;
 import io.headgate.proxy.route.Route;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HeldQueue;
@@ -45,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request that a filter holds or suspends is HELD between IDLE and WAITING, and can end as WAITING can.
  */
-public final class RequestForwarder extends TimerWheel.Timer implements UpstreamCallback, HeldRequests.Request {
+public final class RequestForwarder extends TimerWheel.Timer
+        implements UpstreamCallback, HeldRequests.Request, WriterFollower {
     /**
      * How much of a held request's body is buffered before reading pauses: HTTP/2's default flow-control window.
      * Reading continues until then because that is the only way to notice that the client has left.
@@ -270,6 +273,7 @@ public final class RequestForwarder extends TimerWheel.Timer implements Upstream
         ClientCertHeaders.add(out, pool.pool(), client, request);
         head.keep(out);
         choice.begin(pool, route.requestEdits(), request, client, isDeferred);
+        choice.tie(route.tie());
     }
 
     /** Sets out for the first endpoint. */
@@ -368,7 +372,7 @@ public final class RequestForwarder extends TimerWheel.Timer implements Upstream
         }
         int index = choice.next(nowNanos);
         if (index < 0) {
-            exchange.reply(LocalResponse.error(503, index == Balancer.FULL ? "overloaded" : "no-endpoint"));
+            rejectWithoutEndpoint(index);
             return;
         }
         armPhase(nowNanos + choice.requirePool().pool().timeouts().connect().toNanos());
@@ -380,6 +384,44 @@ public final class RequestForwarder extends TimerWheel.Timer implements Upstream
         } else {
             spooled.acquire(choice.upstream());
         }
+    }
+
+    private void rejectWithoutEndpoint(int picked) {
+        DisconnectReason byTie = choice.rejection();
+        if (byTie == null) {
+            exchange.reply(LocalResponse.error(503, picked == Balancer.FULL ? "overloaded" : "no-endpoint"));
+        } else {
+            exchange.count(byTie);
+            exchange.reply(LocalResponse.error(503, byTie.code()).with("retry-after", "1"));
+        }
+    }
+
+    @Override
+    public boolean awaitsConnection() {
+        return state == State.WAITING;
+    }
+
+    /** A request that has not been sent selects again, without using up a retry. Any other may have been processed. */
+    @Override
+    public void followWriter() {
+        WorkerPool pool = choice.pool();
+        if (state == State.IDLE || pool == null) {
+            return;
+        }
+        choice.tie(exchange.configuredTie(pool.pool().name()));
+        if (!choice.mustLeave()) {
+            return;
+        }
+        if (state == State.WAITING) {
+            long nowNanos = System.nanoTime();
+            cancel(nowNanos);
+            dispatch(nowNanos);
+        } else {
+            exchange.count(DisconnectReason.WRITER_CHANGED);
+            abandonTry();
+            tryFailed(AttemptFailure.WRITER_CHANGED);
+        }
+        front.flush();
     }
 
     private static boolean needsLength(Pool pool) {
@@ -476,7 +518,8 @@ public final class RequestForwarder extends TimerWheel.Timer implements Upstream
         return switch (failure) {
             case CONNECT -> EndpointOutcome.CONNECT_FAILURE;
             case RESET, BAD_RESPONSE, TIMEOUT -> EndpointOutcome.FAILURE;
-            case OVERLOADED, REFUSED, TRAILERS_TOO_LARGE, WEBSOCKET_NOT_SUPPORTED -> EndpointOutcome.CANCELLED;
+            case OVERLOADED, REFUSED, TRAILERS_TOO_LARGE, WRITER_CHANGED, WEBSOCKET_NOT_SUPPORTED ->
+                EndpointOutcome.CANCELLED;
         };
     }
 

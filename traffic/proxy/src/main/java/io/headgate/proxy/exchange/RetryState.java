@@ -111,7 +111,7 @@ final class RetryState {
             case TIMEOUT -> triesAreTimed && policy.onReset() && isRepeatable(bodySent);
             case OVERLOADED -> true;
             case REFUSED -> !bodySent;
-            case TRAILERS_TOO_LARGE, WEBSOCKET_NOT_SUPPORTED -> false;
+            case TRAILERS_TOO_LARGE, WRITER_CHANGED, WEBSOCKET_NOT_SUPPORTED -> false;
         };
         // Nobody has worked yet for a request that found no connection: the next endpoint may have it in any case.
         return isAllowed && (failure == AttemptFailure.CONNECT || budget.tryRetry(nowNanos)) && take();

@@ -45,7 +45,7 @@ final class RunningOutboundRequest extends SecondaryRequest {
         choice.begin(pool, KeyHash.of(key, 0, key.length));
         long nowNanos = System.nanoTime();
         if (!startAttempt(nowNanos, request.deadlineNanos() - nowNanos)) {
-            fail("no-endpoint");
+            fail(choice.whyNone());
         }
     }
 

@@ -41,7 +41,7 @@ final class RunningSubrequest extends SecondaryRequest {
     /** Starts an attempt, unless the subrequest has been cancelled. */
     void send(long nowNanos) {
         if (!isOver && (choice.pool() == null || !startAttempt(nowNanos, deadlineNanos - nowNanos))) {
-            fail("no-endpoint");
+            fail(choice.whyNone());
         }
     }
 

@@ -10,6 +10,7 @@ import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A request that Headgate sends besides a client's, and whose response is not relayed. Runs one attempt at a time:
  * gets a connection, enforces the timeouts and reports the outcome to the balancer. Confined to one event loop.
  */
-abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCallback {
+abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCallback, WriterFollower {
     final ProxyWorker worker;
     final EndpointSelector choice;
 
@@ -62,6 +63,9 @@ abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCall
         deadlineNanos = nowNanos + timeoutNanos;
         long connectNanos = choice.requirePool().pool().timeouts().connect().toNanos();
         worker.wheel().arm(this, nowNanos + Math.min(connectNanos, timeoutNanos));
+        if (choice.requirePool().isTied()) {
+            worker.pools().writers().add(this);
+        }
         choice.upstream().acquire(this);
         return true;
     }
@@ -97,7 +101,24 @@ abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCall
         stream = null;
         waitingAt = null;
         worker.wheel().remove(this);
+        worker.pools().writers().remove(this);
         choice.end(outcome, latencyNanos, System.nanoTime());
+    }
+
+    @Override
+    public final boolean awaitsConnection() {
+        return !isSent;
+    }
+
+    @Override
+    public final void followWriter() {
+        if (choice.mustLeave()) {
+            abortAttempt();
+            long nowNanos = System.nanoTime();
+            if (isSent || !startAttempt(nowNanos, deadlineNanos - nowNanos)) {
+                onFailure(AttemptFailure.WRITER_CHANGED);
+            }
+        }
     }
 
     @Override

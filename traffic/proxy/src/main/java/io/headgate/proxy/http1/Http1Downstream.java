@@ -16,6 +16,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.WebSocketHandshake;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -31,6 +32,7 @@ import io.netty.channel.FileRegion;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCounted;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -981,6 +983,13 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
         if (waiting != null) {
             pending = null;
             waiting.release();
+        }
+    }
+
+    @Override
+    public void addFollowersTo(List<WriterFollower> all) {
+        if (exchange != null && exchange.active()) {
+            all.add(exchange.follower());
         }
     }
 

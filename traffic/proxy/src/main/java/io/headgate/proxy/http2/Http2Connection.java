@@ -186,6 +186,11 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         return streams.size();
     }
 
+    /** Returns a copy of the open streams. */
+    List<Http2Stream> streams() {
+        return List.copyOf(streams.values());
+    }
+
     /** Streams the peer allows at a time. */
     long peerMaxStreams() {
         return peerMaxStreams;
@@ -291,7 +296,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         sendLine();
-        for (Http2Stream stream : List.copyOf(streams.values())) {
+        for (Http2Stream stream : streams()) {
             stream.tellIfRoom();
         }
     }
@@ -318,7 +323,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (unwritten != null) {
             unwritten.release();
         }
-        for (Http2Stream stream : List.copyOf(streams.values())) {
+        for (Http2Stream stream : streams()) {
             forget(stream);
             stream.lost(Http2AbortReason.CONNECTION);
         }
@@ -730,7 +735,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
         int last = in.getInt(at) & 0x7fff_ffff;
         // First of all, so that what is tried again is not tried here.
         role.goAway(last, in.getInt(at + 4));
-        for (Http2Stream stream : List.copyOf(streams.values())) {
+        for (Http2Stream stream : streams()) {
             if (!isPeers(stream.id) && stream.id > last) {
                 forget(stream);
                 stream.lost(Http2AbortReason.REFUSED);
@@ -1144,7 +1149,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     /** Resets the streams whose peers have their answers and may still be sending: nobody waits for them. */
     void resetAnswered() {
-        for (Http2Stream stream : List.copyOf(streams.values())) {
+        for (Http2Stream stream : streams()) {
             if (stream.localEnded) {
                 reset(stream, Http2Constants.NO_ERROR);
             }

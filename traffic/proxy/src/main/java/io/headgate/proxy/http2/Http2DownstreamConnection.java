@@ -8,11 +8,13 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.exchange.Downstream;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.ChannelHandler;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -337,6 +339,13 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
         worker.wheel().remove(timer);
         worker.closed(this);
         client.closed();
+    }
+
+    @Override
+    public void addFollowersTo(List<WriterFollower> all) {
+        for (Http2Stream stream : connection.streams()) {
+            all.add(((Http2DownstreamStream) stream).follower());
+        }
     }
 
     @Override

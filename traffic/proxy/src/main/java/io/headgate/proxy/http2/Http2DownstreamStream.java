@@ -11,6 +11,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -51,6 +52,10 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
         super(front.connection(), id);
         this.front = front;
         exchange = new Exchange(front.worker(), this);
+    }
+
+    WriterFollower follower() {
+        return exchange.follower();
     }
 
     void start(RequestHead head, DownstreamConnection client) {

@@ -18,6 +18,7 @@ import io.headgate.proxy.upstream.ConnectErrors;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.FullBacklog;
 import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * one buffer or pipe at most. Ends pass singly, as on one connection; a reset passes as a reset, after everything that
  * came before it.
  */
-public final class TcpRelay extends TimerWheel.Timer implements ProxyWorker.Drainable, ConnectionPool.Relay {
+public final class TcpRelay extends TimerWheel.Timer
+        implements ProxyWorker.Drainable, ConnectionPool.Relay, WriterFollower {
     /** After so many bytes in a row the others have their turn. */
     private static final int BYTES_PER_TURN = 1 << 20;
 
@@ -255,6 +257,11 @@ public final class TcpRelay extends TimerWheel.Timer implements ProxyWorker.Drai
     /** Tries the next endpoint. */
     private void connect(WorkerPool to, long nowNanos) {
         state = State.CONNECTING;
+        DisconnectReason rejection = to.rejection(/* ofRoute= */ null);
+        if (rejection != null) {
+            cut(rejection);
+            return;
+        }
         tries++;
         int index = to.pick(keyHash, tried == null ? worker.nothingTried() : tried, nowNanos);
         if (index < 0) {
@@ -568,6 +575,33 @@ public final class TcpRelay extends TimerWheel.Timer implements ProxyWorker.Drai
             }
             case GREETING, ENDING, CLOSED -> {}
         }
+    }
+
+    @Override
+    public void addFollowersTo(List<WriterFollower> all) {
+        all.add(this);
+    }
+
+    /** Resets both sockets, so that the kernel also discards what it has not yet delivered to the former writer. */
+    @Override
+    public void followWriter() {
+        if (state == State.CLOSED
+                || upstream == null
+                || !requirePool().mustLeave(upstream.endpoint(), /* ofRoute= */ null)) {
+            return;
+        }
+        if (state == State.CONNECTING) {
+            long nowNanos = System.nanoTime();
+            leaveEndpoint(EndpointOutcome.CANCELLED, nowNanos);
+            connect(requirePool(), nowNanos);
+            return;
+        }
+        for (TcpSocket socket : List.of(client, requireEndpoint())) {
+            if (socket.isOpen()) {
+                socket.reset();
+            }
+        }
+        cut(DisconnectReason.WRITER_CHANGED);
     }
 
     /** Sends the client away. */

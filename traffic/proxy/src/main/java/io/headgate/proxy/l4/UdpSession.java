@@ -7,11 +7,13 @@ import io.headgate.libc.Errno;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.IoEvent;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Relays datagrams between one client of a {@link UdpListener} and its endpoint. Each session has its own upstream
  * socket, so the kernel matches replies to clients. Confined to one event loop.
  */
-final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, ConnectionPool.Relay {
+final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, ConnectionPool.Relay, WriterFollower {
     /**
      * The key of a session.
      *
@@ -234,7 +236,14 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
 
     @Override
     public void endpointDown() {
-        listener.endpointDown(this);
+        listener.cut(this, DisconnectReason.ENDPOINT_DOWN);
+    }
+
+    @Override
+    public void followWriter() {
+        if (isOpen() && pool.mustLeave(upstream.endpoint(), /* ofRoute= */ null)) {
+            listener.cut(this, DisconnectReason.WRITER_CHANGED);
+        }
     }
 
     /**
@@ -248,7 +257,7 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
                 || (at.health() != EndpointHealth.UNHEALTHY && !at.ejected() && !place.isGone())) {
             return false;
         }
-        if (!place.isGone() && pool.balancer().accepts(at.index(), /* persisted= */ false)) {
+        if (!place.isGone() && pool.selection(/* ofRoute= */ null).accepts(at.index(), /* persisted= */ false)) {
             return false; // It is in use all the same, as when all are down.
         }
         int better = pool.pick(keyHash, worker.nothingTried(), nowNanos);

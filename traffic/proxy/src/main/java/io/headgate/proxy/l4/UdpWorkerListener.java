@@ -15,6 +15,7 @@ import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -149,7 +150,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     private boolean take(UdpSessionHandover its, UdpListenSocket listenSocket, WorkerPool pool, long nowNanos) {
         int index = pool.balancer().indexOf(its.endpoint());
         Socket socket = new Socket(its.descriptor());
-        AddressState place = index < 0
+        AddressState place = index < 0 || !pool.selection(/* ofRoute= */ null).contains(index)
                 ? null
                 : pool.upstream(index).addresses().find(socket.remoteAddress()).orElse(null);
         if (place == null || !worker.descriptors().admits(its.descriptor())) {
@@ -197,6 +198,12 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         WorkerPool pool = chosen == null ? null : worker.findPool(chosen);
         if (ending || pool == null) {
             dropped(chosen == null ? DropReason.NO_ENDPOINT : DropReason.DRAIN, 1);
+            return null;
+        }
+        DisconnectReason rejection = pool.rejection(/* ofRoute= */ null);
+        if (rejection != null) {
+            stats.cut(rejection);
+            dropped(rejection == DisconnectReason.NO_WRITER ? DropReason.NO_WRITER : DropReason.WRITER_ELSEWHERE, 1);
             return null;
         }
         int index = pool.pick(keyHash(client, pool), tried, nowNanos);
@@ -265,9 +272,9 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         }
     }
 
-    /** Ends a session whose endpoint has turned unhealthy. */
-    void endpointDown(UdpSession session) {
-        stats.cut(DisconnectReason.ENDPOINT_DOWN);
+    /** Ends a session that may no longer use its endpoint. */
+    void cut(UdpSession session, DisconnectReason reason) {
+        stats.cut(reason);
         forget(session, EndpointOutcome.CANCELLED);
     }
 
@@ -339,6 +346,11 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     /** Ending is the matter of {@link #retire}. */
     @Override
     public void drain() {}
+
+    @Override
+    public void addFollowersTo(List<WriterFollower> all) {
+        all.addAll(sessions.all());
+    }
 
     @Override
     public void disconnect() {

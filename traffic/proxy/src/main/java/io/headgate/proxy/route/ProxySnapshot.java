@@ -2,6 +2,7 @@ package io.headgate.proxy.route;
 
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.TieTable;
 import java.util.List;
 import java.util.Set;
 
@@ -20,10 +21,11 @@ public record ProxySnapshot(
         List<Listener> listeners,
         List<Pool> pools,
         HeaderEdits identityHeaders,
-        Set<String> secretParameters) {
-    /** Creates a snapshot without identity headers and secret parameters. */
+        Set<String> secretParameters,
+        TieTable ties) {
+    /** Creates a snapshot without identity headers, secret parameters and ties. */
     public ProxySnapshot(long revision, List<Listener> listeners, List<Pool> pools) {
-        this(revision, listeners, pools, HeaderEdits.NONE, Set.of());
+        this(revision, listeners, pools, HeaderEdits.NONE, Set.of(), TieTable.NONE);
     }
 
     public ProxySnapshot {

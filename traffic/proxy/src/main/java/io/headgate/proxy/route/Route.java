@@ -1,5 +1,6 @@
 package io.headgate.proxy.route;
 
+import io.headgate.balance.WriterTie;
 import io.headgate.http.MatchedPath;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.RequestPath;
@@ -152,10 +153,18 @@ public final class Route {
      *
      * @param internal whether only internal redirects may reach the route
      * @param tunnelTimeout how long an upgraded connection may be without traffic in either direction
+     * @param tie the data store that its requests follow; null for none
      */
-    public record Options(boolean internal, Duration tunnelTimeout) {
+    public record Options(
+            boolean internal,
+            Duration tunnelTimeout,
+            @Nullable WriterTie tie) {
         /** An hour is half of the idle time that stateful firewalls commonly allow. */
-        public static final Options DEFAULT = new Options(/* internal= */ false, Duration.ofHours(1));
+        public static final Options DEFAULT = new Options(/* internal= */ false, Duration.ofHours(1), /* tie= */ null);
+    }
+
+    public @Nullable WriterTie tie() {
+        return options.tie();
     }
 
     public String host() {

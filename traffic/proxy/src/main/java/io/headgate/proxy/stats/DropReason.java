@@ -3,6 +3,8 @@ package io.headgate.proxy.stats;
 /** The reason why a UDP listener lost a datagram. */
 public enum DropReason {
     NO_ENDPOINT("no-endpoint", "the pool has no usable endpoint"),
+    NO_WRITER("no-writer", "the data store that the pool follows has no writer"),
+    WRITER_ELSEWHERE("writer-elsewhere", "the data store that the pool follows has its writer at another site"),
     OVERLOADED("overloaded", "every endpoint is at its limit. Raise the pool's limits.connections and limits.requests"),
     UNREACHABLE("unreachable", "an endpoint's port is closed, or there is no route to it"),
     NO_SOCKET("no-socket", "no socket could be opened for a new client. Raise the limit of open files"),

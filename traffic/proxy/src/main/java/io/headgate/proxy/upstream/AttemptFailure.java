@@ -11,6 +11,8 @@ public enum AttemptFailure {
     OVERLOADED(503, "overloaded"),
     /** The endpoint has said that it has not begun with the request. */
     REFUSED(503, "refused"),
+    /** The request was sent to a site that is no longer the writer of the data store that it follows. */
+    WRITER_CHANGED(502, "writer-changed"),
     /** More fields behind the body than we pass on: no fault of the endpoint's. */
     TRAILERS_TOO_LARGE(502, "trailers-too-large"),
     /** An HTTP/2 endpoint does not offer extended CONNECT (RFC 8441, section 3). */

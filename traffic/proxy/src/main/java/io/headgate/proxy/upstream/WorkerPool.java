@@ -3,9 +3,12 @@ package io.headgate.proxy.upstream;
 import io.headgate.balance.BalanceEvent;
 import io.headgate.balance.Balancer;
 import io.headgate.balance.CookieSecret;
+import io.headgate.balance.EndpointSelection;
 import io.headgate.balance.RetryBudget;
 import io.headgate.balance.StickyCookies;
 import io.headgate.balance.TriedEndpoints;
+import io.headgate.balance.WriterTie;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -31,9 +34,13 @@ public final class WorkerPool {
 
     private boolean hasUdpSessions;
 
+    /** The tie of all traffic to the pool; null for none. */
+    private @Nullable WriterTie tie;
+
     WorkerPool(WorkerPools pools, Pool pool, long nowNanos) {
         this.pools = pools;
         this.pool = pool;
+        tie = pools.writers().ties().byPool().get(pool.name());
         balancer = new Balancer(pool.plan(), nowNanos);
         upstreams = new ConnectionPool[0];
         retryBudget = newBudget(pool, nowNanos);
@@ -46,6 +53,7 @@ public final class WorkerPool {
      * @return whether anything is different
      */
     boolean adopt(Pool next, long nowNanos) {
+        tie = pools.writers().ties().byPool().get(next.name());
         if (next.equals(pool)) {
             return false;
         }
@@ -120,6 +128,50 @@ public final class WorkerPool {
         return balancer;
     }
 
+    public boolean isTied() {
+        return tie != null;
+    }
+
+    /** Returns the endpoints that traffic may go to now: none if there is a {@link #rejection}. */
+    public EndpointSelection selection(@Nullable WriterTie ofRoute) {
+        WriterTie combined = WriterTie.combine(ofRoute, tie);
+        String site = combined == null ? null : pools.writers().site(combined);
+        if (combined == null || site == null) {
+            return balancer.whole();
+        }
+        return decide(combined, site) == WriterTie.Decision.SEND ? balancer.at(site) : balancer.nowhere();
+    }
+
+    /** Returns why the tie of the route or of the pool rejects traffic now, or null if it does not. */
+    public @Nullable DisconnectReason rejection(@Nullable WriterTie ofRoute) {
+        WriterTie combined = WriterTie.combine(ofRoute, tie);
+        String site = pools.writers().site(combined);
+        if (combined == null || site == null) {
+            return null;
+        }
+        return switch (decide(combined, site)) {
+            case SEND -> null;
+            case NO_WRITER -> DisconnectReason.NO_WRITER;
+            case WRITER_ELSEWHERE -> DisconnectReason.WRITER_ELSEWHERE;
+        };
+    }
+
+    private WriterTie.Decision decide(WriterTie combined, String site) {
+        return combined.decide(site, pool.plan().config().ownSite());
+    }
+
+    /** Returns whether traffic is tied and {@code endpoint}, which may have been removed, is not at the writer's site. */
+    public boolean mustLeave(Pool.Endpoint endpoint, @Nullable WriterTie ofRoute) {
+        String site = pools.writers().site(WriterTie.combine(ofRoute, tie));
+        return site != null
+                && (site.equals(WriterTie.NO_WRITER) || !site.equals(pool.plan().siteOf(endpoint.site())));
+    }
+
+    void reportOnWriter() {
+        balancer.reportOn(pools.writers().site(tie));
+        publishEvents();
+    }
+
     /**
      * Chooses an endpoint for a connection that it does not share: one that may have another. Evicts finished UDP
      * sessions from full endpoints first, so that they neither exclude a client nor override the pool's policy.
@@ -128,10 +180,11 @@ public final class WorkerPool {
      * @return an index, {@link Balancer#NONE} or {@link Balancer#FULL}
      */
     public int pick(long keyHash, TriedEndpoints tried, long nowNanos) {
+        EndpointSelection among = selection(/* ofRoute= */ null);
         if (hasUdpSessions) {
-            evictUdpSessions(nowNanos);
+            evictUdpSessions(among, nowNanos);
         }
-        return pickWithRoom(keyHash, tried, nowNanos);
+        return pickWithRoom(among, keyHash, tried, nowNanos);
     }
 
     /** Enables eviction. Other pools do not pay for it. */
@@ -139,11 +192,11 @@ public final class WorkerPool {
         hasUdpSessions = true;
     }
 
-    private void evictUdpSessions(long nowNanos) {
+    private void evictUdpSessions(EndpointSelection among, long nowNanos) {
         boolean isPoolFull = true;
         for (int i = 0; i < upstreams.length; i++) {
             makeRoom(i, /* isPoolFull= */ false, nowNanos);
-            isPoolFull &= isFull(i) || !balancer.accepts(i, /* persisted= */ false);
+            isPoolFull &= isFull(i) || !among.accepts(i, /* persisted= */ false);
         }
         for (int i = 0; isPoolFull && i < upstreams.length; i++) {
             makeRoom(i, /* isPoolFull= */ true, nowNanos);
@@ -166,14 +219,14 @@ public final class WorkerPool {
                         >= pool.plan().config().limits().requests();
     }
 
-    private int pickWithRoom(long keyHash, TriedEndpoints tried, long nowNanos) {
+    private int pickWithRoom(EndpointSelection among, long keyHash, TriedEndpoints tried, long nowNanos) {
         boolean hasFailed = tried.count() > 0;
         for (int full = 0; full <= upstreams.length; full++) {
-            int index = balancer.pick(keyHash, pools.random(), tried, nowNanos);
+            int index = among.pick(keyHash, pools.random(), tried, nowNanos);
             if (index < 0) {
                 return index;
             }
-            if (full > 0 && !hasFailed && !balancer.accepts(index, /* persisted= */ false)) {
+            if (full > 0 && !hasFailed && !among.accepts(index, /* persisted= */ false)) {
                 // Those in use are full, which is no reason to go on to worse ones.
                 return Balancer.FULL;
             }

@@ -50,6 +50,7 @@ public final class WorkerPools {
 
     private final Map<String, WorkerPool> pools = new HashMap<>();
     private final Map<EndpointKey, EndpointStats> endpointStats = new HashMap<>();
+    private final WriterSites writers = new WriterSites();
     private boolean isDraining;
 
     private record EndpointKey(String pool, String endpoint) {}
@@ -123,6 +124,15 @@ public final class WorkerPools {
             }
             return entry.getValue().gone();
         });
+    }
+
+    public WriterSites writers() {
+        return writers;
+    }
+
+    /** Makes each tied pool report the state of its writer's site. */
+    public void writersChanged() {
+        pools.values().forEach(WorkerPool::reportOnWriter);
     }
 
     /** Returns null if no pool of that name is configured. */

@@ -35,6 +35,7 @@ import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.upstream.WorkerPools;
+import io.headgate.proxy.upstream.WriterFollower;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -45,6 +46,7 @@ import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -170,6 +172,9 @@ public final class ProxyWorker {
             disconnect();
         }
 
+        /** Adds its requests, relays or sessions to {@code all}. */
+        default void addFollowersTo(List<WriterFollower> all) {}
+
         /** Ends now. */
         void disconnect();
     }
@@ -292,6 +297,7 @@ public final class ProxyWorker {
             beginToTick();
         }
         long nowNanos = System.nanoTime();
+        boolean tiesChanged = pools.writers().adopt(next.ties());
         Set<String> removedPools = pools.adopt(next.pools(), nowNanos);
         identityHeaders = next.identityHeaders();
         secretParameters = next.secretParameters();
@@ -303,7 +309,24 @@ public final class ProxyWorker {
             hostsChanged();
         }
         // Last, as a client that is answered may have its next request begin here.
+        if (tiesChanged) {
+            enforceTies();
+        }
         held.poolsAreGone(removedPools, nowNanos);
+    }
+
+    /** Applies {@code Proxy.followWriters}. */
+    public void followWriters(Map<String, String> siteByDataStore) {
+        if (pools.writers().record(siteByDataStore)) {
+            enforceTies();
+        }
+    }
+
+    private void enforceTies() {
+        List<WriterFollower> followers = new ArrayList<>();
+        connections.forEach(connection -> connection.addFollowersTo(followers));
+        pools.writers().enforce(followers, this::connectionError);
+        pools.writersChanged();
     }
 
     /** Returns the {@link ProxySnapshot#identityHeaders} of the active snapshot. */
