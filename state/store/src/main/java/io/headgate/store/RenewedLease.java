@@ -13,13 +13,6 @@ import java.util.function.Consumer;
  * silent member therefore cannot use up the TTL, and a slow store's response still counts.
  */
 public final class RenewedLease implements LeaseHold {
-    private static final int RENEWALS = 3;
-
-    /** The time between two attempts is this fraction of the TTL, which allows eight before the lease expires. */
-    private static final int ATTEMPTS_PER_TTL = 12;
-
-    private static final long MAX_ATTEMPT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /** Whoever granted it. */
     public interface Grantor {
         /**
@@ -74,23 +67,22 @@ public final class RenewedLease implements LeaseHold {
     }
 
     private void renew() {
-        long intervalNanos = Math.min(ttlNanos / ATTEMPTS_PER_TTL, MAX_ATTEMPT_INTERVAL_NANOS);
+        var schedule = new RenewalSchedule(ttlNanos);
         List<Thread> attempts = new ArrayList<>();
         try {
             while (!isLost && !isLeft) {
                 attempts.removeIf(attempt -> !attempt.isAlive());
                 boolean isUnanswered = !attempts.isEmpty();
-                long untilDueNanos = renewedNanos.get() + ttlNanos / RENEWALS - System.nanoTime();
-                if (untilDueNanos > 0) {
-                    TimeUnit.NANOSECONDS.sleep(untilDueNanos);
-                    continue;
+                RenewalSchedule.Step step = schedule.next(System.nanoTime() - renewedNanos.get(), isUnanswered);
+                switch (step.action()) {
+                    case WAIT -> {}
+                    case SEND ->
+                        attempts.add(Thread.ofVirtual().name(renewal.getName()).start(this::renewOnce));
+                    case END -> {
+                        return;
+                    }
                 }
-                if (isHeld()) {
-                    attempts.add(Thread.ofVirtual().name(renewal.getName()).start(this::renewOnce));
-                } else if (!isUnanswered) {
-                    return;
-                }
-                TimeUnit.NANOSECONDS.sleep(intervalNanos);
+                TimeUnit.NANOSECONDS.sleep(step.pauseNanos());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
