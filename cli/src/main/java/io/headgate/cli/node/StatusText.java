@@ -63,6 +63,8 @@ public final class StatusText {
         if (delivery != null) {
             text.append("\nDELIVERY\n").append(DeliveryText.status(delivery));
         }
+        section(text, "SITES", TextTable.of(status.rows("fleetSites")));
+        section(text, "WRITERS", TextTable.of(status.rows("writers")));
         section(text, "DRILLS", TextTable.of(status.rows("drills")));
         RowCells dns = status.part("dns");
         if (dns != null) {

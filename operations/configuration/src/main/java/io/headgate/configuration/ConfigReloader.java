@@ -1,5 +1,6 @@
 package io.headgate.configuration;
 
+import io.headgate.configuration.compile.ConfigCompileException;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.error.Attempt;
@@ -15,6 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loads a node's configuration and reloads it when its file changes, or a certificate, key or CA file that it names. A
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * active. Confined to one thread at a time.
  */
 public final class ConfigReloader {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
+
     /**
      * Whoever serves the configuration, and tells people about it. Called on the thread of the {@link
      * ConfigReloader}.
@@ -82,6 +87,7 @@ public final class ConfigReloader {
     private @Nullable Configuration written;
 
     private @Nullable SnapshotCompiler compiler;
+    private @Nullable ProxySnapshot served;
     /** Written by the one thread, read by any. */
     private volatile @Nullable Configuration inForce;
 
@@ -169,11 +175,12 @@ public final class ConfigReloader {
             return problemOf(() -> {
                 long next = source.revision(revision);
                 Configuration filled = fill(merged);
-                owner.apply(filled, compilerFor(filled).compile(filled, next));
+                ProxySnapshot snapshot = compilerFor(filled).compile(filled, next);
+                owner.apply(filled, snapshot);
                 revision = next;
                 base = read;
                 written = merged;
-                inForce = filled;
+                activated(filled, snapshot);
                 isActive = true;
                 return Optional.empty();
             });
@@ -196,9 +203,10 @@ public final class ConfigReloader {
                 refill();
             } else {
                 Configuration filled = fill(merged);
-                owner.applyOverlay(filled, compilerFor(filled).compile(filled, revision));
+                ProxySnapshot snapshot = compilerFor(filled).compile(filled, revision);
+                owner.applyOverlay(filled, snapshot);
                 written = merged;
-                inForce = filled;
+                activated(filled, snapshot);
             }
             return Optional.empty();
         });
@@ -217,7 +225,7 @@ public final class ConfigReloader {
             known = new DynamicEndpoints.Filling(owner.endpoints());
             filling = known;
         }
-        return known.fill(frontDoor);
+        return known.fill(source.withDrains(frontDoor));
     }
 
     /**
@@ -232,15 +240,48 @@ public final class ConfigReloader {
         }
         Configuration filled = fill(known);
         if (!filled.pools().equals(inForce().pools())) {
-            owner.refill(filled, compilerFor(filled).compile(filled, revision));
-            inForce = filled;
+            ProxySnapshot snapshot = compilerFor(filled).compile(filled, revision);
+            owner.refill(filled, snapshot);
+            activated(filled, snapshot);
         }
     }
 
     private boolean refused(List<String> problems) {
         owner.refused(problems, revision);
+        problemOf(() -> {
+                    applyDrains();
+                    return Optional.empty();
+                })
+                .ifPresent(why -> LOG.warn("Could not apply the drains of the rejected configuration: {}", why));
         source.ended(problems);
         return false;
+    }
+
+    /** A rejected configuration must not keep clients at a drained site. */
+    private void applyDrains() throws IOException {
+        Configuration known = written;
+        ProxySnapshot snapshot = served;
+        if (known == null || snapshot == null) {
+            return;
+        }
+        Configuration drained = fill(known);
+        if (drained.sites().equals(inForce().sites())
+                && drained.pools().equals(inForce().pools())) {
+            return;
+        }
+        try {
+            snapshot = compilerFor(drained).compile(drained, revision);
+        } catch (ConfigCompileException e) {
+            // The active configuration may have lost a file too. DNS needs no new snapshot.
+            LOG.warn("Only DNS applies the drains of the rejected configuration: {}", e.getMessage());
+        }
+        owner.refill(drained, snapshot);
+        activated(drained, snapshot);
+    }
+
+    private void activated(Configuration configuration, ProxySnapshot snapshot) {
+        served = snapshot;
+        inForce = configuration;
     }
 
     private SnapshotCompiler compilerFor(Configuration frontDoor) {

@@ -1,6 +1,7 @@
 package io.headgate.configuration;
 
 import io.headgate.configuration.file.ExposurePolicy;
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.TopLevelReader.Scope;
 import java.nio.file.Path;
@@ -29,6 +30,11 @@ public interface ConfigSource {
 
     /** What was read last has come into force, or has not and {@code problems} say why. */
     default void ended(List<String> problems) {}
+
+    /** Returns a configuration with the drains of the one that was read last, even if that one was rejected. */
+    default Configuration withDrains(Configuration configuration) {
+        return configuration;
+    }
 
     /** A file. */
     static ConfigSource of(Path file) {

@@ -3,6 +3,7 @@ package io.headgate.fleet;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.RevisionDrains;
 import io.headgate.fleet.leader.ControllerContext;
 import io.headgate.fleet.leader.ControllerRunner;
 import io.headgate.fleet.leader.SingletonController;
@@ -11,6 +12,8 @@ import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SecretRepository;
+import io.headgate.fleet.writer.WriterRecord;
+import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.LeaseHold;
 import io.headgate.store.Store;
@@ -20,6 +23,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -83,8 +88,14 @@ public final class ConfigSync implements AutoCloseable {
         ConfigRepository.WatchUpdate news =
                 told == null ? new ConfigRepository.WatchUpdate(shared.head(), Map.of()) : told;
         String head = news.head();
-        if (head.isEmpty() || (before != null && before.revision().head().equals(head))) {
+        if (head.isEmpty()) {
             return before;
+        }
+        if (before != null && before.revision().head().equals(head)) {
+            // The copy may be from a release that saved no drains, or have later ones than a restored store.
+            return before.drains().revision() == before.revision().number()
+                    ? before
+                    : before.with(before.drains().next(shared, before.revision(), before.objects()));
         }
         ConfigRevision revision = shared.at(news, before == null ? ConfigRevision.NONE : before.revision());
         SortedMap<String, String> objects = new TreeMap<>();
@@ -100,7 +111,8 @@ public final class ConfigSync implements AutoCloseable {
             }
         });
         shared.texts(revision, changes, news).forEach((id, text) -> objects.put(id.toString(), text));
-        return LocalConfigCopy.of(revision, objects, secrets);
+        RevisionDrains drains = before == null ? RevisionDrains.NONE : before.drains();
+        return LocalConfigCopy.of(revision, objects, secrets).with(drains.next(shared, revision, objects));
     }
 
     /**
@@ -143,6 +155,23 @@ public final class ConfigSync implements AutoCloseable {
             }
             return !isAnothers;
         });
+    }
+
+    /** Returns the store's writer records. */
+    public SortedMap<String, WriterRecord> writers() {
+        return new WriterRepository(store).all();
+    }
+
+    /** Returns the names in the node registry; empty if this node's role may not read it. */
+    public Optional<Set<String>> registered() {
+        try {
+            return Optional.of(NodeRegistry.names(store));
+        } catch (Unavailable failed) {
+            if (failed.reason() != Unavailable.Reason.DENIED) {
+                throw failed;
+            }
+            return Optional.empty();
+        }
     }
 
     /** Who says how it is. */

@@ -54,6 +54,12 @@ final class LocalCopyWriter implements AutoCloseable {
         }
     }
 
+    /** Saves a copy without the delay. Does not wait. */
+    void keepNow(LocalConfigCopy copy) {
+        next.set(copy);
+        thread.execute(() -> BackgroundSteps.run("configuration copy", this::write));
+    }
+
     private void write() {
         LocalConfigCopy copy = next.getAndSet(null);
         if (copy == null || copy.equals(kept)) {

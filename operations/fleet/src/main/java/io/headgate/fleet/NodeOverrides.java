@@ -3,6 +3,8 @@ package io.headgate.fleet;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.file.ExposurePolicy;
 import io.headgate.configuration.yaml.YamlNode.Mapping;
+import io.headgate.dns.wire.IpAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,9 @@ public interface NodeOverrides {
 
     /** Returns the restrictions on the shared configuration's static roots, error pages and Unix sockets. */
     ExposurePolicy exposure();
+
+    /** Returns the site addresses that lead to this node; empty if they follow from its listeners. */
+    List<IpAddress> addresses();
 
     /** The configuration as this node serves it, with its own addresses. */
     Mapping over(Mapping shared);

@@ -5,11 +5,12 @@ import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.file.AllowedDirectories;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.fleet.leader.SingletonController;
-import io.headgate.fleet.membership.HealthGossipNode;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.SharedConfigRow;
@@ -28,8 +29,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -68,8 +69,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     /** As the store said last; written by the follower's thread, read by any. */
     private volatile List<NodeReport> nodes = List.of();
 
-    /** Told who the nodes are; null before there is one. */
-    private volatile @Nullable HealthGossipNode gossip;
+    private final FleetTraffic traffic;
 
     /** Whether another process of this node is there for the others. Confined to the command's thread. */
     private boolean waits;
@@ -77,8 +77,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     // Confined to the command's thread.
     private @Nullable LocalConfigCopy read;
 
-    /** Of the configuration that was read last. */
-    private List<NodeReport.ZoneSerial> zones = List.of();
+    /** The content of {@link #read}; null if that is invalid. */
+    private @Nullable Configuration parsed;
+
+    /** The copy from the data directory, until it has been read or another is active. */
+    private @Nullable LocalConfigCopy saved;
 
     /**
      * Begins to follow the store.
@@ -95,6 +98,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
             NodeIdentity node,
             Supplier<? extends NodeOverrides> own,
             Scope scope,
+            FleetTraffic traffic,
             List<? extends SingletonController<?>> loops,
             Path file,
             Path data,
@@ -103,6 +107,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
             Runnable changed) {
         this.node = node;
         this.own = own;
+        this.traffic = traffic;
         reader = new SharedConfigReader(own, scope, file, data);
         this.data = data;
         this.events = events;
@@ -112,13 +117,17 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         keeper = new LocalCopyWriter(data, kept, KEPT_AFTER, events);
         if (kept != null) {
             secrets.take(kept.secrets());
+            traffic.writers().follow(kept.names(ObjectKind.DATA_STORES));
+            traffic.starting(kept);
         }
+        saved = kept;
         follower = new StoreFollower(
                 node,
                 loops,
                 kept,
                 NodeReport.starting(node.name(), node.site(), identity(), gossipAddress()),
                 events,
+                traffic,
                 new Following());
         follower.beSilent(waits);
         follower.start();
@@ -137,10 +146,6 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         @Override
         public void meet(List<NodeReport> found) {
             nodes = List.copyOf(found);
-            HealthGossipNode joined = gossip;
-            if (joined != null) {
-                joined.nodes(found);
-            }
         }
 
         @Override
@@ -150,7 +155,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
 
         @Override
         public FleetSecrets.Known known() {
-            return secrets.now().known(present());
+            return secrets.now().known(traffic.present());
         }
     }
 
@@ -164,9 +169,8 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         return secrets;
     }
 
-    private List<String> present() {
-        HealthGossipNode joined = gossip;
-        return joined == null ? List.of() : joined.present();
+    public FleetTraffic traffic() {
+        return traffic;
     }
 
     /** Other secrets are in use than before. On whichever thread has brought them. */
@@ -200,7 +204,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
                 isUp,
                 isUp ? null : now == null ? "no response from the store yet" : now.why(),
                 found == null ? 0 : found.revision().number(),
-                present(),
+                traffic.present(),
                 knownSecrets());
     }
 
@@ -239,16 +243,11 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
      * Joins the nodes that share their health checks, if this one is to. There has to be a configuration, as the secret
      * comes with it.
      *
-     * @param desert told of the sites none of whose nodes answers; must not wait
      * @throws IOException if the node's address cannot be had
      */
-    public void join(Proxy proxy, Consumer<Set<String>> desert) throws IOException {
-        InetSocketAddress address = node.gossip();
-        LocalConfigCopy copy = follower.newest();
-        if (address != null && copy != null && gossip == null && !waits) {
-            var joined = new HealthGossipNode(node.name(), address, secrets, proxy, desert, events);
-            gossip = joined;
-            proxy.shareHealth(joined);
+    public void join(Proxy proxy) throws IOException, InterruptedException {
+        if (hasAny() && !waits) {
+            traffic.join(secrets, proxy);
         }
     }
 
@@ -285,26 +284,23 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
     }
 
     /** The other process of this node has left: this one tells the store how it is, and joins as {@link #join} does. */
-    public void takeOver(Proxy proxy, Consumer<Set<String>> desert) throws IOException {
+    public void takeOver(Proxy proxy) throws IOException, InterruptedException {
         waits = false;
         follower.beSilent(false);
-        join(proxy, desert);
+        join(proxy);
         proxy.divideHealthChecks();
     }
 
     /** Leaves it to another process to be there for the others. */
     public void leave() {
         follower.beSilent(true);
-        HealthGossipNode joined = gossip;
-        if (joined != null) {
-            joined.close();
-        }
+        traffic.close();
     }
 
     /** Whether there is another configuration than the one that was read last. */
     public boolean hasNext() {
         LocalConfigCopy copy = follower.newest();
-        return copy != null && !copy.equals(read);
+        return copy != null && (saved != null || !copy.equals(read));
     }
 
     /** Waits until {@link #hasNext}, but not longer than this; gives whether it is so. */
@@ -331,12 +327,28 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (copy == null) {
             throw new IllegalStateException("nothing to read (expected: awaitNext before)");
         }
+        LocalConfigCopy fallback = saved;
+        if (fallback != null && fallback.revision().equals(copy.revision())) {
+            saved = null;
+        } else if (fallback != null && read != null) {
+            // The store responded before the first read, with a revision that this node has rejected.
+            copy = fallback.with(copy.drains());
+            saved = null;
+            changed.run();
+        }
         read = copy;
+        if (inForce == null) {
+            traffic.starting(copy);
+        }
         ConfigResult result = reader.read(copy, opening, accepted);
-        zones = result instanceof ConfigResult.Valid(var frontDoor, var _)
-                ? NodeReport.ZoneSerial.of(frontDoor)
-                : List.of();
+        parsed = result instanceof ConfigResult.Valid(var configuration, var _) ? configuration : null;
         return result;
+    }
+
+    @Override
+    public Configuration withDrains(Configuration configuration) {
+        LocalConfigCopy copy = read;
+        return copy == null ? configuration : copy.drains().applyTo(configuration);
     }
 
     @Override
@@ -351,13 +363,34 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         if (copy == null) {
             return;
         }
-        NodeReport before = follower.report();
+        LocalConfigCopy active = inForce;
         if (problems.isEmpty()) {
-            follower.report(before.serving(copy.revision(), Instant.now()).with(zones));
-            inForce = copy;
+            Configuration configuration = Objects.requireNonNull(parsed);
+            saved = null;
+            traffic.activated(copy, configuration);
+            follower.report(follower.report()
+                    .serving(copy.revision(), Instant.now())
+                    .with(NodeReport.ZoneSerial.of(configuration)));
+            save(copy);
+        } else {
+            traffic.rejected(copy);
+            follower.report(follower.report().refusing(copy.revision(), problems));
+            if (active != null) {
+                save(active.with(copy.drains()));
+            }
+        }
+    }
+
+    /** A change of sites is saved at once, because a restart without the store must not undo a drain. */
+    private void save(LocalConfigCopy copy) {
+        LocalConfigCopy before = inForce;
+        inForce = copy;
+        if (copy.drains()
+                .sites()
+                .equals(before == null ? Map.of() : before.drains().sites())) {
             keeper.keep(copy.with(secrets.now()));
         } else {
-            follower.report(before.refusing(copy.revision(), problems));
+            keeper.keepNow(copy.with(secrets.now()));
         }
     }
 
@@ -368,10 +401,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
 
     @Override
     public void close() {
-        HealthGossipNode joined = gossip;
-        if (joined != null) {
-            joined.close();
-        }
+        traffic.close();
         follower.close();
         keeper.close();
     }

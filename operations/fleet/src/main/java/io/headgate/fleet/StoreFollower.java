@@ -6,6 +6,7 @@ import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SecretRepository;
+import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.store.AbortedException;
 import io.headgate.store.KeyRange;
 import io.headgate.store.RefusedException;
@@ -49,6 +50,7 @@ public final class StoreFollower implements AutoCloseable {
     private final NodeIdentity node;
     private final EventLog events;
     private final Owner owner;
+    private final FleetTraffic traffic;
     private final Thread thread;
 
     /** Confined to this thread; they remember whichever store is asked. */
@@ -114,7 +116,9 @@ public final class StoreFollower implements AutoCloseable {
             @Nullable LocalConfigCopy first,
             NodeReport report,
             EventLog events,
+            FleetTraffic traffic,
             Owner owner) {
+        this.traffic = traffic;
         this.node = node;
         this.loops = loops;
         this.newest = first;
@@ -181,6 +185,7 @@ public final class StoreFollower implements AutoCloseable {
                     follow(store);
                 } catch (IOException | RuntimeException | Error e) {
                     // Whatever it is, the node serves on, and the store is asked again.
+                    traffic.storeLost();
                     tell(new Link(/* isUp= */ false, isDenial(e), why(e)));
                 }
                 TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
@@ -227,8 +232,11 @@ public final class StoreFollower implements AutoCloseable {
         }
 
         void follow() {
-            List<KeyRange> urgent =
-                    loops.stream().flatMap(loop -> loop.urgent().stream()).toList();
+            List<KeyRange> urgent = new ArrayList<>();
+            loops.forEach(loop -> urgent.addAll(loop.urgent()));
+            if (traffic.writers().followsAny()) {
+                urgent.add(WriterRepository.KEYS);
+            }
             if (urgent.equals(watched)) {
                 return;
             }
@@ -261,14 +269,19 @@ public final class StoreFollower implements AutoCloseable {
             }
             ConfigRepository.WatchUpdate told = heard.getAndSet(null);
             if (isDue || told != null) {
-                take(visit.newest(newest, told));
+                LocalConfigCopy found = visit.newest(newest, told);
+                if (found != null) {
+                    traffic.readWriters(visit, found);
+                }
+                take(found);
                 Link last = link;
                 // A node that may read but not write gets this far on every attempt, so a denial ends further down.
                 if (last == null || !last.isDenied()) {
                     tell(Link.UP);
                 }
             }
-            boolean isListed = isSilent || visit.report(report.knowing(owner.known()));
+            boolean isListed =
+                    isSilent || visit.report(report.knowing(owner.known()).withTraffic(traffic.report()));
             if (isDue) {
                 refusals = isListed ? 0 : refusals + 1;
                 if (refusals == ATTEMPTS) {
@@ -309,6 +322,7 @@ public final class StoreFollower implements AutoCloseable {
     private void runLoops(ConfigSync visit) {
         List<NodeReport> all = visit.nodes();
         owner.meet(all);
+        traffic.meet(visit, all, newest);
         visit.keepRoster(all, Instant.now());
         visit.keepSecrets(all, Instant.now());
         LocalConfigCopy known = newest;

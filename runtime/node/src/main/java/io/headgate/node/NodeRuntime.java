@@ -11,6 +11,8 @@ import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.drill.PracticeController;
 import io.headgate.drill.run.RunStatus;
+import io.headgate.fleet.FleetTraffic;
+import io.headgate.fleet.NodeIdentity;
 import io.headgate.fleet.SharedConfigReader;
 import io.headgate.fleet.SharedConfigSource;
 import io.headgate.fleet.leader.SiteFailoverController;
@@ -155,22 +157,7 @@ public final class NodeRuntime {
                 Autoscaler capacity = new Autoscaler(surroundings(before != null));
                 RoundTripRecorder times =
                         roundTrips == null || site == null ? null : new RoundTripRecorder(roundTrips, site);
-                SharedConfigSource shared = own == null
-                        ? null
-                        : new SharedConfigSource(
-                                own.atStart().identity(),
-                                own::now,
-                                settings.kubernetes() == null ? Scope.COMPLETE : Scope.BASE,
-                                List.of(
-                                        new SiteFailoverController(
-                                                done -> events.publish(NodeEvent.Kind.SITE, done.words())),
-                                        practice,
-                                        capacity.loop()),
-                                file,
-                                settings.data(),
-                                before != null,
-                                events,
-                                () -> orders.give(Order.FOLLOW));
+                SharedConfigSource shared = own == null ? null : sharedSource(own, practice, capacity, before != null);
                 Proxy proxy = new Proxy(workers, settings.transport(), new ProxyEventLogger(events));
                 ServingNode serving = new ServingNode(
                         new NodeContext(
@@ -224,17 +211,39 @@ public final class NodeRuntime {
                 openMemberLate();
             }
             if (before != null && shared != null) {
-                shared.takeOver(proxy, serving.dns()::deserted);
+                shared.takeOver(proxy);
             }
             serving.answerOtherNodes();
             String summary = configuration.inForce().summary() + "; " + workers + " workers on " + proxy.transport();
             boolean isReplaced = serve(configuration, shared, serving, proxy, summary);
             if (!isReplaced) {
                 serving.admin().draining();
+                if (shared != null) {
+                    shared.traffic().stopServing();
+                }
             }
             drain(configuration.inForce(), serving, isReplaced);
         }
         return CommandLine.ExitCode.OK;
+    }
+
+    private SharedConfigSource sharedSource(
+            NodeConfigWatcher nodeFile, PracticeController practice, Autoscaler capacity, boolean isSuccessor) {
+        NodeIdentity identity = nodeFile.atStart().identity();
+        var traffic = new FleetTraffic(identity, nodeFile::now, settings.data(), events);
+        var failover = new SiteFailoverController(
+                traffic::evidence, done -> events.publish(NodeEvent.Kind.SITE, done.words()));
+        return new SharedConfigSource(
+                identity,
+                nodeFile::now,
+                settings.kubernetes() == null ? Scope.COMPLETE : Scope.BASE,
+                traffic,
+                List.of(failover, practice, capacity.loop()),
+                settings.file(),
+                settings.data(),
+                isSuccessor,
+                events,
+                () -> orders.give(Order.FOLLOW));
     }
 
     private ConfigSource fileSource() {
@@ -374,7 +383,7 @@ public final class NodeRuntime {
                 boolean isDue = shared.awaitNext(LOOK_AGAIN);
                 isDue |= own.hasChanged() && node.take(own) && shared.hasAny();
                 if (isDue || configuration.hasChanged()) {
-                    shared.join(proxy, node.dns()::deserted);
+                    shared.join(proxy);
                     if (configuration.load()) {
                         return true;
                     }

@@ -23,6 +23,7 @@ import io.headgate.node.dns.DnsNode;
 import io.headgate.node.kernel.KernelListeners;
 import io.headgate.node.kubernetes.KubernetesComponent;
 import io.headgate.node.kubernetes.KubernetesSettings;
+import io.headgate.node.sites.SitesComponent;
 import io.headgate.node.sql.SqlListener;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.proxy.Proxy;
@@ -56,7 +57,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
     private final NodeComponents components;
 
     // The components that are also used directly.
-    private final DnsNode dns;
+
     private final AuthComponent auth;
     private final RateLimits limits;
     private final QuotaComponent quotas;
@@ -91,7 +92,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         // revision that one of them does not serve yet.
         components = new NodeComponents(events);
         try {
-            dns = components.add(new DnsNode(context.workers(), context.name(), proxy.health(), events));
+            DnsNode dns = components.add(new DnsNode(context.workers(), context.name(), proxy.health(), events));
             components.add(new CertificateComponent(context, dns));
             auth = components.add(new AuthComponent(context));
             quotas = components.add(new QuotaComponent(context));
@@ -109,6 +110,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             components.add(new AutoscalingComponent(capacity, proxy));
             components.add(new AccessLogComponent(proxy));
             components.add(new FleetComponent(context, limits));
+            components.add(new SitesComponent(context, dns));
             kubernetes = cluster == null ? null : KubernetesComponent.addTo(components, cluster, context);
         } catch (RuntimeException | Error failed) {
             components.close();
@@ -122,10 +124,6 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
 
     public NodeAdmin admin() {
         return admin;
-    }
-
-    DnsNode dns() {
-        return dns;
     }
 
     @Nullable

@@ -10,6 +10,8 @@ import io.headgate.node.certificates.SealingKeyStatus;
 import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
 import io.headgate.node.kubernetes.KubernetesRow;
+import io.headgate.node.sites.SiteStatusRow;
+import io.headgate.node.sites.WriterRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.ConsoleRow;
 import io.headgate.node.status.NodeStatus;
@@ -161,6 +163,10 @@ final class MetricsTest {
             @Override
             public void report(StatusRows status) {
                 status.put(SharedConfigRow.RELATION, shared);
+                status.put(SiteStatusRow.RELATION, new SiteStatusRow("east", 1, /* drainedBy= */ null));
+                status.put(
+                        WriterRow.RELATION,
+                        new WriterRow("orders", "east", /* isLocal= */ true, /* record= */ null, /* problem= */ null));
                 status.put(QuotaSyncRow.RELATION, new QuotaSyncRow("edge-1", 9.5, 2L, 0L));
                 status.putAll(
                         ReadinessStatus.RELATION,

@@ -52,7 +52,7 @@ final class SiteAnswers {
      * @return null if no site of the host has an address of the type
      */
     static @Nullable SiteAnswers of(SteeredHost host, SiteStates states, DnsRecordType type) {
-        if (!host.has(type)) {
+        if (!states.hasAddresses(host, type)) {
             return null;
         }
         List<String> usable = states.usable(host, type);
@@ -61,16 +61,20 @@ final class SiteAnswers {
         }
         return switch (host.policy()) {
             case SteeringPolicy.Failover _ ->
-                new SiteAnswers(List.of(cell(host, type, usable.subList(0, 1))), type, NOTHING_TO_DRAW, null);
+                new SiteAnswers(List.of(cell(host, states, type, usable.subList(0, 1))), type, NOTHING_TO_DRAW, null);
             case SteeringPolicy.All _ ->
-                new SiteAnswers(List.of(cell(host, type, usable)), type, NOTHING_TO_DRAW, null);
-            case SteeringPolicy.Weighted weighted -> weighted(host, type, weighted.weights(), usable);
-            case SteeringPolicy.Nearest(SiteMap map, var _) -> nearest(host, type, map, usable);
+                new SiteAnswers(List.of(cell(host, states, type, usable)), type, NOTHING_TO_DRAW, null);
+            case SteeringPolicy.Weighted weighted -> weighted(host, states, type, weighted.weights(), usable);
+            case SteeringPolicy.Nearest(SiteMap map, var _) -> nearest(host, states, type, map, usable);
         };
     }
 
     private static SiteAnswers weighted(
-            SteeredHost host, DnsRecordType type, Map<String, Integer> weights, List<String> usable) {
+            SteeredHost host,
+            SiteStates states,
+            DnsRecordType type,
+            Map<String, Integer> weights,
+            List<String> usable) {
         boolean weightless = usable.stream().allMatch(site -> weights.getOrDefault(site, 0) == 0);
         var cells = new ArrayList<byte[]>();
         var sums = new int[usable.size()];
@@ -79,25 +83,26 @@ final class SiteAnswers {
             String site = usable.get(i);
             sum += weightless ? 1 : weights.getOrDefault(site, 0);
             sums[i] = sum;
-            cells.add(cell(host, type, List.of(site)));
+            cells.add(cell(host, states, type, List.of(site)));
         }
         return new SiteAnswers(cells, type, sums, null);
     }
 
-    private static SiteAnswers nearest(SteeredHost host, DnsRecordType type, SiteMap map, List<String> usable) {
+    private static SiteAnswers nearest(
+            SteeredHost host, SiteStates states, DnsRecordType type, SiteMap map, List<String> usable) {
         var bySite = new HashMap<String, byte[]>();
         var cells = new ArrayList<byte[]>();
         for (List<String> order : map.orders()) {
             String site = order.stream().filter(usable::contains).findFirst().orElse(usable.getFirst());
-            cells.add(bySite.computeIfAbsent(site, chosen -> cell(host, type, List.of(chosen))));
+            cells.add(bySite.computeIfAbsent(site, chosen -> cell(host, states, type, List.of(chosen))));
         }
         return new SiteAnswers(cells, type, NOTHING_TO_DRAW, map.table());
     }
 
-    private static byte[] cell(SteeredHost host, DnsRecordType type, List<String> sites) {
+    private static byte[] cell(SteeredHost host, SiteStates states, DnsRecordType type, List<String> sites) {
         var records = new AnswerTemplateWriter(host.name());
         for (String site : sites) {
-            for (IpAddress address : host.addresses(site, type)) {
+            for (IpAddress address : states.addresses(host, site, type)) {
                 records.own(
                         host.ttlSeconds(),
                         switch (address) {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -230,6 +231,31 @@ public final class Gossip {
     /** Those who are there, this node included: neither dead nor unknown. */
     public SortedSet<String> present() {
         return present;
+    }
+
+    /** Returns the peers that have failed to respond. A peer that has not been probed yet is not among them. */
+    public SortedSet<String> dead() {
+        SortedSet<String> dead = new TreeSet<>();
+        peers.forEach((name, peer) -> {
+            if (peer.state.status() == Status.DEAD) {
+                dead.add(name);
+            }
+        });
+        return dead;
+    }
+
+    /** Returns the known findings of one node about the subjects with a prefix. Linear in all of its findings. */
+    public SortedMap<String, Boolean> findings(String node, String prefix) {
+        SortedMap<String, Boolean> found = new TreeMap<>();
+        NodeObservations its = findings.get(node);
+        if (its != null) {
+            for (String subject : its.subjects()) {
+                if (subject.startsWith(prefix)) {
+                    found.put(subject, Boolean.TRUE.equals(its.of(subject)));
+                }
+            }
+        }
+        return found;
     }
 
     /** What a node has found of a subject, as far as is known here; null for nothing. For tests. */

@@ -17,6 +17,7 @@ import io.headgate.fleet.config.ConfigEditor.Attribution;
 import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.leader.SiteEvidence;
 import io.headgate.fleet.leader.SiteFailoverController;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
@@ -167,8 +168,8 @@ class HeldSiteTest {
             super(/* found= */ 1);
             this.name = name;
             this.site = site;
-            List<SingletonController<?>> loops =
-                    List.of(new SiteFailoverController(_ -> {}), new ScalingController(name, this));
+            List<SingletonController<?>> loops = List.of(
+                    new SiteFailoverController(() -> SiteEvidence.NONE, _ -> {}), new ScalingController(name, this));
             visit = new ConfigSync(name, store, loops, new Random(1));
         }
 
@@ -180,7 +181,8 @@ class HeldSiteTest {
 
         private void look() {
             if (isThere) {
-                assertThat(visit.report(NodeReport.starting(name, site, name, null)))
+                assertThat(visit.report(NodeReport.starting(name, site, name, null)
+                                .serving(new ConfigRepository(store).newest(), Instant.EPOCH)))
                         .isTrue();
                 newest = Objects.requireNonNull(visit.newest(newest, null));
                 long nanos = Duration.between(Instant.EPOCH, now).toNanos();

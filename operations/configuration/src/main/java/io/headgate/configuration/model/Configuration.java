@@ -3,7 +3,9 @@ package io.headgate.configuration.model;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.SourcePosition;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +96,25 @@ public record Configuration(
                 listeners,
                 hosts,
                 filled);
+    }
+
+    public Configuration withSites(List<SiteConfig> sites) {
+        Map<ObjectKind<?>, List<?>> byKind = new LinkedHashMap<>(objects.byKind());
+        byKind.put(ObjectKind.SITES, List.copyOf(sites));
+        return new Configuration(
+                source,
+                new NamedObjects(byKind),
+                admin,
+                sql,
+                accessLog,
+                announce,
+                drain,
+                tunnelDrain,
+                dns,
+                delivery,
+                listeners,
+                hosts,
+                pools);
     }
 
     public Configuration withDns(DnsConfig other) {

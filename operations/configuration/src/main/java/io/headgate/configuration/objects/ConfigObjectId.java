@@ -3,6 +3,7 @@ package io.headgate.configuration.objects;
 import io.headgate.configuration.model.ObjectKind;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +39,12 @@ public record ConfigObjectId(String kind, String name) implements Comparable<Con
         return slash < 0
                 ? new ConfigObjectId(text, "")
                 : new ConfigObjectId(text.substring(0, slash), text.substring(slash + 1));
+    }
+
+    /** Returns the named objects of one kind, from a map whose keys are identifiers as text. Logarithmic time. */
+    public static <V> SortedMap<String, V> ofKind(String kind, SortedMap<String, V> objects) {
+        // The digit zero is the character after the slash.
+        return objects.subMap(kind + "/", kind + "0");
     }
 
     private int place() {

@@ -124,7 +124,7 @@ public final class AddressReader {
     }
 
     /** An IP address alone. */
-    static @Nullable IpAddress ip(YamlValue value) {
+    public static @Nullable IpAddress ip(YamlValue value) {
         String expected = "an IP address, such as 192.0.2.10 or 2001:db8::10";
         String text = value.text(new TextRule(TextRule.ANY.pattern(), 64, expected));
         if (text == null) {

@@ -58,6 +58,7 @@ final class SiteReader {
                         entry.name(),
                         section.list("addresses", AddressReader::ip),
                         section.read("drain", SiteReader::drain),
-                        section.read("capacity", value -> value.integer(SiteConfig.CAPACITY))));
+                        section.read("capacity", value -> value.integer(SiteConfig.CAPACITY)),
+                        /* isDrainAutomatic= */ false));
     }
 }

@@ -8,6 +8,8 @@ import io.headgate.configuration.error.BackgroundSteps;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.fleet.secrets.GossipCipher;
 import io.headgate.fleet.secrets.NodeKeyring;
+import io.headgate.fleet.writer.WriterGossip;
+import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.gossip.CheckerAssignment;
 import io.headgate.gossip.Gossip;
 import io.headgate.gossip.Gossip.Effect;
@@ -26,22 +28,22 @@ import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges endpoint health with the other nodes by gossip over a UDP socket. It sends this node's check results, and
  * the majority decides an endpoint's health status. A few nodes check each endpoint; this node also checks those about
- * which it has received nothing. The store supplies only the list of nodes.
+ * which it has received nothing. The store supplies only the list of nodes. The same socket carries whether
+ * each node serves, and the writer records.
  *
  * <p>Guarded by {@link #lock}'s monitor, since the prober's thread asks and this one's own thread hears. Nobody is
  * called under it: what follows from a step goes into {@link #errands}, which are run after it.
@@ -63,12 +65,14 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     private final Gossip gossip;
     private Map<String, InetSocketAddress> addresses = Map.of();
 
-    /** The nodes by name, as they were last in the store. */
-    private Map<String, NodeReport> known = Map.of();
+    private final PresenceFollower presence;
+    private final WriterFollower writers;
+    private final WriterGossip writerGossip = new WriterGossip();
 
-    private final SitePresence sites = new SitePresence();
-    private final Consumer<Set<String>> desert;
-    private Set<String> deserted = Set.of();
+    /** The state that {@link #presence} got last. */
+    private ServingGossip serving = ServingGossip.NONE;
+
+    private boolean hasServingChanged;
 
     /** Endpoints that this node checks although others are to. */
     private boolean checksForOthers;
@@ -82,7 +86,8 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
      * Takes the address and begins.
      *
      * @param secrets that all nodes have
-     * @param desert told of the sites none of whose nodes answers, whenever they are others; must not wait
+     * @param presence receives which peers respond and serve
+     * @param writers exchanges its records with the peers
      * @throws IOException if the address cannot be had
      */
     public HealthGossipNode(
@@ -90,12 +95,14 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             InetSocketAddress bind,
             NodeKeyring secrets,
             Proxy proxy,
-            Consumer<Set<String>> desert,
+            PresenceFollower presence,
+            WriterFollower writers,
             EventLog events)
             throws IOException {
         this.name = name;
         this.proxy = proxy;
-        this.desert = desert;
+        this.presence = presence;
+        this.writers = writers;
         this.events = events;
         this.secrets = secrets;
         gossip = new Gossip(name, Gossip.incarnation(System.currentTimeMillis(), ThreadLocalRandom.current()));
@@ -110,37 +117,23 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
         thread = Thread.ofPlatform().daemon().name("headgate-gossip").start(this::run);
     }
 
-    /**
-     * Who the nodes are that say so in the store. One that does not any more stays as long as it answers: when the
-     * store was away, they all come back to it one after the other.
-     */
-    public void nodes(List<NodeReport> reports) {
-        // A name may have to be looked up, which takes as long as it likes.
-        Map<String, InetSocketAddress> found = addresses(reports);
+    /** Gossips with the nodes that {@link #presence} knows now. */
+    public void updatePeers() {
+        Map<String, InetSocketAddress> found = new HashMap<>();
+        presence.read(SitePresence::gossipAddresses).forEach((node, address) -> found.put(node, parse(address)));
         synchronized (lock) {
-            Map<String, NodeReport> next = new HashMap<>(known);
-            next.keySet().retainAll(gossip.present());
-            Map<String, InetSocketAddress> nextAddresses = new HashMap<>(addresses);
-            nextAddresses.keySet().retainAll(next.keySet());
-            reports.stream()
-                    .filter(report -> found.containsKey(report.node()))
-                    .forEach(report -> next.put(report.node(), report));
-            nextAddresses.putAll(found);
-            known = next;
-            addresses = nextAddresses;
-            step(new Input.Nodes(next.keySet()));
-            lookAtSites();
+            addresses = found;
+            step(new Input.Nodes(found.keySet()));
         }
         errands.run();
     }
 
-    /** Under the lock. */
-    private void lookAtSites() {
-        Set<String> now = sites.deserted(known.values(), gossip.present());
-        if (!now.equals(deserted)) {
-            deserted = now;
-            errands.add(() -> desert.accept(now));
+    /** Publishes whether this node serves, and at which addresses. */
+    public void claim(ServingGossip.Claim claim) {
+        synchronized (lock) {
+            ServingGossip.publish(gossip, name, claim).forEach(this::step);
         }
+        errands.run();
     }
 
     /** The nodes that are heard of, this one included. */
@@ -179,8 +172,9 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     @Override
     public void checking(Set<Endpoint> endpoints) {
         synchronized (lock) {
-            step(new Input.Subjects(
-                    endpoints.stream().map(HealthGossipNode::subject).collect(Collectors.toSet())));
+            Set<String> subjects = new HashSet<>(ServingGossip.subjects(gossip, name));
+            endpoints.forEach(endpoint -> subjects.add(subject(endpoint)));
+            step(new Input.Subjects(subjects));
         }
         errands.run();
     }
@@ -213,18 +207,21 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             switch (effect) {
                 case Effect.Send(var to, var message) -> {
                     InetSocketAddress address = addresses.get(to);
-                    errands.add(() -> send(address, message));
+                    errands.add(() -> send(address, GossipCodec.encode(message)));
                 }
                 case Effect.Heard(var subjects) -> {
                     Set<Endpoint> endpoints = subjects.stream()
                             .filter(subject -> subject.indexOf('/') > 0)
                             .map(HealthGossipNode::endpoint)
                             .collect(Collectors.toSet());
-                    errands.add(() -> proxy.hearOfHealth(endpoints));
+                    if (!endpoints.isEmpty()) {
+                        errands.add(() -> proxy.hearOfHealth(endpoints));
+                    }
+                    hasServingChanged |= subjects.stream().anyMatch(ServingGossip::isClaim);
                 }
                 case Effect.Present(var nodes) -> {
                     errands.add(() -> tell(nodes));
-                    lookAtSites();
+                    hasServingChanged = true;
                     errands.add(proxy::divideHealthChecks);
                 }
             }
@@ -238,12 +235,12 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
                 fields(entry("nodes", String.join(",", nodes))));
     }
 
-    private void send(@Nullable InetSocketAddress to, Message message) {
+    private void send(@Nullable InetSocketAddress to, byte[] datagram) {
         if (to == null || to.isUnresolved()) {
             return;
         }
         try {
-            byte[] sealed = secrets.close(GossipCodec.encode(message));
+            byte[] sealed = secrets.close(datagram);
             socket.send(new DatagramPacket(sealed, sealed.length, to));
         } catch (IOException _) {
             // As if it were lost on the way: it is told again.
@@ -266,6 +263,10 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     private void tick(long nowNanos) {
         synchronized (lock) {
             step(new Input.Tick());
+            passOnServing();
+            if (writers.followsAny()) {
+                pushWriters(nowNanos);
+            }
             if (checksForOthers && nowNanos - nextDivisionNanos >= 0) {
                 nextDivisionNanos = nowNanos + DIVISION_NANOS;
                 checksForOthers = false;
@@ -275,14 +276,38 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
         errands.run();
     }
 
+    /** Under the lock. */
+    private void passOnServing() {
+        if (hasServingChanged || !gossip.dead().equals(serving.dead())) {
+            hasServingChanged = false;
+            ServingGossip current = ServingGossip.of(gossip);
+            serving = current;
+            errands.add(() -> presence.update(nodes -> nodes.gossiped(current, System.nanoTime())));
+        }
+    }
+
+    /** Under the lock. */
+    private void pushWriters(long nowNanos) {
+        Map<String, WriterRecord> records = writers.forPeers();
+        for (String peer : writerGossip.targets(records, addresses.keySet(), nowNanos, ThreadLocalRandom.current())) {
+            InetSocketAddress address = addresses.get(peer);
+            errands.add(() -> WriterGossip.encode(records).forEach(datagram -> send(address, datagram)));
+        }
+    }
+
     private void receive(DatagramPacket packet, long patienceNanos) {
         try {
             socket.setSoTimeout((int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(patienceNanos)));
             packet.setLength(GossipCipher.MAX_BYTES);
             socket.receive(packet);
             byte[] opened = secrets.open(Arrays.copyOf(packet.getData(), packet.getLength()));
-            Message message = GossipCodec.decode(opened);
-            BackgroundSteps.run("gossip", () -> take(message));
+            if (WriterGossip.accepts(opened)) {
+                Map<String, WriterRecord> records = WriterGossip.decode(opened);
+                BackgroundSteps.run("gossip", () -> writers.heard(records));
+            } else {
+                Message message = GossipCodec.decode(opened);
+                BackgroundSteps.run("gossip", () -> take(message));
+            }
         } catch (SocketTimeoutException _) {
             // Time for the next tick.
         } catch (IOException | GeneralSecurityException _) {
@@ -297,20 +322,10 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
         errands.run();
     }
 
-    private static Map<String, InetSocketAddress> addresses(Collection<NodeReport> reports) {
-        Map<String, InetSocketAddress> addresses = new HashMap<>();
-        for (NodeReport report : reports) {
-            String gossip = report.gossip();
-            if (gossip != null) {
-                int colon = gossip.lastIndexOf(':');
-                addresses.put(
-                        report.node(),
-                        new InetSocketAddress(
-                                gossip.substring(0, colon).replaceAll("[\\[\\]]", ""),
-                                Integer.parseInt(gossip.substring(colon + 1))));
-            }
-        }
-        return addresses;
+    private static InetSocketAddress parse(String address) {
+        int colon = address.lastIndexOf(':');
+        return new InetSocketAddress(
+                address.substring(0, colon).replaceAll("[\\[\\]]", ""), Integer.parseInt(address.substring(colon + 1)));
     }
 
     @Override

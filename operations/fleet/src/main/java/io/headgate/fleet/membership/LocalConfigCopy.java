@@ -1,14 +1,18 @@
 package io.headgate.fleet.membership;
 
 import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.yaml.Json;
 import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.RevisionDrains;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.pki.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,12 +28,14 @@ import org.slf4j.LoggerFactory;
  * @param objects texts by {@link ConfigObjectId}; as many as {@code revision} has
  * @param secret the one that nodes used then, in hexadecimal: all that earlier releases have kept
  * @param secrets all that were good then; the one above, if nothing else was kept
+ * @param drains those of the newest revision, which is later than {@code revision} if the node has rejected it
  */
 public record LocalConfigCopy(
         ConfigRevision revision,
         SortedMap<String, String> objects,
         String secret,
-        @Nullable FleetSecrets secrets) {
+        @Nullable FleetSecrets secrets,
+        @Nullable RevisionDrains drains) {
     private static final Logger LOG = LoggerFactory.getLogger(LocalConfigCopy.class);
     private static final String NAME = "shared-configuration.json";
 
@@ -37,15 +43,32 @@ public record LocalConfigCopy(
         Objects.requireNonNull(revision, "revision");
         objects = new TreeMap<>(objects);
         secrets = FleetSecrets.of(secret, secrets);
+        drains = drains == null ? RevisionDrains.NONE : drains;
     }
 
     public static LocalConfigCopy of(ConfigRevision revision, SortedMap<String, String> objects, FleetSecrets secrets) {
-        return new LocalConfigCopy(revision, objects, secrets.used().hex(), secrets);
+        return new LocalConfigCopy(revision, objects, secrets.used().hex(), secrets, RevisionDrains.NONE);
     }
 
     /** The same with the secrets that are good now. */
     public LocalConfigCopy with(FleetSecrets now) {
-        return now.equals(secrets) ? this : of(revision, objects, now);
+        return now.equals(secrets) ? this : of(revision, objects, now).with(drains());
+    }
+
+    public LocalConfigCopy with(RevisionDrains newest) {
+        return new LocalConfigCopy(revision, objects, secret, secrets, newest);
+    }
+
+    /** Returns the names of the objects of one kind. */
+    public List<String> names(ObjectKind<?> kind) {
+        return ConfigObjectId.ofKind(kind.key(), objects).keySet().stream()
+                .map(id -> ConfigObjectId.parse(id).name())
+                .toList();
+    }
+
+    @Override
+    public RevisionDrains drains() {
+        return Objects.requireNonNull(drains);
     }
 
     @Override

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,7 @@ public final class NodeRegistry {
      * @param revision the last one that it was seen to serve; 0 for none
      * @param since when {@code state} was noticed, in ISO 8601; empty: no other node was there to see it
      * @param sqlFormat from the node's last {@link NodeReport}; null if unknown
+     * @param nameServers likewise
      */
     public record Entry(
             String node,
@@ -79,18 +82,26 @@ public final class NodeRegistry {
             long revision,
             State state,
             String since,
-            @Nullable Integer sqlFormat) {
+            @Nullable Integer sqlFormat,
+            @Nullable List<String> nameServers) {
 
         private static Entry of(Bytes value) {
             return Json.read(value.toArray(), Entry.class);
         }
 
         private static Entry of(NodeReport report, State state, Instant now) {
-            return new Entry(report.node(), report.site(), report.revision(), state, shown(now), report.sqlFormat());
+            return new Entry(
+                    report.node(),
+                    report.site(),
+                    report.revision(),
+                    state,
+                    shown(now),
+                    report.sqlFormat(),
+                    nameServersOf(report));
         }
 
         private Entry lost(String when) {
-            return new Entry(node, site, revision, State.LOST, when, sqlFormat);
+            return new Entry(node, site, revision, State.LOST, when, sqlFormat, nameServers);
         }
 
         private static String shown(Instant now) {
@@ -107,6 +118,10 @@ public final class NodeRegistry {
         }
     }
 
+    private static @Nullable List<String> nameServersOf(NodeReport report) {
+        return report.traffic() == null ? null : report.traffic().nameServers();
+    }
+
     private static Bytes key(String node) {
         return Bytes.of(ROOT + node);
     }
@@ -118,6 +133,13 @@ public final class NodeRegistry {
             entries.put(entry.node(), entry);
         });
         return entries;
+    }
+
+    /** Returns the names of all nodes that have not been removed. */
+    public static Set<String> names(Store store) {
+        return store.range(KeyRange.prefix(Bytes.of(ROOT)), 0).stream()
+                .map(found -> found.key().text().substring(ROOT.length()))
+                .collect(Collectors.toSet());
     }
 
     /** The nodes that are not there, by name. */

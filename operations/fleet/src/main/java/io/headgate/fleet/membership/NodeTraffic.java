@@ -11,6 +11,7 @@ import java.util.TreeMap;
  *
  * @param addresses those of its site's addresses that lead to this node
  * @param nameServers its {@code dns.bind}, as {@code HOST:PORT}
+ * @param deadPools the pools that have endpoints at its site, none of which takes new clients
  * @param drainRevision the revision whose drains it applies, even if it has rejected the rest of that revision
  * @param writers the records that it follows, by data store
  */
@@ -18,11 +19,13 @@ public record NodeTraffic(
         ServingState state,
         List<String> addresses,
         List<String> nameServers,
+        List<String> deadPools,
         long drainRevision,
         SortedMap<String, WriterRecord> writers) {
     public NodeTraffic {
         addresses = List.copyOf(addresses);
         nameServers = List.copyOf(nameServers);
+        deadPools = List.copyOf(deadPools);
         writers = Collections.unmodifiableSortedMap(new TreeMap<>(writers));
     }
 }

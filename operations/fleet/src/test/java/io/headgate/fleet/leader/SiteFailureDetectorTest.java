@@ -17,6 +17,7 @@ import io.headgate.fleet.leader.SiteFailoverController.Decision;
 import io.headgate.fleet.leader.SiteFailureDetector.Site;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.SiteAvailability;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,7 +69,7 @@ class SiteFailureDetectorTest {
                 String name = NAMES.get(tc.draw(integers(0, 2)));
                 sites.compute(name, (_, site) -> new Site(name, site == null || !site.isDrained(), false));
             }
-            for (Decision decision : loop.step(sites.values(), nodes, now)) {
+            for (Decision decision : loop.step(sites.values(), nodes, SiteEvidence.NONE, now)) {
                 Site before = Objects.requireNonNull(sites.put(
                         decision.site(), new Site(decision.site(), decision.isDrained(), decision.isDrained())));
                 if (decision.isDrained()) {
@@ -87,24 +89,24 @@ class SiteFailureDetectorTest {
         Map<String, Set<String>> both = Map.of("east", Set.of("e1"), "west", Set.of("w1"));
         Map<String, Set<String>> west = Map.of("west", Set.of("w1"));
         List<Site> up = List.of(new Site("east", false, false), new Site("west", false, false));
-        assertThat(loop.step(up, both, 0)).isEmpty();
+        assertThat(loop.step(up, both, SiteEvidence.NONE, 0)).isEmpty();
         for (long now = SECOND; now < SiteFailureDetector.LOST_NANOS; now += SECOND) {
-            assertThat(loop.step(up, west, now)).isEmpty();
+            assertThat(loop.step(up, west, SiteEvidence.NONE, now)).isEmpty();
         }
-        assertThat(loop.step(up, west, SiteFailureDetector.LOST_NANOS))
+        assertThat(loop.step(up, west, SiteEvidence.NONE, SiteFailureDetector.LOST_NANOS))
                 .containsExactly(new Decision("east", true, "lost: no report from e1 for 20 s"));
-        assertThat(loop.step(up, Map.of(), SiteFailureDetector.LOST_NANOS))
+        assertThat(loop.step(up, Map.of(), SiteEvidence.NONE, SiteFailureDetector.LOST_NANOS))
                 .as("nobody could take over")
                 .isEmpty();
         List<Site> drained = List.of(new Site("east", true, true), new Site("west", false, false));
         long back = 100 * SECOND;
         for (long now = back; now < back + SiteFailureDetector.BACK_NANOS; now += 2 * SECOND) {
-            assertThat(loop.step(drained, both, now)).isEmpty();
+            assertThat(loop.step(drained, both, SiteEvidence.NONE, now)).isEmpty();
         }
-        assertThat(loop.step(drained, both, back + SiteFailureDetector.BACK_NANOS))
+        assertThat(loop.step(drained, both, SiteEvidence.NONE, back + SiteFailureDetector.BACK_NANOS))
                 .containsExactly(new Decision("east", false, "recovered: e1 reporting for 60 s"));
         List<Site> byAPerson = List.of(new Site("east", true, false), new Site("west", false, false));
-        assertThat(loop.step(byAPerson, both, back + SiteFailureDetector.BACK_NANOS))
+        assertThat(loop.step(byAPerson, both, SiteEvidence.NONE, back + SiteFailureDetector.BACK_NANOS))
                 .isEmpty();
     }
 
@@ -113,23 +115,75 @@ class SiteFailureDetectorTest {
     void nobodyIsLostBecauseTheStoreWas() {
         var loop = new SiteFailureDetector();
         List<Site> up = List.of(new Site("east", false, false), new Site("west", false, false));
-        loop.step(up, Map.of("east", Set.of("e1"), "west", Set.of("w1")), 0);
+        loop.step(up, Map.of("east", Set.of("e1"), "west", Set.of("w1")), SiteEvidence.NONE, 0);
         long back = 3_600 * SECOND;
         for (long now = back;
                 now < back + SiteFailureDetector.GRACE_NANOS + SiteFailureDetector.LOST_NANOS;
                 now += SECOND) {
-            assertThat(loop.step(up, Map.of("west", Set.of("w1")), now)).isEmpty();
+            assertThat(loop.step(up, Map.of("west", Set.of("w1")), SiteEvidence.NONE, now))
+                    .isEmpty();
         }
         assertThat(loop.step(
                         up,
                         Map.of("west", Set.of("w1")),
+                        SiteEvidence.NONE,
                         back + SiteFailureDetector.GRACE_NANOS + SiteFailureDetector.LOST_NANOS))
                 .as("it has not come back")
                 .hasSize(1);
     }
 
+    private static final List<Site> UNDRAINED = List.of(new Site("east", false, false), new Site("west", false, false));
+    private static final Map<String, Set<String>> BOTH = Map.of("east", Set.of("e1"), "west", Set.of("w1"));
+    private static final Map<String, Set<String>> WEST = Map.of("west", Set.of("w1"));
+
+    /** Returns the decisions of a minute in which only west reports. */
+    private static Set<Decision> whileOnlyWestReports(
+            List<Site> sites, Map<String, Set<String>> before, SiteEvidence evidence) {
+        var detector = new SiteFailureDetector();
+        detector.step(sites, before, SiteEvidence.NONE, 0);
+        Set<Decision> decisions = new HashSet<>();
+        for (int second = 1; second < 60; second++) {
+            decisions.addAll(detector.step(sites, WEST, evidence, second * SECOND));
+        }
+        return decisions;
+    }
+
+    private static SiteEvidence evidence(Map<String, Set<String>> serving, String... failing) {
+        return new SiteEvidence(
+                new SiteAvailability(serving.containsKey("east") ? Set.of() : Set.of("east"), serving, Set.of()),
+                Set.of(failing));
+    }
+
+    @Test
+    void aSiteThatHasOnlyLostTheStoreIsNotDrained() {
+        assertThat(whileOnlyWestReports(UNDRAINED, BOTH, evidence(BOTH))).isEmpty();
+    }
+
+    @Test
+    void noSiteIsDrainedInFavourOfOneWithoutLiveEndpoints() {
+        assertThat(whileOnlyWestReports(UNDRAINED, BOTH, evidence(WEST, "west")))
+                .isEmpty();
+    }
+
+    @Test
+    void aSiteThatWasLostBeforeTheLeaderStartedIsDrained() {
+        assertThat(whileOnlyWestReports(UNDRAINED, WEST, evidence(WEST)))
+                .containsExactly(new Decision("east", true, "lost: none of its nodes serves"));
+    }
+
+    @Test
+    void anAutomaticDrainEndsEarlyOnlyIfNoOtherSiteCanServe() {
+        List<Site> drained = List.of(new Site("east", true, true), new Site("west", false, false));
+        assertThat(whileOnlyWestReports(drained, WEST, evidence(BOTH))).isEmpty();
+        assertThat(whileOnlyWestReports(drained, WEST, evidence(BOTH, "west")))
+                .containsExactly(new Decision("east", false, "needed: no other site can serve"));
+        List<Site> byDrill = List.of(new Site("east", true, false), new Site("west", false, false));
+        assertThat(whileOnlyWestReports(byDrill, WEST, evidence(BOTH, "west"))).isEmpty();
+    }
+
     private static NodeReport node(String name, @Nullable String site) {
-        return NodeReport.starting(name, site, name, null);
+        return NodeReport.starting(name, site, name, null)
+                .serving(new ConfigRevision(1, "id", "", "", "", new TreeMap<>()), Instant.EPOCH);
     }
 
     /** Two nodes look at the same sites; one of them decides. */
@@ -151,8 +205,8 @@ class SiteFailureDetectorTest {
                             new Attribution("", "me@here", ""));
             List<Decision> done = new ArrayList<>();
             var keepers = List.of(
-                    new ControllerRunner<>(new SiteFailoverController(done::add), "w1"),
-                    new ControllerRunner<>(new SiteFailoverController(done::add), "w2"));
+                    new ControllerRunner<>(new SiteFailoverController(() -> SiteEvidence.NONE, done::add), "w1"),
+                    new ControllerRunner<>(new SiteFailoverController(() -> SiteEvidence.NONE, done::add), "w2"));
             List<Long> leases = List.of(first.id(), second.id());
             long now = 0;
             for (List<NodeReport> nodes : List.of(

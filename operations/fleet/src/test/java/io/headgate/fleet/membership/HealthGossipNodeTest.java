@@ -8,16 +8,18 @@ import io.headgate.fleet.secrets.NodeKeyring;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.telemetry.EventLog;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class HealthGossipNodeTest {
@@ -30,34 +32,32 @@ class HealthGossipNodeTest {
     /** DNS, say, which is told of a site without nodes: it may wait for a thread that asks the node something. */
     @Test
     @Timeout(60)
-    void whoeverIsCalledMayHaveTheNodeAskedMeanwhile() throws Exception {
+    void whoeverIsCalledMayHaveTheNodeAskedMeanwhile(@TempDir Path data) throws Exception {
         InetSocketAddress east = FreePorts.nextAddress();
         InetSocketAddress west = FreePorts.nextAddress();
         List<NodeReport> reports = List.of(
                 NodeReport.starting("a", "east", "", BoundAddresses.shown(east)),
                 NodeReport.starting("b", "west", "", BoundAddresses.shown(west)));
         var events = new EventLog(InstantSource.system());
-        var itself = new AtomicReference<HealthGossipNode>();
+        var writers = new WriterFollower(data, events);
+        var ofA = new PresenceFollower("a", "east", data, events);
+        var ofB = new PresenceFollower("b", "west", data, events);
+        List.of(ofA, ofB).forEach(each -> each.update(nodes -> nodes.reported(reports, 0)));
         var answer = new CompletableFuture<List<String>>();
         try (var proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
-                var a = new HealthGossipNode(
-                        "a",
-                        east,
-                        secrets(),
-                        proxy,
-                        _ -> answer.complete(
-                                CompletableFuture.supplyAsync(() -> itself.get().present())
-                                        .completeOnTimeout(List.of(), 20, TimeUnit.SECONDS)
-                                        .join()),
-                        events)) {
-            itself.set(a);
-            a.nodes(reports);
-            try (var b = new HealthGossipNode("b", west, secrets(), proxy, _ -> {}, events)) {
-                b.nodes(reports);
-                // Each says so when it hears of others than before.
-                for (long told = 0; a.present().size() != 2; ) {
-                    told = events.awaitSince(told).getLast().id();
+                var a = new HealthGossipNode("a", east, secrets(), proxy, ofA, writers, events)) {
+            ofA.listen(nodes -> {
+                if (nodes.deserted().contains("west")) {
+                    answer.complete(CompletableFuture.supplyAsync(a::present)
+                            .completeOnTimeout(List.of(), 20, TimeUnit.SECONDS)
+                            .join());
                 }
+            });
+            a.updatePeers();
+            try (var b = new HealthGossipNode("b", west, secrets(), proxy, ofB, writers, events)) {
+                b.updatePeers();
+                Await.until(
+                        "a hears b", () -> !ofA.read(SitePresence::remembered).isEmpty());
             }
             assertThat(answer.get(60, TimeUnit.SECONDS)).containsExactly("a");
         }

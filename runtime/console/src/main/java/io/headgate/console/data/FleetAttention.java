@@ -29,6 +29,7 @@ final class FleetAttention {
         fleet.nodes().forEach(attention::checkNode);
         attention.reporters.forEach(attention::addReported);
         attention.checkSites(now);
+        attention.checkWriters();
         attention.checkTraffic();
         attention.checkCertificates(now);
         attention.checkControllers();
@@ -149,6 +150,18 @@ final class FleetAttention {
                     site.text("reason"),
                     Href.to("explain").with("host", hosts.getFirst()),
                     RunbookSection.SITE);
+        }
+    }
+
+    private void checkWriters() {
+        for (RowGroup store : groups("writers", row -> row.has("problem") || !row.has("writer"), "data_store")) {
+            String problem = store.anyText("problem");
+            bad(
+                    "Data store " + store.text("data_store")
+                            + (problem.isEmpty() ? " has no writer" : " has conflicting writer records"),
+                    problem.isEmpty() ? "Its traffic is rejected until a site is promoted" : problem,
+                    Href.to("drills"),
+                    RunbookSection.WRITER);
         }
     }
 

@@ -39,6 +39,8 @@ public final class FleetSnapshot {
             "managed_certificates",
             "authenticators",
             "kubernetes_notices",
+            "fleet_sites",
+            "writers",
             "drills");
 
     private static final Comparator<EndpointSummary> WORST_FIRST = Comparator.comparing(EndpointSummary::level);

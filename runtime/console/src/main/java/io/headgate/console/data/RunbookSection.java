@@ -11,6 +11,7 @@ public enum RunbookSection {
     REJECTED("a-configuration-change-has-no-effect"),
     KUBERNETES("a-kubernetes-object-has-no-effect"),
     SITE("a-site-gets-no-clients"),
+    WRITER("a-data-store-has-no-writer-or-the-wrong-one"),
     NODE_LOST("a-node-is-lost"),
     NODE_SILENT("a-node-does-not-respond-to-queries"),
     NODE_NOT_READY("a-node-is-not-ready"),

@@ -12,6 +12,7 @@ import io.headgate.console.data.FleetSnapshot.Availability;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.NodeSummary;
 import io.headgate.console.data.Reading;
+import io.headgate.console.data.RowGroup;
 import io.headgate.console.data.RunbookSection;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.data.StoreSurvey;
@@ -70,6 +71,7 @@ final class OverviewPage {
             view.add(charts(request, traffic));
         }
         return view.addUnlessEmpty(sites(request, fleet))
+                .addUnlessEmpty(writers(request, fleet))
                 .addUnlessEmpty(dns(fleet.dns()))
                 .add(nodes(request, fleet))
                 .addUnlessEmpty(absentNodes(request, absent));
@@ -167,7 +169,7 @@ final class OverviewPage {
                 .paged(request.self(), "sites")
                 .keyedBy(SiteConfig::name)
                 .column("Site", site -> Cell.of(site.name()))
-                .column("State", site -> siteState(site, fleet, request.now()))
+                .column("State", site -> siteState(site, fleet, request.now()).withNote(drainOwners(site, fleet)))
                 .column(
                         "Nodes",
                         site -> Cell.of(ProblemCollector.listed(fleet.nodes().stream()
@@ -177,6 +179,25 @@ final class OverviewPage {
                 .column("Available endpoints", site -> availability(fleet.availability(site.name())))
                 .buttons(site -> (site.drain() == null ? ConsoleAction.DRAIN_SITE : ConsoleAction.RESTORE_SITE)
                         .button(request, site.name()));
+    }
+
+    private static String drainOwners(SiteConfig site, FleetSnapshot fleet) {
+        String owners = new RowGroup(fleet.rows().where("fleet_sites", "site", site.name())).anyText("drained_by");
+        return site.drain() == null || owners.isEmpty() ? "" : "by " + owners;
+    }
+
+    /** A data store has several rows while nodes disagree about its writer. */
+    private static DataTable<RowGroup> writers(PageRequest request, FleetSnapshot fleet) {
+        return new DataTable<>("Writers", RowGroup.of(fleet.rows().rows("writers"), "data_store", "writer"))
+                .paged(request.self(), "writers")
+                .keyedBy(row -> row.text("data_store") + " " + row.text("writer"))
+                .column("Data store", row -> Cell.of(row.text("data_store")))
+                .column(
+                        "Writer",
+                        row -> row.first().has("writer")
+                                ? Cell.of(row.text("writer"))
+                                : Cell.badge(StatusLevel.BAD, "none"))
+                .column("Followed by", row -> Cell.of(row.nodes()));
     }
 
     private static Cell siteState(SiteConfig site, FleetSnapshot fleet, Instant now) {
@@ -234,7 +255,7 @@ final class OverviewPage {
 
     private static Cell dnsSites(DataRow host) {
         List<DataRow> impaired = host.rows("sites").stream()
-                .filter(site -> !site.text("state").equals("up"))
+                .filter(site -> !List.of("up", "standby").contains(site.text("state")))
                 .toList();
         if (impaired.isEmpty()) {
             return Cell.badge(StatusLevel.GOOD, "all up");

@@ -22,6 +22,7 @@ import io.headgate.configuration.yaml.YamlNode.Scalar;
 import io.headgate.configuration.yaml.YamlReader;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.dns.wire.IpAddress;
 import io.headgate.etcd.EtcdClientTls;
 import io.headgate.etcd.EtcdLogin;
 import io.headgate.etcd.EtcdRequestLimits;
@@ -62,6 +63,7 @@ import org.jspecify.annotations.Nullable;
  * @param name of the node; no two that run have the same
  * @param site where it is; null: its configuration has no sites
  * @param gossip where it hears of other nodes' health checks; null: it checks by itself
+ * @param addresses the site addresses that lead to it through NAT; empty if they follow from its listeners
  * @param files where files are that the shared configuration names; null: anywhere
  * @param exposed where the static roots, error pages and Unix sockets of the shared configuration may be
  * @param sealingKeys encrypt the private keys of managed certificates in the store; null: not configured
@@ -75,6 +77,7 @@ public record NodeFile(
         String name,
         @Nullable String site,
         @Nullable InetSocketAddress gossip,
+        List<IpAddress> addresses,
         @Nullable AllowedDirectories files,
         AllowedDirectories exposed,
         @Nullable SealingKeys sealingKeys,
@@ -179,6 +182,7 @@ public record NodeFile(
             String name,
             @Nullable String site,
             @Nullable InetSocketAddress gossip,
+            List<IpAddress> addresses,
             @Nullable AllowedDirectories files,
             AllowedDirectories exposed,
             @Nullable SealingKeys sealingKeys) {}
@@ -218,6 +222,7 @@ public record NodeFile(
                             node.name,
                             node.site,
                             node.gossip,
+                            node.addresses,
                             node.files,
                             node.exposed,
                             node.sealingKeys,
@@ -232,6 +237,7 @@ public record NodeFile(
             String name = name(section);
             String site = section.read("site", text -> text.text(TextRule.NAME));
             InetSocketAddress gossip = section.read("gossip", Reader::reachable);
+            List<IpAddress> addresses = section.list("addresses", AddressReader::ip);
             List<Path> folders = section.read("files", value -> folders(value, this::shared));
             List<Path> exposed =
                     section.read("expose", List.of(), value -> folders(value, item -> exposed(item, folders)));
@@ -242,6 +248,7 @@ public record NodeFile(
                             name,
                             site,
                             gossip,
+                            addresses,
                             folders == null || folders.isEmpty()
                                     ? null
                                     : new AllowedDirectories(folders, root.at().file()),

@@ -8,6 +8,7 @@ import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.model.ZoneConfig;
 import io.headgate.dns.steering.AllSitesDownPolicy;
 import io.headgate.dns.steering.SiteChoice;
+import io.headgate.dns.steering.SiteConstraints;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.steering.SteeringPolicy;
@@ -44,8 +45,15 @@ public record DnsExplainer(
 
     /** Of a node that nobody asked: only what is in its file is known. */
     public static DnsExplainer ofFile(Configuration frontDoor) {
+        var constraints = new SiteConstraints(
+                SiteHealthTracker.Host.writers(SiteHealthTracker.Host.of(frontDoor), Map.of()),
+                Set.of(),
+                Set.of(),
+                Set.of());
         return new DnsExplainer(
-                frontDoor, new SiteStates(Set.of(), drained(frontDoor, Instant.now()), Map.of()), Map.of());
+                frontDoor,
+                new SiteStates(Set.of(), drained(frontDoor, Instant.now()), Map.of(), constraints),
+                Map.of());
     }
 
     /** The sites that get no new clients, and how many thousandths of them. */
@@ -82,7 +90,7 @@ public record DnsExplainer(
     /**
      * A site as a client gets it.
      *
-     * @param state {@code up}, {@code down}, {@code draining} or {@code drained}
+     * @param state as in {@link DnsSiteRow}
      * @param percent of answers that name it to who asks for IPv4 addresses, or for those of IPv6 if the host has no
      *     others
      * @param percentByType the same for each type of address that the host has, {@code A} and {@code AAAA}
@@ -142,21 +150,33 @@ public record DnsExplainer(
     List<DnsSiteRow> sites(SteeredHost host) {
         Map<String, SiteHealthTracker.View> known = views.getOrDefault(host.name(), Map.of());
         return host.policy().sites().stream()
-                .map(site -> {
-                    SiteHealthTracker.View view = known.getOrDefault(site, SiteHealthTracker.View.UNKNOWN);
-                    int gone = states.drained().getOrDefault(site, 0);
-                    if (!view.up() || gone == 0) {
-                        String state = view.up() ? DnsSiteRow.UP : DnsSiteRow.DOWN;
-                        return new DnsSiteRow(host.name().withoutDot(), site, state, view.why());
-                    }
-                    boolean isWhole = gone == SiteStates.ALL_CLIENTS;
-                    return new DnsSiteRow(
-                            host.name().withoutDot(),
-                            site,
-                            isWhole ? DnsSiteRow.DRAINED : DnsSiteRow.DRAINING,
-                            (isWhole ? DRAINED : gone / 10 + "% of clients drained; ") + view.why());
-                })
+                .map(site -> row(host, site, known.getOrDefault(site, SiteHealthTracker.View.UNKNOWN)))
                 .toList();
+    }
+
+    private DnsSiteRow row(SteeredHost host, String site, SiteHealthTracker.View view) {
+        int gone = states.drained().getOrDefault(site, 0);
+        String writer = states.writer(host);
+        String state = view.up() ? DnsSiteRow.UP : DnsSiteRow.DOWN;
+        String reason = view.why();
+        if (writer != null) {
+            state = view.up() && !site.equals(writer) ? DnsSiteRow.STANDBY : state;
+            reason = "the writer is " + writer + "; " + reason;
+        } else if (view.up() && gone > 0) {
+            boolean isWhole = gone == SiteStates.ALL_CLIENTS;
+            state = isWhole ? DnsSiteRow.DRAINED : DnsSiteRow.DRAINING;
+            reason = (isWhole ? DRAINED : gone / 10 + "% of clients drained; ") + reason;
+        }
+        String withdrawn = host.addresses().getOrDefault(site, List.of()).stream()
+                .filter(address -> !isReturned(host, site, address))
+                .map(address -> "; no node serves at " + address)
+                .collect(Collectors.joining());
+        return new DnsSiteRow(host.name().withoutDot(), site, state, reason + withdrawn, gone > 0);
+    }
+
+    private boolean isReturned(SteeredHost host, String site, IpAddress address) {
+        return !states.constraints().withdrawn().contains(address)
+                || states.addresses(host, site, address.type()).contains(address);
     }
 
     Explanation explain(SteeredHost host, IpAddress client) {
@@ -180,7 +200,9 @@ public record DnsExplainer(
                     site.reason()));
             for (IpAddress address : addresses) {
                 SiteChoice choice = choices.get(address.type());
-                if (choice != null && choice.shares().containsKey(site.site())) {
+                if (choice != null
+                        && choice.shares().containsKey(site.site())
+                        && isReturned(host, site.site(), address)) {
                     answer.add(address.toString());
                 }
             }
@@ -201,7 +223,7 @@ public record DnsExplainer(
             SteeredHost host, SiteStates states, IpAddress client) {
         SequencedMap<DnsRecordType, SiteChoice> choices = new LinkedHashMap<>();
         for (DnsRecordType type : List.of(DnsRecordType.A, DnsRecordType.AAAA)) {
-            if (host.has(type)) {
+            if (states.hasAddresses(host, type)) {
                 choices.put(type, SiteChoice.of(host, states, client, type));
             }
         }
@@ -212,7 +234,7 @@ public record DnsExplainer(
         return 100 * choice.shares().getOrDefault(site, 0) / choice.total();
     }
 
-    private static String outcome(SteeredHost host, Collection<DnsRecordType> types, List<DnsSiteRow> standing) {
+    private String outcome(SteeredHost host, Collection<DnsRecordType> types, List<DnsSiteRow> standing) {
         List<DnsRecordType> down = types.stream()
                 .filter(type -> standing.stream()
                         .filter(site -> site.state().equals(DnsSiteRow.UP))
@@ -220,6 +242,14 @@ public record DnsExplainer(
                 .toList();
         if (down.isEmpty()) {
             return "";
+        }
+        if (states.writer(host) != null) {
+            return "the writer's site is down, and no other may replace it";
+        }
+        if (standing.stream()
+                .anyMatch(site -> !site.state().equals(DnsSiteRow.DOWN)
+                        && states.constraints().automatic().contains(site.site()))) {
+            return "no other site is up: ignoring the automatic drain";
         }
         String which = down.size() == types.size() ? "" : " with an " + down.getFirst() + " address";
         return "no site" + which + " is up: " + allDown(host.whenAllDown());

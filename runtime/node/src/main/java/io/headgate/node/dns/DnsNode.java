@@ -8,7 +8,6 @@ import io.headgate.admin.AdminServer;
 import io.headgate.configuration.error.BackgroundSteps;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
-import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.model.ZoneConfig;
@@ -21,10 +20,10 @@ import io.headgate.dns.server.DnsServer;
 import io.headgate.dns.server.DnsServerSettings;
 import io.headgate.dns.server.DnsTransport;
 import io.headgate.dns.steering.SiteStates;
-import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.OctetString;
 import io.headgate.dns.zone.ZoneSet;
+import io.headgate.fleet.membership.SiteAvailability;
 import io.headgate.handover.HandoverClient;
 import io.headgate.handover.InheritedSockets;
 import io.headgate.node.component.NodeComponent;
@@ -57,6 +56,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,8 +92,9 @@ public final class DnsNode implements NodeComponent {
     /** The configuration that the admin routes explain; null before the first one. Read by any thread. */
     private volatile @Nullable Configuration active;
 
-    /** What was heard before there was somebody to tell. */
-    private volatile Set<String> deserted = Set.of();
+    // Kept for a server that starts later. Any thread writes them; the control thread reads the latest.
+    private volatile SiteAvailability nodes = SiteAvailability.UNKNOWN;
+    private volatile Map<String, String> writers = Map.of();
 
     /** The TXT values of DNS-01 challenges, kept for a server that starts later. Guarded by this object's lock. */
     private Map<DnsName, List<String>> challenges = Map.of();
@@ -119,10 +120,11 @@ public final class DnsNode implements NodeComponent {
         private final ScheduledThreadPoolExecutor control = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name("headgate-dns").factory());
 
-        /** Confined to {@link #control}, as is the next one. */
+        /** Confined to {@link #control}, as are the next two. */
         private final SiteHealthTracker watch = new SiteHealthTracker();
 
         private @Nullable ScheduledFuture<?> wakeUp;
+        private boolean isConfigured;
         private final HealthFeed.Subscription hearing;
 
         Running() {
@@ -168,7 +170,7 @@ public final class DnsNode implements NodeComponent {
         }
 
         private void take(Input input) {
-            if (!BackgroundSteps.run("dns", () -> step(input, server::publish))) {
+            if (!BackgroundSteps.run("dns", () -> step(input, isConfigured ? server::publish : _ -> {}))) {
                 // Answers stay as they are; whoever would have woken it up may not have been asked to.
                 wakeAt(RETRY_NANOS);
             }
@@ -299,10 +301,11 @@ public final class DnsNode implements NodeComponent {
                 publishChallenges();
                 // Looked at in turn with the verdicts: none that is heard later is older than what is seen now.
                 ask(serving, () -> {
+                    // The first response already has to respect these.
+                    serving.step(new Input.Nodes(nodes), _ -> {});
+                    serving.step(new Input.Writers(writers), _ -> {});
                     serving.step(configured(frontDoor, dns, pools), prepared::commit);
-                    if (serving != before) {
-                        serving.step(new Input.Deserted(deserted), serving.server::publish);
-                    }
+                    serving.isConfigured = true;
                     return true;
                 });
             } else if (before != null) {
@@ -323,17 +326,11 @@ public final class DnsNode implements NodeComponent {
     }
 
     private Input configured(Configuration frontDoor, DnsConfig dns, List<Pool> pools) {
-        List<SiteHealthTracker.Host> hosts = new ArrayList<>();
-        for (HostConfig host : frontDoor.hosts()) {
-            for (SteeredHost name : host.steeredNames()) {
-                hosts.add(new SiteHealthTracker.Host(name.name(), name.policy().sites(), host.reachablePools()));
-            }
-        }
         return new Input.Configured(
                 dns.rise(),
                 dns.fall(),
                 drains(frontDoor.sites(), System.nanoTime(), Instant.now()),
-                hosts,
+                SiteHealthTracker.Host.of(frontDoor),
                 pools.stream().map(pool -> watched(pool, health)).toList());
     }
 
@@ -360,18 +357,43 @@ public final class DnsNode implements NodeComponent {
                 Duration elapsed = Duration.between(drain.since(), now);
                 Duration settled = drain.settled();
                 Duration counted = elapsed.compareTo(settled) < 0 ? elapsed : settled;
-                drains.put(site.name(), new SiteHealthTracker.Drain(drain, nowNanos - counted.toNanos()));
+                drains.put(
+                        site.name(),
+                        new SiteHealthTracker.Drain(drain, nowNanos - counted.toNanos(), site.isDrainAutomatic()));
             }
         }
         return drains;
     }
 
-    /** None of the nodes of these sites answers. Does not wait. */
-    public void deserted(Set<String> sites) {
-        deserted = sites;
+    /** Sets the nodes that serve. Does not wait. */
+    public void followNodes(SiteAvailability availability) {
+        nodes = availability;
         Running serving = running;
         if (serving != null) {
-            serving.run(new Input.Deserted(sites));
+            serving.run(new Input.Nodes(availability));
+        }
+    }
+
+    /** Sets the writers' sites, as in {@link Input.Writers}, and waits until responses follow them. */
+    public void followWriters(Map<String, String> sites) {
+        writers = sites;
+        boolean _ = askIfRunning(false, serving -> {
+            serving.take(new Input.Writers(sites));
+            return true;
+        });
+    }
+
+    /** See {@link SiteHealthTracker#failingSites}; empty without DNS. */
+    public Set<String> failingSites() {
+        return askIfRunning(Set.of(), serving -> serving.watch.failingSites());
+    }
+
+    private <T> T askIfRunning(T otherwise, Function<Running, T> query) {
+        Running serving = running;
+        try {
+            return serving == null ? otherwise : ask(serving, () -> query.apply(serving));
+        } catch (CancellationException | RejectedExecutionException _) {
+            return otherwise; // closed meanwhile
         }
     }
 

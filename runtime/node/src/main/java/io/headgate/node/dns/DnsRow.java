@@ -144,7 +144,11 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
             .with(
                     text("host", "A host with a DNS policy.", DnsSiteRow::host, shown("HOST")),
                     text("site", "One of the host's sites.", DnsSiteRow::site, shown("SITE")),
-                    text("state", "up, down, draining or drained.", DnsSiteRow::state, shown("STATE")),
+                    text(
+                            "state",
+                            "up, down, draining, drained, or standby if the writer is elsewhere.",
+                            DnsSiteRow::state,
+                            shown("STATE")),
                     text(
                             "reason",
                             "The reason for the state, based on the site's endpoints.",

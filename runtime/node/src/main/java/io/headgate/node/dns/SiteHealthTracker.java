@@ -1,9 +1,18 @@
 package io.headgate.node.dns;
 
 import io.headgate.balance.EndpointHealth;
+import io.headgate.configuration.datastore.DataStoreConfig;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.ties.WriterTies;
+import io.headgate.dns.steering.SiteConstraints;
 import io.headgate.dns.steering.SiteStates;
+import io.headgate.dns.steering.SteeredHost;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.fleet.membership.SiteAvailability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +58,17 @@ public final class SiteHealthTracker {
         public Pool {
             endpoints = List.copyOf(endpoints);
         }
+
+        /** Returns whether the pool has endpoints at a site, and none of them takes new clients. */
+        public boolean isDeadAt(String site) {
+            return see(
+                                    name,
+                                    endpoints.stream()
+                                            .filter(endpoint -> endpoint.site().equals(site))
+                                            .toList())
+                            .sight
+                    != Sight.ALIVE;
+        }
     }
 
     /**
@@ -55,11 +76,49 @@ public final class SiteHealthTracker {
      *
      * @param sites it is served at
      * @param pools names of the pools that its requests go to
+     * @param dataStore the one whose writer DNS follows; null for none
      */
-    public record Host(DnsName name, List<String> sites, Set<String> pools) {
+    public record Host(
+            DnsName name,
+            List<String> sites,
+            Set<String> pools,
+            @Nullable DataStoreConfig dataStore) {
         public Host {
             sites = List.copyOf(sites);
             pools = new LinkedHashSet<>(pools);
+        }
+
+        /** Returns a configuration's hosts. A pool that any site forwards to the writer does not count for a site. */
+        public static List<Host> of(Configuration configuration) {
+            Map<String, DataStoreConfig> dataStores = new HashMap<>();
+            configuration.all(ObjectKind.DATA_STORES).forEach(store -> dataStores.put(store.name(), store));
+            WriterTies ties = dataStores.isEmpty() ? null : new WriterTies(configuration);
+            List<Host> hosts = new ArrayList<>();
+            for (HostConfig host : configuration.hosts()) {
+                for (SteeredHost name : host.steeredNames()) {
+                    DataStoreConfig store = ties == null
+                            ? null
+                            : ties.dnsDataStore(host).map(dataStores::get).orElse(null);
+                    hosts.add(new Host(
+                            name.name(),
+                            name.policy().sites(),
+                            ties == null || store != null ? host.reachablePools() : ties.untiedPools(host),
+                            store));
+                }
+            }
+            return hosts;
+        }
+
+        /** Returns the writer's site for each host that follows one, given the sites of {@link Input.Writers}. */
+        static Map<DnsName, String> writers(List<Host> hosts, Map<String, String> recorded) {
+            Map<DnsName, String> writers = new HashMap<>();
+            for (Host host : hosts) {
+                if (host.dataStore != null) {
+                    writers.put(
+                            host.name, recorded.getOrDefault(host.dataStore.name(), host.dataStore.initialWriter()));
+                }
+            }
+            return writers;
         }
     }
 
@@ -68,7 +127,7 @@ public final class SiteHealthTracker {
      *
      * @param sinceNanos monotonic
      */
-    public record Drain(SiteDrain how, long sinceNanos) {
+    public record Drain(SiteDrain how, long sinceNanos, boolean isAutomatic) {
         private Duration elapsed(long nowNanos) {
             return Duration.ofNanos(nowNanos - sinceNanos);
         }
@@ -88,8 +147,11 @@ public final class SiteHealthTracker {
         /** The verdict on an endpoint has changed. */
         record Verdict(String pool, String endpoint, EndpointHealth health) implements Input {}
 
-        /** No node of these sites answers, as far as is known; of all the others one does, or none ever did. */
-        record Deserted(Set<String> sites) implements Input {}
+        /** Other nodes serve than before. */
+        record Nodes(SiteAvailability availability) implements Input {}
+
+        /** The recorded writer's site of each data store, or the empty string while it has none. */
+        record Writers(Map<String, String> sites) implements Input {}
 
         /** Time has passed. */
         record Tick() implements Input {}
@@ -147,7 +209,10 @@ public final class SiteHealthTracker {
     /** Thousandths of the clients that have left a site, as last published. */
     private Map<String, Integer> drained = Map.of();
 
-    private Set<String> deserted = Set.of();
+    private SiteAvailability nodes = SiteAvailability.UNKNOWN;
+    private Map<String, String> writers = Map.of();
+    private List<Host> configured = List.of();
+    private SiteConstraints constraints = SiteConstraints.NONE;
 
     private boolean started;
     private final Map<String, Map<String, Endpoint>> pools = new HashMap<>();
@@ -164,20 +229,28 @@ public final class SiteHealthTracker {
     public List<Effect> step(Input input, long nowNanos) {
         List<Effect> effects = new ArrayList<>();
         switch (input) {
-            case Input.Configured configured -> configure(configured, nowNanos);
+            case Input.Configured next -> configure(next, nowNanos);
             case Input.Verdict(var pool, var endpoint, var health) -> {
                 if (!learn(pool, endpoint, health)) {
                     return effects;
                 }
                 byPool.getOrDefault(pool, List.of()).forEach(standing -> look(standing, nowNanos));
             }
-            case Input.Deserted(var sites) -> {
-                deserted = Set.copyOf(sites);
-                hosts.values().forEach(standings -> standings.values().forEach(standing -> look(standing, nowNanos)));
+            case Input.Nodes(var availability) -> {
+                boolean isSame = availability.deserted().equals(nodes.deserted());
+                nodes = availability;
+                if (!isSame) {
+                    hosts.values()
+                            .forEach(standings -> standings.values().forEach(standing -> look(standing, nowNanos)));
+                }
             }
+            case Input.Writers(var sites) -> writers = sites;
             case Input.Tick() -> {}
         }
         boolean changed = input instanceof Input.Configured;
+        if (changed || input instanceof Input.Nodes || input instanceof Input.Writers) {
+            changed |= updateConstraints();
+        }
         long wakeAtNanos = 0;
         boolean waits = false;
         for (Standing standing : List.copyOf(contrary)) {
@@ -212,6 +285,20 @@ public final class SiteHealthTracker {
         return effects;
     }
 
+    /** Returns whether they have changed. */
+    private boolean updateConstraints() {
+        SiteConstraints before = constraints;
+        constraints = new SiteConstraints(
+                Host.writers(configured, writers),
+                drains.entrySet().stream()
+                        .filter(drain -> drain.getValue().isAutomatic)
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet()),
+                nodes.deserted().stream().filter(nodes::isLost).collect(Collectors.toSet()),
+                nodes.withdrawn().stream().map(IpAddress::parse).collect(Collectors.toSet()));
+        return !constraints.equals(before);
+    }
+
     private Map<String, Integer> drained(long nowNanos) {
         Map<String, Integer> shares = new HashMap<>();
         drains.forEach((site, drain) -> {
@@ -241,6 +328,7 @@ public final class SiteHealthTracker {
         riseNanos = next.rise().toNanos();
         fallNanos = next.fall().toNanos();
         drains = Map.copyOf(next.drains());
+        configured = next.hosts();
         pools.clear();
         for (Pool pool : next.pools()) {
             Map<String, Endpoint> endpoints = new LinkedHashMap<>();
@@ -313,9 +401,13 @@ public final class SiteHealthTracker {
     }
 
     private Seen see(Standing standing) {
-        if (deserted.contains(standing.site)) {
+        if (nodes.deserted().contains(standing.site)) {
             return new Seen(Sight.DEAD, "no node at the site responds");
         }
+        return seeEndpoints(standing);
+    }
+
+    private Seen seeEndpoints(Standing standing) {
         Seen worst = new Seen(Sight.ALIVE, "every pool has a live endpoint");
         for (String pool : standing.host.pools()) {
             Seen seen = see(
@@ -366,7 +458,27 @@ public final class SiteHealthTracker {
                 down.computeIfAbsent(name, _ -> new HashSet<>()).add(site);
             }
         }));
-        return new SiteStates(Set.of(), drained, down);
+        return new SiteStates(Set.of(), drained, down, constraints);
+    }
+
+    /** Returns the sites at which hosts have endpoints, but no such host has live ones now. */
+    public Set<String> failingSites() {
+        Set<String> failing = new HashSet<>();
+        Set<String> working = new HashSet<>();
+        hosts.values()
+                .forEach(standings -> standings.forEach((site, standing) -> {
+                    if (!working.contains(site) && hasEndpoints(standing)) {
+                        (seeEndpoints(standing).sight == Sight.ALIVE ? working : failing).add(site);
+                    }
+                }));
+        failing.removeAll(working);
+        return failing;
+    }
+
+    private boolean hasEndpoints(Standing standing) {
+        return standing.host.pools().stream()
+                .flatMap(pool -> pools.getOrDefault(pool, Map.of()).values().stream())
+                .anyMatch(endpoint -> endpoint.site().equals(standing.site));
     }
 
     /** How each host stands at each of its sites, in the order of the configuration; drains aside. */

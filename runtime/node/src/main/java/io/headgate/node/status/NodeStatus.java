@@ -31,6 +31,8 @@ import io.headgate.node.delivery.DeliveryRow;
 import io.headgate.node.dns.DnsRow;
 import io.headgate.node.kernel.KernelEndpointRow;
 import io.headgate.node.kubernetes.KubernetesRow;
+import io.headgate.node.sites.SiteStatusRow;
+import io.headgate.node.sites.WriterRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.NodeState.Phase;
 import io.headgate.node.warmup.WarmUpRow;
@@ -245,6 +247,10 @@ public record NodeStatus(
                     reportedRows(
                             "scaling", "Autoscaling state of pools, in configuration order.", ScalingStatus.RELATION),
                     reportedPart("delivery", "State of event delivery; null if it is unused.", DeliveryRow.RELATION),
+                    reportedRows(
+                            "fleetSites", "The sites of a fleet, as this node observes them.", SiteStatusRow.RELATION),
+                    reportedRows(
+                            "writers", "The writer that this node follows for each data store.", WriterRow.RELATION),
                     reportedRows("drills", "Drill plans whose readiness has been checked.", ReadinessStatus.RELATION),
                     reportedPart("dns", "DNS server status; null if the node serves no DNS.", DnsRow.RELATION),
                     reportedPart("sql", "SQL listener status; null if the node has no SQL listener.", SqlRow.RELATION),

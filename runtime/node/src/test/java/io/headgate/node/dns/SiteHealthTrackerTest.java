@@ -9,6 +9,7 @@ import io.headgate.balance.EndpointHealth;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
+import io.headgate.fleet.membership.SiteAvailability;
 import io.headgate.node.dns.SiteHealthTracker.Drain;
 import io.headgate.node.dns.SiteHealthTracker.Effect;
 import io.headgate.node.dns.SiteHealthTracker.Endpoint;
@@ -48,7 +49,13 @@ class SiteHealthTrackerTest {
     private List<Effect> configure(long now, Pool... pools) {
         Set<String> names = List.of(pools).stream().map(Pool::name).collect(Collectors.toSet());
         return watch.step(
-                new Input.Configured(RISE, FALL, Map.of(), List.of(new Host(SHOP, SITES, names)), List.of(pools)), now);
+                new Input.Configured(
+                        RISE,
+                        FALL,
+                        Map.of(),
+                        List.of(new Host(SHOP, SITES, names, /* dataStore= */ null)),
+                        List.of(pools)),
+                now);
     }
 
     private List<Effect> verdict(long now, String endpoint, EndpointHealth health) {
@@ -118,8 +125,8 @@ class SiteHealthTrackerTest {
                                 new Input.Configured(
                                         RISE,
                                         FALL,
-                                        Map.of("east", new Drain(SiteDrain.AT_ONCE, 0)),
-                                        List.of(new Host(SHOP, SITES, Set.of("api", "old"))),
+                                        Map.of("east", new Drain(SiteDrain.AT_ONCE, 0, /* isAutomatic= */ false)),
+                                        List.of(new Host(SHOP, SITES, Set.of("api", "old"), /* dataStore= */ null)),
                                         List.of(whole, draining)),
                                 0))
                 .containsExactly(new Effect.Publish(new SiteStates(
@@ -131,13 +138,16 @@ class SiteHealthTrackerTest {
         Pool whole =
                 pool("api", endpoint("east/1", EndpointHealth.HEALTHY), endpoint("west/1", EndpointHealth.HEALTHY));
         configure(0, whole);
-        assertThat(watch.step(new Input.Deserted(Set.of("east")), 10)).containsExactly(new Effect.WakeAt(13));
+        assertThat(watch.step(
+                        new Input.Nodes(new SiteAvailability(Set.of("east"), Map.of("east", Set.of("e1")), Set.of())),
+                        10))
+                .containsExactly(new Effect.WakeAt(13));
         assertThat(configure(11, whole)).containsExactly(new Effect.Publish(down()), new Effect.WakeAt(13));
         assertThat(watch.step(new Input.Tick(), 13))
                 .containsExactly(
                         new Effect.Publish(down("east")),
                         new Effect.Changed(SHOP, "east", false, "no node at the site responds"));
-        assertThat(watch.step(new Input.Deserted(Set.of()), 20)).containsExactly(new Effect.WakeAt(30));
+        assertThat(watch.step(new Input.Nodes(SiteAvailability.UNKNOWN), 20)).containsExactly(new Effect.WakeAt(30));
     }
 
     /**
@@ -150,7 +160,13 @@ class SiteHealthTrackerTest {
         long began = tc.draw(integers(-1_000_000_000, 1_000_000_000), "began");
         long now = began + tc.draw(integers(-1_000_000_000, 1_000_000_000), "first look");
         List<Effect> effects = watch.step(
-                new Input.Configured(RISE, FALL, Map.of("east", new Drain(drain, began)), List.of(), List.of()), now);
+                new Input.Configured(
+                        RISE,
+                        FALL,
+                        Map.of("east", new Drain(drain, began, /* isAutomatic= */ false)),
+                        List.of(),
+                        List.of()),
+                now);
         int gone = 0;
         int steps = 0;
         while (effects.getLast() instanceof Effect.WakeAt(var next)) {

@@ -30,6 +30,7 @@ import io.headgate.fleet.config.ConfigEditor.EditRequest;
 import io.headgate.fleet.config.ConfigEditor.Outcome;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.leader.SiteEvidence;
 import io.headgate.fleet.leader.SiteFailoverController;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
@@ -88,7 +89,8 @@ final class FrontNode implements Node<ClusterMessage> {
     private final @Nullable String site;
 
     private final String name;
-    private final List<SingletonController<?>> loops = List.of(new SiteFailoverController(this::tell));
+    private final List<SingletonController<?>> loops =
+            List.of(new SiteFailoverController(() -> SiteEvidence.NONE, this::tell));
 
     private @Nullable LocalConfigCopy newest;
     private NodeReport report;
@@ -275,10 +277,12 @@ final class FrontNode implements Node<ClusterMessage> {
             List<SiteHealthTracker.Host> hosts = new ArrayList<>();
             for (HostConfig host : next.hosts()) {
                 if (host.dns() != null) {
-                    hosts.add(new SiteHealthTracker.Host(host.dns().name(), SITES, Set.of(pool.name())));
+                    hosts.add(new SiteHealthTracker.Host(
+                            host.dns().name(), SITES, Set.of(pool.name()), /* dataStore= */ null));
                 }
             }
-            hosts.add(new SiteHealthTracker.Host(STOCK, SITES_OF_ENDPOINTS, Set.of(pool.name())));
+            hosts.add(
+                    new SiteHealthTracker.Host(STOCK, SITES_OF_ENDPOINTS, Set.of(pool.name()), /* dataStore= */ null));
             // As it stands when DNS gets to it: verdicts may come before and after.
             dns.execute(() -> step(new SiteHealthTracker.Input.Configured(
                     Duration.ZERO,

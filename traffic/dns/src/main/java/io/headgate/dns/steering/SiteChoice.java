@@ -37,7 +37,11 @@ public record SiteChoice(IpPrefix network, List<String> order, SequencedMap<Stri
 
     /** What a client that asks for IPv4 addresses is answered, or for those of IPv6 if the host has no others. */
     public static SiteChoice of(SteeredHost host, SiteStates states, IpAddress client) {
-        return of(host, states, client, host.has(DnsRecordType.A) ? DnsRecordType.A : DnsRecordType.AAAA);
+        return of(
+                host,
+                states,
+                client,
+                states.hasAddresses(host, DnsRecordType.A) ? DnsRecordType.A : DnsRecordType.AAAA);
     }
 
     /**
@@ -47,7 +51,7 @@ public record SiteChoice(IpPrefix network, List<String> order, SequencedMap<Stri
      */
     public static SiteChoice of(SteeredHost host, SiteStates states, IpAddress client, DnsRecordType type) {
         List<String> sites = host.policy().sites();
-        if (!host.has(type)) {
+        if (!states.hasAddresses(host, type)) {
             return new SiteChoice(IpPrefix.around(client, 0), sites, new LinkedHashMap<>(), 1);
         }
         List<String> usable = states.seenBy(SiteStates.thousandthOf(client)).usable(host, type);

@@ -6,7 +6,9 @@ import io.headgate.dns.wire.IpAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sites to which DNS sends no new clients, because they are down or drained. The states apply at once; hysteresis
@@ -20,7 +22,11 @@ import java.util.stream.Collectors;
  *     1..1000}; used only when there is nothing else
  * @param downForHost sites at which one host is down
  */
-public record SiteStates(Set<String> down, Map<String, Integer> drained, Map<DnsName, Set<String>> downForHost) {
+public record SiteStates(
+        Set<String> down,
+        Map<String, Integer> drained,
+        Map<DnsName, Set<String>> downForHost,
+        SiteConstraints constraints) {
     /** All clients, in thousandths. */
     public static final int ALL_CLIENTS = 1_000;
 
@@ -39,6 +45,11 @@ public record SiteStates(Set<String> down, Map<String, Integer> drained, Map<Dns
         });
         downForHost = downForHost.entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, entry -> Set.copyOf(entry.getValue())));
+    }
+
+    /** Creates states without constraints. */
+    public SiteStates(Set<String> down, Map<String, Integer> drained, Map<DnsName, Set<String>> downForHost) {
+        this(down, drained, downForHost, SiteConstraints.NONE);
     }
 
     /**
@@ -80,30 +91,70 @@ public record SiteStates(Set<String> down, Map<String, Integer> drained, Map<Dns
                 drained.entrySet().stream()
                         .filter(site -> site.getValue() > thousandth)
                         .collect(Collectors.toMap(Map.Entry::getKey, _ -> ALL_CLIENTS)),
-                downForHost);
+                downForHost,
+                constraints);
     }
 
     /**
-     * The sites to choose from for a type of address, in the policy's order: those that have one of it and are up. If
-     * none of them is, whatever {@link SteeredHost#whenAllDown} says; none if that is an error.
+     * Returns the sites to choose from for a type of address, in the policy's order. The first rule with a result wins:
+     *
+     * <ol>
+     *   <li>the writer's site, or else the sites that are up and not drained;
+     *   <li>the sites that are up and only drained automatically;
+     *   <li>none, if {@link SteeredHost#whenAllDown} demands an error;
+     *   <li>all sites, preferring those that no operator or drill has drained, then those with nodes, then undrained ones.
+     * </ol>
      */
     public List<String> usable(SteeredHost host, DnsRecordType type) {
-        List<String> sites = host.policy().sites().stream()
-                .filter(site -> !host.addresses(site, type).isEmpty())
-                .toList();
-        List<String> up = sites.stream().filter(site -> isUp(host.name(), site)).toList();
-        if (!up.isEmpty() || host.whenAllDown() == AllSitesDownPolicy.FAIL) {
-            return up;
+        String writer = writer(host);
+        List<String> sites = matching(
+                writer == null ? host.policy().sites() : List.of(writer),
+                site -> !host.addresses(site, type).isEmpty());
+        Predicate<String> isUndrained = site -> !drained.containsKey(site);
+        Predicate<String> isAllowed = isUndrained.or(
+                site -> site.equals(writer) || constraints.automatic().contains(site));
+        List<String> healthy = matching(sites, isAllowed.and(site -> isHealthy(host.name(), site)));
+        if (!healthy.isEmpty() || host.whenAllDown() == AllSitesDownPolicy.FAIL) {
+            return preferring(healthy, isUndrained);
         }
-        List<String> kept =
-                sites.stream().filter(site -> !drained.containsKey(site)).toList();
-        return kept.isEmpty() ? sites : kept;
+        List<String> withNodes = preferring(
+                preferring(sites, isAllowed), site -> !constraints.lost().contains(site));
+        return preferring(withNodes, isUndrained);
+    }
+
+    /** Returns the site of the writer that a host follows; null if there is none among the host's sites. */
+    public @Nullable String writer(SteeredHost host) {
+        String site = constraints.writers().get(host.name());
+        return site != null && host.addresses().containsKey(site) ? site : null;
+    }
+
+    /** Returns whether a host has addresses of a type at a site that it may use, whether or not that is up. */
+    public boolean hasAddresses(SteeredHost host, DnsRecordType type) {
+        String writer = writer(host);
+        return writer == null ? host.has(type) : !host.addresses(writer, type).isEmpty();
+    }
+
+    /** Returns the addresses with which DNS responds for a site. */
+    public List<IpAddress> addresses(SteeredHost host, String site, DnsRecordType type) {
+        return preferring(
+                host.addresses(site, type), address -> !constraints.withdrawn().contains(address));
+    }
+
+    private static <T> List<T> matching(List<T> all, Predicate<T> condition) {
+        return all.stream().filter(condition).toList();
+    }
+
+    private static <T> List<T> preferring(List<T> all, Predicate<T> condition) {
+        List<T> preferred = matching(all, condition);
+        return preferred.isEmpty() ? all : preferred;
     }
 
     /** Whether the site takes a host's new clients, all of them. */
     public boolean isUp(DnsName host, String site) {
-        return !down.contains(site)
-                && !drained.containsKey(site)
-                && !downForHost.getOrDefault(host, Set.of()).contains(site);
+        return !drained.containsKey(site) && isHealthy(host, site);
+    }
+
+    private boolean isHealthy(DnsName host, String site) {
+        return !down.contains(site) && !downForHost.getOrDefault(host, Set.of()).contains(site);
     }
 }

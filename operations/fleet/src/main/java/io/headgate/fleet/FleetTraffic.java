@@ -1,0 +1,215 @@
+package io.headgate.fleet;
+
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.DnsConfig;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.read.BoundAddresses;
+import io.headgate.dns.wire.IpAddress;
+import io.headgate.fleet.config.DrainOwner;
+import io.headgate.fleet.config.RevisionDrains;
+import io.headgate.fleet.leader.SiteEvidence;
+import io.headgate.fleet.membership.HealthGossipNode;
+import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.NodeTraffic;
+import io.headgate.fleet.membership.PresenceFollower;
+import io.headgate.fleet.membership.ServingGossip;
+import io.headgate.fleet.membership.ServingState;
+import io.headgate.fleet.membership.SiteAvailability;
+import io.headgate.fleet.membership.SitePresence;
+import io.headgate.fleet.membership.WriterFollower;
+import io.headgate.fleet.secrets.NodeKeyring;
+import io.headgate.proxy.Proxy;
+import io.headgate.telemetry.EventLog;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state, apart from the configuration, by which a node of a fleet directs clients: which nodes serve, and where the
+ * writers are. It also publishes this node's own part. The node's main thread calls the lifecycle methods, the
+ * {@link StoreFollower} those with a {@link ConfigSync}, and any thread the accessors.
+ */
+public final class FleetTraffic implements AutoCloseable {
+    /** A site that restarts may have missed a promotion. In this time its peers push their records several times. */
+    private static final Duration FIRST_RECORDS_TIMEOUT = Duration.ofSeconds(3);
+
+    private final NodeIdentity node;
+    private final Supplier<? extends NodeOverrides> own;
+    private final EventLog events;
+    private final PresenceFollower presence;
+    private final WriterFollower writers;
+
+    private volatile @Nullable HealthGossipNode gossip;
+    private volatile Supplier<Set<String>> failingSites = Set::of;
+    private volatile ServingGossip.Claim claim = new ServingGossip.Claim(ServingState.STARTING, List.of());
+    private volatile List<String> nameServers = List.of();
+    private volatile List<String> deadPools = List.of();
+    private volatile RevisionDrains drains = RevisionDrains.NONE;
+
+    private OwnAddresses addresses = OwnAddresses.NONE;
+    private boolean hasServed;
+    private boolean hasWaited;
+
+    public FleetTraffic(NodeIdentity node, Supplier<? extends NodeOverrides> own, Path dataDirectory, EventLog events) {
+        this.node = node;
+        this.own = own;
+        this.events = events;
+        presence = new PresenceFollower(node.name(), node.site(), dataDirectory, events);
+        writers = new WriterFollower(dataDirectory, events);
+    }
+
+    /** Connects the node's DNS, which supplies {@link SiteEvidence#failing}. The listener must not block. */
+    public void connect(Consumer<SiteAvailability> listener, Supplier<Set<String>> failing) {
+        presence.listen(listener);
+        failingSites = failing;
+    }
+
+    public WriterFollower writers() {
+        return writers;
+    }
+
+    public SiteAvailability availability() {
+        return presence.read(SitePresence::availability);
+    }
+
+    public SiteEvidence evidence() {
+        return new SiteEvidence(availability(), failingSites.get());
+    }
+
+    /** Returns the drains that the node applies. */
+    public RevisionDrains drains() {
+        return drains;
+    }
+
+    NodeTraffic report() {
+        ServingGossip.Claim current = claim;
+        return new NodeTraffic(
+                current.state(), current.addresses(), nameServers, deadPools, drains.revision(), writers.records());
+    }
+
+    /** Returns the nodes that respond to gossip, including this one; empty without gossip. */
+    List<String> present() {
+        HealthGossipNode joined = gossip;
+        return joined == null ? List.of() : joined.present();
+    }
+
+    /** Reads the writer records that a revision needs. Must precede its activation. */
+    void readWriters(ConfigSync sync, LocalConfigCopy newest) {
+        writers.follow(newest.names(ObjectKind.DATA_STORES));
+        if (writers.followsAny()) {
+            writers.read(sync::writers);
+        }
+    }
+
+    /** Takes the reports that the store has now. */
+    void meet(ConfigSync sync, List<NodeReport> reports, @Nullable LocalConfigCopy newest) {
+        presence.update(nodes -> nodes.reported(reports, System.nanoTime()));
+        if (newest != null && presence.read(SitePresence::hasAbsentNodes)) {
+            Set<String> undrained = newest.names(ObjectKind.SITES).stream()
+                    .filter(site -> !newest.drains().isDrained(site)
+                            || newest.drains().owners(site).contains(DrainOwner.AUTOMATIC))
+                    .collect(Collectors.toSet());
+            sync.registered().ifPresent(names -> presence.update(nodes -> nodes.registered(names, undrained)));
+        }
+        HealthGossipNode joined = gossip;
+        if (joined != null) {
+            joined.updatePeers();
+        }
+    }
+
+    void storeLost() {
+        presence.update(SitePresence::storeLost);
+    }
+
+    /**
+     * Starts gossip, if the node has an address for it. Before the first configuration, also waits briefly for writer
+     * records that are newer than the saved ones.
+     *
+     * @throws IOException if the address cannot be bound
+     */
+    void join(NodeKeyring secrets, Proxy proxy) throws IOException, InterruptedException {
+        InetSocketAddress address = node.gossip();
+        if (address != null && gossip == null) {
+            var joined = new HealthGossipNode(node.name(), address, secrets, proxy, presence, writers, events);
+            joined.claim(claim);
+            gossip = joined;
+            joined.updatePeers();
+            proxy.shareHealth(joined);
+        }
+        if (writers.followsAny() && !hasServed && !hasWaited) {
+            hasWaited = true;
+            writers.awaitFirstRead(FIRST_RECORDS_TIMEOUT);
+        }
+    }
+
+    /** Records the newest copy of a node that has not activated one yet. */
+    void starting(LocalConfigCopy copy) {
+        addresses = OwnAddresses.of(node.site(), copy, /* active= */ null);
+        publish(claim.state());
+    }
+
+    void activated(LocalConfigCopy copy, Configuration configuration) {
+        DnsConfig dns = configuration.dns();
+        nameServers = dns == null
+                ? List.of()
+                : dns.bind().stream().map(BoundAddresses::shown).toList();
+        addresses = OwnAddresses.of(node.site(), copy, configuration);
+        drains = copy.drains();
+        publish(hasServed ? claim.state() : ServingState.SERVING);
+        hasServed = true;
+    }
+
+    void rejected(LocalConfigCopy copy) {
+        drains = copy.drains();
+        if (!hasServed) {
+            publish(ServingState.NOT_SERVING);
+        }
+    }
+
+    /** Sets {@link NodeTraffic#deadPools} of the next report. */
+    public void reportDeadPools(List<String> pools) {
+        deadPools = pools;
+    }
+
+    /** Publishes that the node is about to close its listeners. */
+    public void stopServing() {
+        publish(ServingState.NOT_SERVING);
+    }
+
+    /** Checks this node's addresses again, and saves the other nodes. */
+    public void maintain() {
+        publish(claim.state());
+        presence.save();
+    }
+
+    private void publish(ServingState state) {
+        List<String> configured =
+                own.get().addresses().stream().map(IpAddress::toString).toList();
+        var next = new ServingGossip.Claim(state, configured.isEmpty() ? addresses.find(node.gossip()) : configured);
+        if (!next.equals(claim)) {
+            claim = next;
+            presence.update(nodes -> nodes.claim(next));
+            HealthGossipNode joined = gossip;
+            if (joined != null) {
+                joined.claim(next);
+            }
+        }
+    }
+
+    /** Stops gossip. */
+    @Override
+    public void close() {
+        HealthGossipNode joined = gossip;
+        if (joined != null) {
+            joined.close();
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.headgate.fleet.leader;
+
+import io.headgate.fleet.membership.SiteAvailability;
+import java.util.Set;
+
+/**
+ * One node's observations of the sites, beyond the reports in the store.
+ *
+ * @param failing the sites at which no host has live endpoints
+ */
+public record SiteEvidence(SiteAvailability nodes, Set<String> failing) {
+    public static final SiteEvidence NONE = new SiteEvidence(SiteAvailability.UNKNOWN, Set.of());
+}
