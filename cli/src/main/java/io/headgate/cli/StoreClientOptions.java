@@ -181,16 +181,22 @@ public final class StoreClientOptions {
         }
     }
 
-    /** Does it at the first endpoint that answers; says on the error stream what went wrong. */
+    /** Runs the work at the first endpoint that has a leader, or else at the first that responds. Prints any error. */
     public int run(Work work) throws InterruptedException {
         List<String> silent = new ArrayList<>();
+        List<StoreEndpoint> leaderless = new ArrayList<>();
         for (StoreEndpoint endpoint : endpoints()) {
             try (EtcdConnection connection = connect(endpoint)) {
                 try (var _ = waiting(() -> "waiting for a response from " + endpoint)) {
                     // With nobody left to ask there is no hurry.
                     boolean isLast = silent.size() == endpoints().size() - 1;
                     Duration patience = isLast ? timeout() : greeting();
-                    connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), patience);
+                    StatusResponse status =
+                            connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), patience);
+                    if (status.getLeader() == 0 && !isLast) {
+                        leaderless.add(endpoint);
+                        continue;
+                    }
                 } catch (EtcdAccessDenied _) {
                     // The endpoint responds. If the command's own requests are denied too, they report that.
                 } catch (StatusRuntimeException e) {
@@ -198,6 +204,11 @@ public final class StoreClientOptions {
                     continue;
                 }
                 return work(work, new Session(endpoint, connection));
+            }
+        }
+        if (!leaderless.isEmpty()) {
+            try (EtcdConnection connection = connect(leaderless.getFirst())) {
+                return work(work, new Session(leaderless.getFirst(), connection));
             }
         }
         return failed("cannot reach the store: " + String.join("; ", silent)

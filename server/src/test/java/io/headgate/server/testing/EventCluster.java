@@ -15,8 +15,13 @@ import io.headgate.member.StoreMember;
 import io.headgate.replica.ReplicaSettings;
 import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.store.Bytes;
+import io.headgate.store.Store;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.SilentRelay;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,9 +36,15 @@ public final class EventCluster implements AutoCloseable {
 
     private final List<StoreMember> running = new ArrayList<>();
     private final List<StoreEndpoint> endpoints = new ArrayList<>();
+    private final List<SilentRelay> clientRelays = new ArrayList<>();
+    private final List<SilentRelay> peerRelays = new ArrayList<>();
 
     /** Starts the members, and waits until they have the newest format. */
     public EventCluster(Path folder, int size) throws Exception {
+        this(folder, size, /* hasRelays= */ false);
+    }
+
+    private EventCluster(Path folder, int size, boolean hasRelays) throws Exception {
         Map<String, URI> peers = new TreeMap<>();
         for (int i = 0; i < size; i++) {
             peers.put("m" + i, URI.create("http://127.0.0.1:" + FreePorts.next()));
@@ -45,8 +56,8 @@ public final class EventCluster implements AutoCloseable {
             var settings = new StoreMember.Settings(
                     folder.resolve(peer.getKey()),
                     founding.identity(peer.getKey(), List.of()),
-                    URI.create("http://" + endpoint),
-                    peer.getValue(),
+                    hasRelays ? relay(endpoint.port(), clientRelays) : URI.create("http://" + endpoint),
+                    hasRelays ? relay(peer.getValue().getPort(), peerRelays) : peer.getValue(),
                     /* clientTls= */ null,
                     /* peerTls= */ null,
                     ReplicaSettings.DEFAULT,
@@ -58,6 +69,37 @@ public final class EventCluster implements AutoCloseable {
                 "the members have the newest format",
                 () -> running.stream()
                         .allMatch(each -> each.member().status().format().agreed() >= ClusterFormats.PAGED));
+    }
+
+    /** Starts members that can be isolated. */
+    public static EventCluster behindRelays(Path folder, int size) throws Exception {
+        return new EventCluster(folder, size, /* hasRelays= */ true);
+    }
+
+    /** Starts a relay on a port, and returns its target. */
+    private static URI relay(int port, List<SilentRelay> relays) throws IOException {
+        int target = FreePorts.next();
+        relays.add(new SilentRelay(port, new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), target)));
+        return URI.create("http://127.0.0.1:" + target);
+    }
+
+    /** Returns a client of all members that has selected the first. */
+    public Store connectToFirst(Duration timeout) throws IOException {
+        // Loads the client's classes, which may take longer than the timeout.
+        access().connect(Await.LIMIT).close();
+        List<SilentRelay> others = clientRelays.subList(1, clientRelays.size());
+        others.forEach(SilentRelay::silence);
+        Store store = access().connect(timeout);
+        others.forEach(SilentRelay::reset);
+        return store;
+    }
+
+    /** Drops everything that the other members send to the first, and optionally its clients' traffic. */
+    public void isolateFirst(boolean isFromClientsToo) {
+        peerRelays.getFirst().silence();
+        if (isFromClientsToo) {
+            clientRelays.getFirst().silence();
+        }
     }
 
     public static EventCommand.Configure configure(long quotaBytes) {
@@ -91,5 +133,7 @@ public final class EventCluster implements AutoCloseable {
     @Override
     public void close() {
         running.forEach(StoreMember::close);
+        clientRelays.forEach(SilentRelay::close);
+        peerRelays.forEach(SilentRelay::close);
     }
 }

@@ -49,6 +49,11 @@ final class AuthenticatedChannel {
         return with(login == null ? Session.ANONYMOUS : login.cached());
     }
 
+    /** Returns whether a call that is repeated after a member's failure goes to a healthy member. */
+    boolean failsOver() {
+        return channel instanceof FailoverChannel;
+    }
+
     /** Logs in if there is a login and it has no session. */
     void logIn(CallOptions options) {
         if (login != null) {

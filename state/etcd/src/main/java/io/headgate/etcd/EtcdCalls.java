@@ -31,11 +31,13 @@ import io.headgate.store.Unavailable;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes blocking calls to an etcd cluster. Writes are repeated only after a rejected token, because otherwise only the
- * caller knows whether a retry is safe. Thread-safe.
+ * Makes blocking calls to an etcd cluster. A write that may have arrived is repeated only where that is harmless.
+ * Thread-safe.
  *
  * <p>{@link EtcdFailure} translates errors. A call definitely had no effect if none of it was written to a connection.
  */
@@ -85,7 +87,7 @@ final class EtcdCalls implements RenewedLease.Grantor {
 
     /**
      * Reads. A member that fails is no reason to fail, as reading twice does no harm: it is asked again, of whichever
-     * member jetcd chooses then, as long as the time for one call lasts.
+     * member is selected then, as long as the time for one call lasts.
      *
      * @throws Unavailable definite: whatever it was asked for has not written anything
      */
@@ -133,7 +135,7 @@ final class EtcdCalls implements RenewedLease.Grantor {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
-                return call(method, request, deadlineNanos - System.nanoTime());
+                return call(method, request, options(deadlineNanos - System.nanoTime()));
             } catch (Unavailable failed) {
                 if (failed.reason() == Unavailable.Reason.DENIED) {
                     throw failed;
@@ -147,6 +149,46 @@ final class EtcdCalls implements RenewedLease.Grantor {
                 }
             }
         }
+    }
+
+    /** Runs an action that is safe to repeat, and repeats it within the timeout if there are other members. */
+    <T> T withFailover(Supplier<T> action) {
+        return withFailover(action, _ -> true);
+    }
+
+    /** As {@link #withFailover(Supplier)}, for an action that is safe to repeat only after some failures. */
+    <T> T withFailover(Supplier<T> action, Predicate<Unavailable> isRepeatable) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                return action.get();
+            } catch (Unavailable failed) {
+                if (!channel.failsOver()
+                        || !MemberSelector.isMemberFault(failed)
+                        || !isRepeatable.test(failed)
+                        || deadlineNanos - System.nanoTime() <= READ_PAUSE_NANOS
+                        || !pause()) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /** Sends a write that must not apply twice. A read goes first, which moves the client off a failed member. */
+    private <Q extends Message, R extends Message> R callAtMostOnce(MethodDescriptor<Q, R> method, Q request) {
+        if (channel.failsOver()) {
+            try {
+                range(EtcdReads.revisionRequest(/* serializable= */ false));
+            } catch (Unavailable failed) {
+                // The write does not need the permission for this read.
+                if (failed.reason() != Unavailable.Reason.DENIED) {
+                    throw failed;
+                }
+            }
+        }
+        return withFailover(
+                () -> call(method, request, options(timeout.toNanos()).withOption(FailoverChannel.AT_MOST_ONCE, true)),
+                Unavailable::definite);
     }
 
     /** Returns whether to go on: not if the thread was interrupted. */
@@ -172,8 +214,15 @@ final class EtcdCalls implements RenewedLease.Grantor {
         return answer;
     }
 
+    /** Sends a Txn that has no commit marker. */
+    TxnResponse txnAtMostOnce(TxnRequest request) {
+        TxnResponse response = callAtMostOnce(EtcdMethods.TXN, request);
+        saw(response.getHeader());
+        return response;
+    }
+
     void compact(long revision) {
-        call(
+        callAtMostOnce(
                 EtcdMethods.COMPACT,
                 CompactionRequest.newBuilder().setRevision(revision).build());
     }
@@ -187,10 +236,8 @@ final class EtcdCalls implements RenewedLease.Grantor {
 
     @Override
     public void revoke(long lease) {
-        saw(call(
-                        EtcdMethods.LEASE_REVOKE,
-                        LeaseRevokeRequest.newBuilder().setID(lease).build())
-                .getHeader());
+        var request = LeaseRevokeRequest.newBuilder().setID(lease).build();
+        saw(withFailover(() -> call(EtcdMethods.LEASE_REVOKE, request)).getHeader());
     }
 
     @Override
@@ -216,13 +263,13 @@ final class EtcdCalls implements RenewedLease.Grantor {
     }
 
     private <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {
-        return call(method, request, timeout.toNanos());
+        return call(method, request, options(timeout.toNanos()));
     }
 
-    private <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request, long withinNanos) {
+    private <Q extends Message, R extends Message> R call(
+            MethodDescriptor<Q, R> method, Q request, CallOptions options) {
         EtcdFailure.requireSendable(request);
         var departure = new CallDeparture();
-        CallOptions options = options(withinNanos);
         CallOptions traced = options.withStreamTracerFactory(departure);
         try {
             return channel.call(

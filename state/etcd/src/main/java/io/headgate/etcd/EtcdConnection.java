@@ -1,8 +1,11 @@
 package io.headgate.etcd;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -10,6 +13,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.headgate.store.Unavailable;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -25,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdConnection implements AutoCloseable {
     /** A range may be as large as all that is stored: who asks for one wants it. */
     private static final int MOST_ANSWER_BYTES = Integer.MAX_VALUE;
+
+    /** A connection with a call in flight is pinged after this much silence. It is gRPC's minimum. */
+    static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+
+    /** A connection that leaves a ping or a probe unanswered for this long is replaced. */
+    static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
     private final ManagedChannel channel;
     private final AuthenticatedChannel authenticated;
@@ -53,12 +65,24 @@ public final class EtcdConnection implements AutoCloseable {
      */
     public static EtcdConnection to(String host, int port, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login)
             throws IOException {
-        NettyChannelBuilder builder =
-                NettyChannelBuilder.forAddress(host, port).maxInboundMessageSize(MOST_ANSWER_BYTES);
-        if (tls == null) {
+        return to(host, port, tls == null ? null : tls.context(), tls, login);
+    }
+
+    /** Creates a connection with a context that was loaded from {@code tls}. */
+    static EtcdConnection to(
+            String host,
+            int port,
+            @Nullable SslContext context,
+            @Nullable EtcdClientTls tls,
+            @Nullable EtcdLogin login) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, port)
+                .maxInboundMessageSize(MOST_ANSWER_BYTES)
+                .keepAliveTime(PING_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
+                .keepAliveTimeout(PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        if (context == null) {
             builder.usePlaintext();
         } else {
-            builder.sslContext(tls.context());
+            builder.sslContext(context);
         }
         return new EtcdConnection(builder.build(), tls, login);
     }
@@ -154,6 +178,39 @@ public final class EtcdConnection implements AutoCloseable {
 
     AuthenticatedChannel authenticated() {
         return authenticated;
+    }
+
+    /** Returns the channel that sends no token. */
+    Channel channel() {
+        return channel;
+    }
+
+    /**
+     * Checks with a linearizable read that the member responds and has a quorum. A denied read counts as a success,
+     * because members check for a leader first.
+     *
+     * @throws Unavailable if the check fails
+     */
+    void probe() {
+        var headers = new Metadata();
+        headers.put(RequireLeaderInterceptor.HAS_LEADER, "true");
+        Channel requiringLeader = ClientInterceptors.intercept(
+                authenticated.current(), MetadataUtils.newAttachHeadersInterceptor(headers));
+        var request = EtcdReads.revisionRequest(/* serializable= */ false);
+        resetBackoff();
+        try {
+            ClientCalls.blockingUnaryCall(requiringLeader, EtcdMethods.RANGE, within(PING_TIMEOUT), request);
+        } catch (StatusRuntimeException failed) {
+            if (failed.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                // After a partition, a new connection works at once, while this one waits for TCP's backoff.
+                channel.enterIdle();
+            }
+            if (AuthRejection.of(failed.getStatus().getDescription()) == null
+                    && EtcdFailure.of(failed, request, /* hasLeft= */ false, /* newest= */ 0)
+                            instanceof Unavailable unavailable) {
+                throw unavailable;
+            }
+        }
     }
 
     /** Lets a failed connection try again now. gRPC's own backoff grows to two minutes. */

@@ -23,12 +23,17 @@ final class EtcdReads {
 
     /** The newest revision: of the whole cluster, or as far as the member asked has come. */
     long revision(boolean serializable) {
-        RangeResponse answer = calls.range(RangeRequest.newBuilder()
+        RangeResponse answer = calls.range(revisionRequest(serializable));
+        return Math.max(answer.getHeader().getRevision(), calls.newest());
+    }
+
+    /** Returns the cheapest read, whose response has only a header. */
+    static RangeRequest revisionRequest(boolean serializable) {
+        return RangeRequest.newBuilder()
                 .setKey(KvResponses.bytes(ReservedKeys.KEYS.from()))
                 .setCountOnly(true)
                 .setSerializable(serializable)
-                .build());
-        return Math.max(answer.getHeader().getRevision(), calls.newest());
+                .build();
     }
 
     /** Keys in order, after all that anyone was told of before; {@code limit} 0 for all. */

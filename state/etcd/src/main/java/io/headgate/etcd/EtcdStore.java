@@ -50,6 +50,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,11 +81,14 @@ import org.jspecify.annotations.Nullable;
  * keys, it needs read access to the reserved prefix to begin a transaction or a watch, and write access to commit and
  * to hold leases. A failed login or a missing permission is an {@link Unavailable} with the reason {@code DENIED}.
  *
- * <h2>jetcd</h2>
+ * <h2>Connections</h2>
  *
- * <p>jetcd finds, connects to and balances over the members. The calls themselves are etcd's own messages over its
- * channel, for three reasons: jetcd's compares know no ranges; it sends anew by itself what may have arrived; and its
- * watches push, where {@link Subscription} pulls.
+ * <p>Given a list of several members, the client uses one at a time. When that one is silent or loses its quorum,
+ * requests and watches move to another, after about a second: see {@link MemberSelector}.
+ *
+ * <p>Given one member or a {@link ClientBuilder}, jetcd connects and balances, and only pings detect silence. The calls
+ * are etcd's own messages over its channel, for three reasons: jetcd's compares have no ranges; it repeats requests
+ * that may have arrived; and its watches push, where {@link Subscription} pulls.
  *
  * <p>May be used by any thread, and blocks.
  */
@@ -95,13 +99,9 @@ public final class EtcdStore implements Store {
     /** What a connection has met is known at once, if anything is. */
     private static final long OBSTACLE_MILLIS = 100;
 
-    /** A connection with a call in flight is pinged after this much silence. It is gRPC's minimum. */
-    private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+    private static final int DEFAULT_PORT = 2379;
 
-    /** A member that leaves a ping unanswered for this long gets no further calls, and its watches move. */
-    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
-
-    private final Client client;
+    private final Runnable disconnect;
     private final EtcdCalls calls;
     private final EtcdReads reads;
     /** Null: plain text, or somebody else's. */
@@ -113,8 +113,11 @@ public final class EtcdStore implements Store {
     private MarkerLease markers = new MarkerLease(System.nanoTime());
 
     private EtcdStore(
-            Client client, AuthenticatedChannel channel, Duration timeout, @Nullable FileReloader<SslContext> tls) {
-        this.client = client;
+            Runnable disconnect,
+            AuthenticatedChannel channel,
+            Duration timeout,
+            @Nullable FileReloader<SslContext> tls) {
+        this.disconnect = disconnect;
         this.tls = tls;
         this.calls = new EtcdCalls(channel, timeout);
         this.reads = new EtcdReads(calls);
@@ -162,7 +165,7 @@ public final class EtcdStore implements Store {
         try {
             awaitResponse(client, timeout);
             var channel = new AuthenticatedChannel(captured.channel.join(), login, tlsFiles);
-            var store = new EtcdStore(client, channel, timeout, tls);
+            var store = new EtcdStore(client::close, channel, timeout, tls);
             store.calls.logIn();
             return store;
         } catch (RuntimeException failed) {
@@ -172,18 +175,23 @@ public final class EtcdStore implements Store {
             boolean isLate = failed instanceof TimeoutException;
             Throwable met = isLate ? captured.obstacle() : failed.getCause();
             client.close();
-            throw new Unavailable(
-                    Unavailable.Reason.TIMEOUT,
-                    /* definite= */ true,
-                    "no member of " + settings.target().replaceFirst("^ip:///", "") + " responded"
-                            + (isLate ? " within " + timeout.toSeconds() + " s" : "")
-                            + (met == null ? "" : ": " + ConnectionFailure.root(met)),
-                    met == null ? failed : met);
+            throw noResponse(settings, isLate ? timeout : null, met);
         } catch (InterruptedException _) {
             client.close();
             Thread.currentThread().interrupt();
             throw new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ true, "interrupted while connecting");
         }
+    }
+
+    private static Unavailable noResponse(
+            ClientBuilder settings, @Nullable Duration waited, @Nullable Throwable cause) {
+        return new Unavailable(
+                Unavailable.Reason.TIMEOUT,
+                /* definite= */ true,
+                "no member of " + settings.target().replaceFirst("^ip:///", "") + " responded"
+                        + (waited == null ? "" : " within " + waited.toSeconds() + " s")
+                        + (cause == null ? "" : ": " + ConnectionFailure.root(cause)),
+                cause);
     }
 
     /** Waits until a member responds. The request has no token, so a rejection counts as a response. */
@@ -227,17 +235,50 @@ public final class EtcdStore implements Store {
     public static EtcdStore connect(
             List<URI> members, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login, Duration timeout)
             throws IOException {
-        ClientBuilder settings =
-                Client.builder().endpoints(members).keepaliveTime(PING_INTERVAL).keepaliveTimeout(PING_TIMEOUT);
-        if (tls == null) {
-            return connect(settings, login, timeout);
-        }
-        FileReloader<SslContext> renewed = tls.renewed();
+        ClientBuilder settings = Client.builder()
+                .endpoints(members)
+                .keepaliveTime(EtcdConnection.PING_INTERVAL)
+                .keepaliveTimeout(EtcdConnection.PING_TIMEOUT);
+        FileReloader<SslContext> renewed = tls == null ? null : tls.renewed();
+        SslContext context = renewed == null ? null : new ReloadingSslContext(renewed);
         try {
-            return connect(settings.sslContext(new ReloadingSslContext(renewed)), login, timeout, tls, renewed);
+            if (members.size() == 1) {
+                return connect(context == null ? settings : settings.sslContext(context), login, timeout, tls, renewed);
+            }
+            var channel = new FailoverChannel(members.stream()
+                    .map(member -> EtcdConnection.to(
+                            member.getHost(),
+                            member.getPort() < 0 ? DEFAULT_PORT : member.getPort(),
+                            context,
+                            tls,
+                            login))
+                    .toList());
+            var store = new EtcdStore(channel::close, new AuthenticatedChannel(channel, login, tls), timeout, renewed);
+            return store.selectAndLogIn(channel.selector(), settings, timeout);
         } catch (RuntimeException failed) {
-            renewed.close();
+            if (renewed != null) {
+                renewed.close();
+            }
             throw failed;
+        }
+    }
+
+    private EtcdStore selectAndLogIn(MemberSelector selector, ClientBuilder settings, Duration timeout) {
+        try {
+            if (!selector.selectFastest(timeout)) {
+                throw noResponse(settings, timeout, selector.lastFailure());
+            }
+            return calls.withFailover(() -> {
+                calls.logIn();
+                return this;
+            });
+        } catch (RuntimeException failed) {
+            disconnect.run();
+            throw failed;
+        } catch (InterruptedException _) {
+            disconnect.run();
+            Thread.currentThread().interrupt();
+            throw new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ true, "interrupted while connecting");
         }
     }
 
@@ -304,9 +345,12 @@ public final class EtcdStore implements Store {
 
     @Override
     public <T> T run(IsolationLevel level, Function<Transaction, T> body) {
-        return new Retries(() -> begin(level), ThreadLocalRandom.current())
-                .run(body)
-                .result();
+        return commit(() -> begin(level), body).result();
+    }
+
+    private <T> Retries.Done<T> commit(Supplier<Transaction> begin, Function<Transaction, T> body) {
+        return calls.withFailover(
+                () -> new Retries(begin, ThreadLocalRandom.current()).run(body), Unavailable::definite);
     }
 
     @Override
@@ -340,8 +384,7 @@ public final class EtcdStore implements Store {
     @Override
     public long put(Bytes key, Bytes value, long lease) {
         // It reads nothing, so that it matters to nobody where it begins.
-        return new Retries(() -> begin(IsolationLevel.SERIALIZABLE, calls.newest()), ThreadLocalRandom.current())
-                .run(transaction -> {
+        return commit(() -> begin(IsolationLevel.SERIALIZABLE, calls.newest()), transaction -> {
                     transaction.put(key, value, lease);
                     return key;
                 })
@@ -361,7 +404,7 @@ public final class EtcdStore implements Store {
             return 0;
         }
         long count = 0;
-        for (ResponseOp response : calls.txn(request.build()).getResponsesList()) {
+        for (ResponseOp response : calls.txnAtMostOnce(request.build()).getResponsesList()) {
             count += response.getResponseDeleteRange().getDeleted();
         }
         return count;
@@ -381,6 +424,11 @@ public final class EtcdStore implements Store {
      */
     @Override
     public LeaseHold lease(Duration ttl) {
+        // The lease of an unanswered attempt is never used, and expires.
+        return calls.withFailover(() -> grantLease(ttl));
+    }
+
+    private LeaseHold grantLease(Duration ttl) {
         long sentNanos = System.nanoTime();
         LeaseGrantResponse granted =
                 calls.grant(/* id= */ 0, Math.max(1, ttl.plusNanos(999_999_999).toSeconds()));
@@ -417,7 +465,7 @@ public final class EtcdStore implements Store {
                 default -> throw new IllegalStateException("unexpected " + each);
             }
         }
-        client.close();
+        disconnect.run();
         if (tls != null) {
             tls.close();
         }

@@ -74,7 +74,7 @@ final class EtcdSubscription implements Subscription {
         this.onClose = onClose;
         this.pause = pause;
         // A member that lost its leader ends the stream, and another one may know more.
-        requireLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        requireLeader.put(RequireLeaderInterceptor.HAS_LEADER, "true");
     }
 
     @Override

@@ -5,6 +5,7 @@ import com.google.protobuf.BytesValue;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -24,18 +25,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * The event store of a cluster, over gRPC. It uses one member until that fails, and then the next. It repeats a command
- * only if the command has definitely had no effect. Each request runs on a virtual thread. Not a stable API.
+ * The event store of a cluster, over gRPC. It uses the member that a {@link MemberSelector} selects. It repeats a
+ * command only if that has definitely had no effect. Each request runs on a virtual thread. Not a stable API.
  */
 public final class RemoteEventStore implements EventStore, AutoCloseable {
     /** The wait for one member: longer than a long poll, and short enough to leave time for another member. */
     private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The pause after all members have failed. An election takes about a second. */
+    /** The pause after as many failures as there are members. An election takes about a second. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The client address of a member. Its {@code toString} appears in errors. */
@@ -46,9 +46,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
 
     private final List<Endpoint> endpoints;
     private final Duration timeout;
-
-    /** The index of the endpoint in use. */
-    private final AtomicInteger current = new AtomicInteger();
+    private final MemberSelector selector;
 
     /** By index. Guarded by this. */
     private final Map<Integer, EtcdConnection> connections = new HashMap<>();
@@ -63,6 +61,8 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
     public RemoteEventStore(List<? extends Endpoint> endpoints, Duration timeout) {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
+        this.selector =
+                new MemberSelector(endpoints.size(), index -> connection(index).probe());
     }
 
     @Override
@@ -84,15 +84,19 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
     private <R> R execute(EventCall<R> call) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         for (int attempts = 1; ; attempts++) {
-            int index = current.get();
+            var departure = new CallDeparture();
+            MemberSelector.TrackedCall tracked =
+                    selector.track(/* isLongLived= */ call.isQuery(), () -> call.isQuery() || !departure.hasLeft());
             try {
-                return call.result(attempt(index, call, Math.min(ATTEMPT_NANOS, deadlineNanos - System.nanoTime())));
+                return attempt(tracked, call, departure, Math.min(ATTEMPT_NANOS, deadlineNanos - System.nanoTime()));
             } catch (Unavailable failure) {
                 // All members share one log, so another member would only add to an overload.
                 if (failure.reason() == Unavailable.Reason.OVERLOADED) {
                     throw failure;
                 }
-                current.compareAndSet(index, (index + 1) % endpoints.size());
+                if (!MemberSelector.isMemberFault(failure)) {
+                    selector.skip(tracked.member());
+                }
                 boolean hasTriedAll = attempts % endpoints.size() == 0;
                 if (isClosed
                         || !(failure.definite() || call.isQuery())
@@ -114,9 +118,23 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
         }
     }
 
-    private ByteBuffer attempt(int index, EventCall<?> call, long timeoutNanos) {
+    private <R> R attempt(
+            MemberSelector.TrackedCall tracked, EventCall<R> call, CallDeparture departure, long timeoutNanos) {
+        boolean hasFailed = false;
+        Context previous = tracked.context().attach();
+        try {
+            return call.result(send(tracked.member(), call, departure, timeoutNanos));
+        } catch (Unavailable failure) {
+            hasFailed = MemberSelector.isMemberFault(failure);
+            throw failure;
+        } finally {
+            tracked.context().detach(previous);
+            tracked.end(hasFailed);
+        }
+    }
+
+    private ByteBuffer send(int index, EventCall<?> call, CallDeparture departure, long timeoutNanos) {
         EtcdConnection connection = connection(index);
-        var departure = new CallDeparture();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
         try {
             return connection
@@ -198,8 +216,11 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
 
     /** Fails the requests in flight. */
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        connections.values().forEach(EtcdConnection::close);
+    public void close() {
+        selector.close();
+        synchronized (this) {
+            isClosed = true;
+            connections.values().forEach(EtcdConnection::close);
+        }
     }
 }

@@ -23,8 +23,7 @@ import java.util.function.Predicate;
  * all watch and lease streams when the server stops.
  */
 final class RequireLeaderInterceptor implements ServerInterceptor, AutoCloseable {
-    private static final Metadata.Key<String> HAS_LEADER =
-            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final int CHECKS = 6;
     private static final long CHECK_NANOS = EtcdLimits.LEADERLESS.toNanos() / CHECKS;

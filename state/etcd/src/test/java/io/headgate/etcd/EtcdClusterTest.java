@@ -15,6 +15,7 @@ import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -72,11 +74,10 @@ class EtcdClusterTest {
     }
 
     private static EtcdStore connect() throws Exception {
-        ClientBuilder settings = Client.builder()
-                .endpoints(etcd.endpoints())
-                .sslContext(ssl -> ssl.trustManager(tls.certificate().toFile())
-                        .keyManager(tls.certificate().toFile(), tls.key().toFile()));
-        return EtcdStore.connect(settings, Duration.ofSeconds(20));
+        return EtcdStore.connect(
+                Stream.of(etcd.endpoints()).map(URI::create).toList(),
+                new EtcdClientTls(tls.certificate(), tls.certificate(), tls.key()),
+                Duration.ofSeconds(20));
     }
 
     @Test

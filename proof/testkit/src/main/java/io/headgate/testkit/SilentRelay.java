@@ -1,0 +1,110 @@
+package io.headgate.testkit;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A TCP relay on 127.0.0.1 that can stop forwarding without closing its connections. The kernel still acknowledges
+ * data, as it does for a paused process. Thread-safe.
+ */
+public final class SilentRelay implements AutoCloseable {
+    private final InetSocketAddress target;
+    private final ServerSocket listener;
+    private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger accepted = new AtomicInteger();
+
+    /** Connections with a lower number are silent. */
+    private volatile int firstRelayed;
+
+    public SilentRelay(InetSocketAddress target) throws IOException {
+        this(/* port= */ 0, target);
+    }
+
+    public SilentRelay(int port, InetSocketAddress target) throws IOException {
+        this.target = target;
+        this.listener = new ServerSocket(port, 50, InetAddress.ofLiteral("127.0.0.1"));
+        Thread.ofVirtual().name("silent-relay").start(this::accept);
+    }
+
+    public int port() {
+        return listener.getLocalPort();
+    }
+
+    /** Silences all connections, including future ones. */
+    public void silence() {
+        firstRelayed = Integer.MAX_VALUE;
+    }
+
+    /** Silences the connections so far and relays future ones, like a load balancer that has lost one server. */
+    public void relayOnlyNewConnections() {
+        firstRelayed = accepted.get();
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = listener.accept();
+                sockets.add(client);
+                int number = accepted.getAndIncrement();
+                Thread.ofVirtual().start(() -> relay(client, number));
+            }
+        } catch (IOException _) {
+            // The relay is closed.
+        }
+    }
+
+    private void relay(Socket client, int number) {
+        try (client;
+                var server = new Socket(target.getAddress(), target.getPort())) {
+            Thread.ofVirtual().start(() -> copy(server, client, number));
+            copy(client, server, number);
+        } catch (IOException _) {
+            // The client sees a closed connection.
+        }
+    }
+
+    private void copy(Socket from, Socket to, int number) {
+        var buffer = new byte[1 << 16];
+        try {
+            to.setTcpNoDelay(true);
+            for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
+                if (number >= firstRelayed) {
+                    to.getOutputStream().write(buffer, 0, length);
+                }
+            }
+            if (number >= firstRelayed) {
+                to.shutdownOutput();
+            }
+        } catch (IOException _) {
+            // The other direction has closed the sockets.
+        }
+    }
+
+    /** Closes the connections so far, and relays future ones. */
+    public void reset() {
+        relayOnlyNewConnections();
+        sockets.forEach(SilentRelay::close);
+    }
+
+    @Override
+    public void close() {
+        close(listener);
+        sockets.forEach(SilentRelay::close);
+    }
+
+    private static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
