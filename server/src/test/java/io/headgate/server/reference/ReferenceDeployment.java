@@ -1,0 +1,242 @@
+package io.headgate.server.reference;
+
+import io.headgate.failover.postgres.PostgresPair;
+import io.headgate.server.torture.StorePrograms;
+import io.headgate.testkit.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The processes of the reference deployment, started with the guide's commands. This class runs at the office, in the
+ * copy of the example, and reaches the other machines through the script {@code on}. Confined to one thread.
+ */
+final class ReferenceDeployment {
+    static final List<String> SITES = List.of("east", "west");
+
+    /** The limit of every wait. It only catches hangs. */
+    static final Duration TIMEOUT = Duration.ofMinutes(4);
+
+    private final Path logs;
+    private final boolean hasAgents;
+
+    /** The processes that should be running, by the name of their log. */
+    private final Map<String, Process> services = new HashMap<>();
+
+    ReferenceDeployment(Path logs, boolean hasAgents) {
+        this.logs = logs;
+        this.hasAgents = hasAgents;
+    }
+
+    static String other(String site) {
+        return site.equals("east") ? "west" : "east";
+    }
+
+    static String nodeAddress(String site) {
+        return "10." + SITES.indexOf(site) + ".1.5";
+    }
+
+    private static String databaseAddress(String site) {
+        return "10." + SITES.indexOf(site) + ".1.20";
+    }
+
+    private static String node(String site) {
+        return site.equals("witness") ? site : site + "-1";
+    }
+
+    static void progress(String text) {
+        System.out.printf("%tT %s%n", LocalTime.now(ZoneOffset.UTC), text);
+    }
+
+    void start() throws Exception {
+        progress("generating certificates and secrets");
+        run("office", "./prepare");
+        progress("starting the nodes, the witness, PostgreSQL and Unbound");
+        for (String site : SiteFault.SITES) {
+            startNode(site);
+        }
+        run("east-db", "./create-database east");
+        run("west-db", "./create-database west " + databaseAddress("east"));
+        for (String site : SITES) {
+            startBesideDatabase(site);
+        }
+        serve("unbound", "office", "unbound -d -c unbound.conf");
+        serve("billing", "office", "/usr/bin/python3 billing.py 10.3.1.10");
+        progress("applying the configuration");
+        await("the store to accept the configuration", () -> succeeds("headgate apply shop.yaml --wait 0"));
+        await("the local CA", () -> admin("east", "/v1/certs/root").contains("BEGIN CERTIFICATE"));
+        run(
+                "office",
+                "headgate certs root --admin 10.0.1.5:9901 --cacert certs/ca.pem --token-file ops.token >root.pem");
+        if (hasAgents) {
+            await(
+                    "east's write lease",
+                    () -> Files.readString(log("east-agent")).contains("holds the write lease"));
+        }
+    }
+
+    void startNode(String site) throws IOException {
+        serve(node(site), node(site), "headgate run headgate.yaml --data data --workers 1 --warm-up off");
+    }
+
+    private void startBesideDatabase(String site) throws IOException {
+        serve(site + "-shop", site + "-db", "/usr/bin/python3 shop.py " + site + " " + databaseAddress(site));
+        if (hasAgents) {
+            serve(site + "-agent", site + "-db", "headgate drill guard plan.yaml orders " + site + " --user postgres");
+        }
+    }
+
+    void killNode(String site) {
+        Objects.requireNonNull(services.remove(node(site)))
+                .destroyForcibly()
+                .onExit()
+                .join();
+    }
+
+    void signalNode(String site, String signal) throws Exception {
+        run(
+                "office",
+                "kill -" + signal + " "
+                        + Objects.requireNonNull(services.get(node(site))).pid());
+    }
+
+    /** Kills every process of a site. Writes that are only in the page cache survive. */
+    void powerOff(String site) throws Exception {
+        services.keySet().removeIf(name -> name.startsWith(site));
+        for (String machine : List.of(node(site), site + "-db")) {
+            Await.until(TIMEOUT, () -> "the processes of " + machine + " to exit", () -> {
+                String ids = StorePrograms.run("ip", "netns", "pids", machine);
+                ids.lines()
+                        .forEach(id -> ProcessHandle.of(Long.parseLong(id)).ifPresent(ProcessHandle::destroyForcibly));
+                return ids.isBlank();
+            });
+        }
+    }
+
+    /** Boots a site. PostgreSQL starts at boot only where there are no agents. */
+    void powerOn(String site) throws Exception {
+        if (!hasAgents) {
+            String data = "/var/lib/postgresql/" + site;
+            run(
+                    "office",
+                    "ssh postgres@%s /usr/lib/postgresql/15/bin/pg_ctl start -D %s -l %s.log"
+                            .formatted(databaseAddress(site), data, data));
+        }
+        startBesideDatabase(site);
+        startNode(site);
+    }
+
+    /** Returns the first column of a query of a site's database, once it responds. */
+    List<String> query(String site, String query) throws Exception {
+        String url = "jdbc:postgresql://" + databaseAddress(site) + "/shop?sslmode=disable&socketTimeout=60";
+        String password = Files.readString(Path.of("postgres.password")).strip();
+        List<String> column = new ArrayList<>();
+        await("PostgreSQL at " + site, () -> {
+            try (Connection connection = DriverManager.getConnection(url, "postgres", password)) {
+                column.addAll(PostgresPair.column(connection, query));
+                return true;
+            }
+        });
+        return column;
+    }
+
+    /** Returns the body of a response of the admin API of a site's node. */
+    String admin(String site, String path) throws IOException {
+        String header = "Authorization: Bearer "
+                + Files.readString(Path.of("ops.token")).strip();
+        String url = "https://" + nodeAddress(site) + ":9901" + path;
+        return StorePrograms.run("curl", "-fsSm20", "--cacert", "certs/ca.pem", "-H", header, url);
+    }
+
+    /** Returns the bodies of the events that the subscriber has received. */
+    List<String> delivered() throws IOException {
+        return Files.readAllLines(log("billing"));
+    }
+
+    /** Polls a condition, which may fail meanwhile. Fails immediately if a service has exited. */
+    void await(String description, Callable<Boolean> condition) throws Exception {
+        long startNanos = System.nanoTime();
+        long reports = 0;
+        while (true) {
+            services.forEach((name, process) -> {
+                if (!process.isAlive()) {
+                    throw new AssertionError(name + " exited with " + process.exitValue() + "; see " + log(name));
+                }
+            });
+            String cause = "";
+            try {
+                if (condition.call()) {
+                    return;
+                }
+            } catch (IOException | SQLException e) {
+                cause = ": " + e.getMessage();
+            }
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+            if (seconds > TIMEOUT.toSeconds()) {
+                throw new AssertionError("timed out waiting for " + description + cause);
+            }
+            if (seconds / 20 > reports) {
+                reports = seconds / 20;
+                progress("  waiting for " + description);
+            }
+            Thread.sleep(500);
+        }
+    }
+
+    /** Runs a shell command that must succeed. */
+    void run(String machine, String command) throws Exception {
+        finish(command, begin(machine, command));
+    }
+
+    boolean succeeds(String command) throws Exception {
+        return exitCode(command, begin("office", command)) == 0;
+    }
+
+    Process begin(String machine, String command) throws IOException {
+        return spawn("commands", machine, "echo \"$(date +%T) $0\"; " + command, machine + "$ " + command);
+    }
+
+    void finish(String command, Process process) throws InterruptedException {
+        int exitCode = exitCode(command, process);
+        if (exitCode != 0) {
+            throw new AssertionError(command + " exited with " + exitCode + "; see " + log("commands"));
+        }
+    }
+
+    private int exitCode(String command, Process process) throws InterruptedException {
+        if (!process.waitFor(TIMEOUT)) {
+            throw new AssertionError(command + " did not finish; see " + log("commands"));
+        }
+        return process.exitValue();
+    }
+
+    private void serve(String name, String machine, String command) throws IOException {
+        services.put(name, spawn(name, machine, "exec " + command, name));
+    }
+
+    private Process spawn(String log, String machine, String script, String title) throws IOException {
+        Process process = new ProcessBuilder("on", machine, "sh", "-c", script, title)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(log).toFile()))
+                .start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    private Path log(String name) {
+        return logs.resolve(name + ".log");
+    }
+}
