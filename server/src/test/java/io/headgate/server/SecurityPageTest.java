@@ -43,6 +43,8 @@ class SecurityPageTest {
                     "PrivateStoreTest whatAStoreWritesIsItsOwnersAndSoIsWhatAnEarlierVersionLeft"),
             entry("A secret file", "SecretFileTest aSecretThatOthersMayReadIsRefused"),
             entry("Replayed", "GossipTest whatIsPlayedAgainBringsNobodyBack"),
+            entry("A gossiped writer", "KnownWritersTest theNewestRecordWinsInAnyOrderAndFromAnySource"),
+            entry("Setting the writer", "KnownWritersTest settingTheWriterRemovesAForgedRecordForGood"),
             entry("Forwarding headers", "SpellingsTest noSpellingOfAFieldThatIsNotTheClientsIsBelieved"),
             entry("A path that a route blocks", "SpellingsTest noSpellingReachesWhatARouteRefusesOrDoesNotGive"),
             entry("Dot segments", "RequestPathTest dotsBehindEncodedSlashesDoNotLeadOutOfWhatARouteGivesOut"),

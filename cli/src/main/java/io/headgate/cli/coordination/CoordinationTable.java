@@ -27,6 +27,10 @@ public enum CoordinationTable {
             "determine an endpoint's health",
             "merging each node's numbered check results",
             "continues with the node's own checks"),
+    FOLLOW_WRITER(
+            "send traffic to a data store's writer",
+            "the newest record from store, disk or gossip",
+            "continues; an isolated site may miss a promotion"),
     START("start a node", "the node's saved configuration", "continues; a node that has never served waits"),
     READ_STALE(
             "read the store at a revision, or without a quorum",
@@ -158,6 +162,8 @@ public enum CoordinationTable {
                         StandardObjects.set(2, /* removes= */ false), "stays found", (a, b) -> b.containsAll(a));
             case READ_STALE ->
                 new StateGuarantee<>(StandardObjects.growingCounter(), "stays readable", (a, b) -> a <= b);
+            case FOLLOW_WRITER ->
+                new StateGuarantee<>(StandardObjects.growingCounter(), "stays superseded", (a, b) -> a <= b);
             case COUNT -> new StateGuarantee<>(StandardObjects.growingCounter(), "stays used", (a, b) -> a <= b);
             case READ -> ConsistencyModel.LINEARIZABLE.of(StandardObjects.register(2));
             case WRITE, DIVIDE, BAN, CLAIM_REFRESH, SCALE, ORDER_CERTIFICATE, DELIVER, DRILL ->

@@ -4,12 +4,14 @@
  * <p>This package is a node's side of that. {@code SharedConfigSource} supplies the node's configuration; its
  * {@code StoreFollower} runs a {@code ConfigSync} for each connection to the store. While the store is unreachable the
  * node keeps serving its last configuration, which {@code LocalCopyWriter} also saves on disk.
- * {@code StandaloneControllerHost} runs the controllers on a node without a store.
+ * {@code StandaloneControllerHost} runs the controllers on a node without a store. {@code FleetTraffic} holds the
+ * state beside the configuration that directs clients: which nodes serve, and where the writers are.
  *
  * <ul>
  *   <li>{@code fleet.config}: the revisions of the shared configuration, and how to change it.
  *   <li>{@code fleet.secrets}: the secret by which nodes authenticate one another and sign cookies.
  *   <li>{@code fleet.membership}: which nodes exist, what each serves, and health gossip.
+ *   <li>{@code fleet.writer}: the site that accepts each data store's writes.
  *   <li>{@code fleet.leader}: controllers that one elected node runs for the whole fleet.
  *   <li>{@code fleet.quota}: the division of global rate limits among nodes.
  * </ul>

@@ -26,6 +26,7 @@ import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.WriterFollower;
 import io.headgate.fleet.quota.GlobalLimit;
 import io.headgate.fleet.quota.GlobalLimits;
 import io.headgate.fleet.quota.QuotaSync;
@@ -35,6 +36,7 @@ import io.headgate.fleet.usage.UsageKey;
 import io.headgate.fleet.usage.UsagePeriod;
 import io.headgate.fleet.usage.UsageSeries;
 import io.headgate.fleet.usage.UsageSyncLoop;
+import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.gossip.Gossip;
 import io.headgate.limit.RateShare;
 import io.headgate.limit.SecretHash;
@@ -50,6 +52,7 @@ import io.headgate.store.EphemeralMember;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Unavailable;
+import io.headgate.telemetry.EventLog;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,6 +101,7 @@ class CoordinationTableTest {
             return switch (row) {
                 case ROUTE -> routes();
                 case HEALTH -> judges();
+                case FOLLOW_WRITER -> followsWriter();
                 case START -> starts();
                 case READ_STALE ->
                     store.begin(IsolationLevel.SERIALIZABLE).get(KEY).isPresent();
@@ -143,6 +147,18 @@ class CoordinationTableTest {
         gossip.step(new Gossip.Input.Subjects(Set.of("api/127.0.0.1:1")), 0, random);
         gossip.step(new Gossip.Input.Found("api/127.0.0.1:1", true), 1, random);
         return Boolean.TRUE.equals(gossip.opinion("api/127.0.0.1:1").isUp());
+    }
+
+    /** A node that has restarted since it read the record. */
+    private boolean followsWriter() {
+        try (var events = new EventLog(InstantSource.system())) {
+            var before = new WriterFollower(folder, events);
+            before.follow(List.of("orders"));
+            before.read(() -> Map.of("orders", new WriterRecord(0, 2, "west")));
+            var restarted = new WriterFollower(folder, events);
+            restarted.follow(List.of("orders"));
+            return restarted.sites().equals(Map.of("orders", "west"));
+        }
     }
 
     private boolean starts() throws Exception {

@@ -165,7 +165,7 @@ public final class ConfigEditor {
                 removed.add(id);
             } else {
                 if (change instanceof ConfigChange.DrainEndpoint drain && drain.isDrained()) {
-                    checkEndpointDrain(drain, next, force);
+                    EditChecks.checkEndpointDrain(shared, drain.pool(), next, force);
                 }
                 if (change instanceof ConfigChange.Drain drain) {
                     SiteDrainEdit edit = drains.computeIfAbsent(
@@ -180,20 +180,6 @@ public final class ConfigEditor {
         }
         return new EditRequest(
                 objects, removed, /* isWhole= */ false, newest.number(), force, /* isDecision= */ true, drains);
-    }
-
-    private void checkEndpointDrain(ConfigChange.DrainEndpoint drain, Member pool, boolean force) {
-        // They would also reject every later revision, such as the drain of a site, so force is no way around this.
-        List<String> older = shared.nodesWithoutEndpointDrains();
-        if (!older.isEmpty()) {
-            throw new ConfigRejectedException(List.of(
-                    "endpoints cannot be drained while nodes run an earlier release: " + ProblemCollector.listed(older)
-                            + ". Upgrade them, or set drain: true on the endpoint in its pool."));
-        }
-        if (!force && PoolDrainState.isFullyDrained(pool)) {
-            throw new ConfigRejectedException(List.of("no endpoint of " + drain.pool()
-                    + " takes new clients after this drain. Use --force if this is intended."));
-        }
     }
 
     /** As {@link #apply(EditRequest, Attribution)}, but writes nothing. */
@@ -423,6 +409,9 @@ public final class ConfigEditor {
         List<ConfigProblem> warnings = new ArrayList<>(notes);
         warnings.addAll(valid.warnings());
         Difference difference = difference(before, next);
+        EditChecks.checkDataStores(shared, difference.written().keySet());
+        warnings.addAll(
+                EditChecks.drainWarnings(valid.frontDoor(), difference.written().keySet()));
         List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.frontDoor());
         if (!objections.isEmpty()) {
             throw new ConfigRejectedException(objections);

@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and commits the revisions of the fleet's shared configuration in a store. Thread-safe; blocks. */
@@ -35,8 +36,11 @@ public final class ConfigRepository {
     /** The newest layout of revisions that this release reads; nodes say so in their reports. */
     public static final int LAYOUT = StoredRevision.LAYOUT;
 
-    /** Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads. */
-    public static final int FEATURE_LEVEL = 1;
+    /**
+     * Nodes report this level. Level 1 has endpoint drains and the system tables that the console reads, and level 2
+     * data stores.
+     */
+    public static final int FEATURE_LEVEL = 2;
 
     /** Of all that is written, from now on; {@link WatchUpdate} are made of it. */
     public static final WatchRequest CHANGES = new WatchRequest(
@@ -325,11 +329,11 @@ public final class ConfigRepository {
                         .anyMatch(node -> !NodeCapabilities.of(node.value()).readsNewestLayout());
     }
 
-    /** Returns the names of the running nodes that would reject a revision with a drained endpoint. */
-    List<String> nodesWithoutEndpointDrains() {
+    /** Returns the names of the running nodes that would reject a revision with a feature. */
+    List<String> nodesWithout(Predicate<NodeCapabilities> feature) {
         return store.range(ConfigStoreKeys.NODES, 0).stream()
                 .map(report -> NodeCapabilities.of(report.value()))
-                .filter(node -> !node.readsEndpointDrains())
+                .filter(feature.negate())
                 .map(NodeCapabilities::node)
                 .toList();
     }

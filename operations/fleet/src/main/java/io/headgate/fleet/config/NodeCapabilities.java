@@ -20,6 +20,10 @@ record NodeCapabilities(
         return layout != null && layout >= StoredRevision.LAYOUT;
     }
 
+    boolean readsDataStores() {
+        return featureLevel != null && featureLevel >= 2;
+    }
+
     boolean readsEndpointDrains() {
         return featureLevel != null;
     }

@@ -4,7 +4,8 @@
  * <p>A running node publishes a {@code NodeReport} under its lease. {@code NodeRegistry} remembers nodes beyond their
  * leases, so that a dead one is reported as missing. {@code RolloutStatus} derives from the reports which nodes have
  * applied a revision, and {@code LocalConfigCopy} is what one node holds of it. {@code HealthGossipNode} exchanges
- * health check results with the other nodes over UDP.
+ * health check results with the other nodes over UDP. {@code SitePresence} decides which nodes serve clients, and
+ * {@code WriterFollower} applies the writer records that the store and the peers supply.
  *
  * <h2>Design notes</h2>
  *

@@ -171,7 +171,10 @@ public record DnsExplainer(
                 .filter(address -> !isReturned(host, site, address))
                 .map(address -> "; no node serves at " + address)
                 .collect(Collectors.joining());
-        return new DnsSiteRow(host.name().withoutDot(), site, state, reason + withdrawn, gone > 0);
+        // Alerts ignore drained sites, and must not be silenced by the automatic drain that follows an outage.
+        boolean isOutage = !view.up()
+                && (site.equals(writer) || states.constraints().automatic().contains(site));
+        return new DnsSiteRow(host.name().withoutDot(), site, state, reason + withdrawn, gone > 0 && !isOutage);
     }
 
     private boolean isReturned(SteeredHost host, String site, IpAddress address) {

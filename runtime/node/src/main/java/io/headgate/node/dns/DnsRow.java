@@ -156,13 +156,15 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
                             shown("REASON")),
                     flag(
                             "isUp",
-                            "1 if DNS sends the host's clients to the site, 0 if the site is down or drained.",
-                            row -> row.state().equals(DnsSiteRow.UP),
+                            "1 if the site is up or a standby for the host, 0 if it is down or drained.",
+                            row -> row.state().equals(DnsSiteRow.UP)
+                                    || row.state().equals(DnsSiteRow.STANDBY),
                             gauge("headgate_dns_site_up"),
                             notInJson()),
                     flag(
                             "isDrained",
-                            "1 if the site is drained or draining, otherwise 0. Independent of the site's" + " health.",
+                            "1 if the site is drained or draining, otherwise 0. Also 0 while it is down, if it is"
+                                    + " the writer or was drained automatically.",
                             DnsSiteRow::isDrained,
                             gauge("headgate_dns_site_drained"),
                             notInJson()));

@@ -6,7 +6,7 @@ package io.headgate.node.dns;
  * @param state {@code up}, {@code down}, {@code draining}, {@code drained}, or {@code standby} if the host follows
  *     a writer at another site
  * @param reason the health of its endpoints at that site
- * @param isDrained whether the site is draining or drained, whatever its state
+ * @param isDrained whether the site is draining or drained, unless that would hide an outage
  */
 public record DnsSiteRow(String host, String site, String state, String reason, boolean isDrained) {
     public static final String UP = "up";

@@ -1,0 +1,68 @@
+package io.headgate.fleet.config;
+
+import io.headgate.configuration.datastore.DataStoreConfig;
+import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.configuration.yaml.ProblemCollector;
+import io.headgate.configuration.yaml.YamlNode.Member;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Checks the effect of an edit on running nodes, which validating the configuration cannot show. Stateless.
+ *
+ * <p>A node of an earlier release rejects a key that it does not know, and with it every later revision, such as the
+ * drain of a site. Forcing an edit therefore does not skip the checks for such nodes.
+ */
+final class EditChecks {
+    private EditChecks() {}
+
+    /** @throws ConfigRejectedException if a node cannot apply the drain, or the pool would have no endpoint left */
+    static void checkEndpointDrain(ConfigRepository shared, String name, Member pool, boolean force) {
+        List<String> older = shared.nodesWithout(NodeCapabilities::readsEndpointDrains);
+        if (!older.isEmpty()) {
+            throw new ConfigRejectedException(List.of(
+                    "endpoints cannot be drained while nodes run an earlier release: " + ProblemCollector.listed(older)
+                            + ". Upgrade them, or set drain: true on the endpoint in its pool."));
+        }
+        if (!force && PoolDrainState.isFullyDrained(pool)) {
+            throw new ConfigRejectedException(List.of("no endpoint of " + name
+                    + " takes new clients after this drain. Use --force if this is intended."));
+        }
+    }
+
+    /** @throws ConfigRejectedException if a data store is among the written objects, and a node cannot follow it */
+    static void checkDataStores(ConfigRepository shared, Set<ConfigObjectId> written) {
+        boolean hasDataStore = written.stream().anyMatch(id -> id.kind().equals(ObjectKind.DATA_STORES.key()));
+        List<String> older = hasDataStore ? shared.nodesWithout(NodeCapabilities::readsDataStores) : List.of();
+        if (!older.isEmpty()) {
+            throw new ConfigRejectedException(List.of("data-stores cannot be used while nodes run an earlier release: "
+                    + ProblemCollector.listed(older) + ". Upgrade them first."));
+        }
+    }
+
+    /** Returns a warning for each written, drained site at which traffic may follow a writer. */
+    static List<ConfigProblem> drainWarnings(Configuration next, Set<ConfigObjectId> written) {
+        List<String> dataStores = next.all(ObjectKind.DATA_STORES).stream()
+                .map(DataStoreConfig::name)
+                .toList();
+        if (dataStores.isEmpty()) {
+            return List.of();
+        }
+        String message = "a drain does not move the traffic that follows " + ProblemCollector.listed(dataStores)
+                + ". If the writer is at this site, move it with headgate drill failover.";
+        return next.sites().stream()
+                .filter(site -> site.drain() != null && written.contains(new ConfigObjectId("sites", site.name())))
+                .map(site -> new ConfigProblem(
+                        ConfigProblem.Severity.WARNING,
+                        ConfigProblem.Kind.VALUE,
+                        site.source(),
+                        "sites." + site.name(),
+                        message,
+                        List.of()))
+                .toList();
+    }
+}
