@@ -19,6 +19,10 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -115,9 +119,8 @@ final class PatroniApi implements AutoCloseable {
         }
     }
 
-    private Response send(URI member, String method, String path, String body, Duration timeout) {
+    Response send(URI member, String method, String path, String body, Duration timeout) {
         var request = HttpRequest.newBuilder(member.resolve(path))
-                .timeout(timeout)
                 .header("Content-Type", "application/json")
                 .method(
                         method,
@@ -128,8 +131,7 @@ final class PatroniApi implements AutoCloseable {
             authorization().ifPresent(value -> request.header("Authorization", value));
         }
         try {
-            var limited = HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
-            HttpResponse<String> received = client().send(request.build(), limited);
+            HttpResponse<String> received = exchange(request.build(), timeout);
             var response = new Response(received.statusCode(), received.body());
             if (response.status == UNAUTHORIZED || response.status == FORBIDDEN) {
                 throw new DataStoreException(
@@ -142,6 +144,22 @@ final class PatroniApi implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new DataStoreException(Kind.TIME, "the request to " + member + path + " was interrupted");
+        }
+    }
+
+    /** The timeout covers the body too, unlike that of an {@link HttpRequest}. */
+    private HttpResponse<String> exchange(HttpRequest request, Duration timeout)
+            throws IOException, InterruptedException {
+        var limited = HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
+        Future<HttpResponse<String>> response = client().sendAsync(request, limited);
+        try {
+            return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new IOException("no complete response within " + timeout.toSeconds() + "s", e);
+        } finally {
+            response.cancel(/* mayInterruptIfRunning= */ true);
         }
     }
 
