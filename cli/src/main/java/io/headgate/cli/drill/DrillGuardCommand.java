@@ -2,6 +2,7 @@ package io.headgate.cli.drill;
 
 import io.headgate.cli.StoreClientOptions;
 import io.headgate.failover.CommandHost;
+import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.PostgresServerSpec;
 import io.headgate.failover.fencing.PostgresFencingAgent;
@@ -89,6 +90,8 @@ final class DrillGuardCommand implements Callable<Integer> {
             PostgresFencingAgent.run(name, site, guarded.server(), guarded.lease(), store, client::warn);
         } catch (InterruptedException _) {
             // It was told to end, and has.
+        } catch (DataStoreException e) {
+            return client.failed(String.valueOf(e.getMessage()));
         }
         return CommandLine.ExitCode.OK;
     }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code writer}: a {@link WriterAssignment}.
+ *   <li>{@code generation}: that of its {@link WriterVersion}, which drills and agents only read.
  *   <li>{@code guard/SITE}: that the site's server may be taking writes; under the lease of its guard. There is one at
  *       most.
  *   <li>{@code guarded/SITE}: that a guard has been started beside the site's server, and stands there since.
@@ -49,7 +50,16 @@ public final class FailoverLedger {
     }
 
     /** What the store says at one moment. */
-    public record Snapshot(WriterAssignment writer, SortedSet<String> guards) {}
+    public record Snapshot(WriterAssignment writer, SortedSet<String> guards, long generation) {
+        /** A snapshot of a data store whose writer no operator has set. */
+        public Snapshot(WriterAssignment writer, SortedSet<String> guards) {
+            this(writer, guards, /* generation= */ 0);
+        }
+
+        public WriterVersion version() {
+            return new WriterVersion(generation, writer.epoch());
+        }
+    }
 
     /**
      * Reads the ledger.
@@ -63,7 +73,13 @@ public final class FailoverLedger {
     private Snapshot known(Transaction transaction) {
         var sites = new TreeSet<String>();
         transaction.range(guards).forEach(pair -> sites.add(site(pair, guards)));
-        return new Snapshot(writer(transaction.get(writer)), sites);
+        long generation = transaction
+                .get(Bytes.of(root + "generation"))
+                .map(pair -> pair.value().text())
+                .filter(text -> text.matches("[0-9]{1,18}"))
+                .map(Long::parseLong)
+                .orElse(0L);
+        return new Snapshot(writer(transaction.get(writer)), sites, generation);
     }
 
     private static String site(KeyValue pair, KeyRange within) {

@@ -64,6 +64,17 @@ public final class FencingPolicy {
     }
 
     /**
+     * Decides the next step of an agent that has seen {@code newest}. An older record comes from a restored backup, and
+     * may name a former primary: it can stop the server, but never makes it the writer.
+     */
+    public static Step next(Observation sight, WriterVersion newest, long nowNanos, long marginNanos) {
+        Step step = next(sight, nowNanos, marginNanos);
+        FailoverLedger.Snapshot known = sight.known();
+        boolean isOutdated = known != null && known.version().isOlderThan(newest);
+        return isOutdated && (step == Step.CLAIM || step == Step.LEAD) ? Step.WAIT : step;
+    }
+
+    /**
      * Decides the fencing agent's next step.
      *
      * @param marginNanos how long before its right ends a server is killed

@@ -10,6 +10,7 @@ import io.headgate.failover.FencingPolicy.Server;
 import io.headgate.failover.FencingPolicy.Step;
 import io.headgate.failover.FencingPolicy.WritePermit;
 import io.headgate.failover.PostgresServerSpec;
+import io.headgate.failover.WriterVersion;
 import io.headgate.failover.postgres.PostgresControl;
 import io.headgate.failover.postgres.PostgresNode;
 import io.headgate.failover.stores.DataStores;
@@ -39,7 +40,9 @@ public final class PostgresFencingAgent {
 
     private static final Duration MOST_PAUSE = Duration.ofSeconds(1);
 
+    private final String name;
     private final String site;
+    private final WriterVersionFile seen;
     private final PostgresNode node;
     private final Duration lease;
     private final FailoverLedger epochs;
@@ -56,7 +59,9 @@ public final class PostgresFencingAgent {
 
     private PostgresFencingAgent(
             String name, String site, PostgresServerSpec server, Duration lease, Store store, Consumer<String> says) {
+        this.name = name;
         this.site = site;
+        this.seen = new WriterVersionFile(server.data());
         this.node = new PostgresNode(site, server);
         this.lease = lease;
         this.epochs = new FailoverLedger(store, name);
@@ -113,10 +118,13 @@ public final class PostgresFencingAgent {
 
     private void turn() {
         FailoverLedger.Snapshot known = known();
+        if (known != null) {
+            remember(known.version());
+        }
         PostgresControl control = look();
         WritePermit right = right();
         var sight = new Observation(site, control.server(), right, known, isPromoted);
-        Step step = FencingPolicy.next(sight, System.nanoTime(), partNanos);
+        Step step = FencingPolicy.next(sight, seen.newest(), System.nanoTime(), partNanos);
         switch (step) {
             case WAIT -> {}
             case CLAIM -> claim(sight);
@@ -138,6 +146,20 @@ public final class PostgresFencingAgent {
                 release();
                 say(site + " no longer accepts writes");
             }
+        }
+    }
+
+    /** A full disk must not keep the agent from stopping its server, so a failure is only logged. */
+    private void remember(WriterVersion version) {
+        try {
+            seen.observe(version);
+            if (version.isOlderThan(seen.newest())) {
+                say("the store's writer record is older than one that this agent has seen, so " + site
+                        + " will not become the primary. After restoring a backup, run headgate drill writer " + name
+                        + " --set SITE.");
+            }
+        } catch (DataStoreException e) {
+            say(String.valueOf(e.getMessage()));
         }
     }
 

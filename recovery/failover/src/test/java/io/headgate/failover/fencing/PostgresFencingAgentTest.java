@@ -12,6 +12,7 @@ import io.headgate.failover.Waits;
 import io.headgate.failover.WritingClient;
 import io.headgate.failover.postgres.PostgresPair;
 import io.headgate.failover.stores.DataStores;
+import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
@@ -180,6 +181,47 @@ class PostgresFencingAgentTest {
                 west.interrupt();
                 east.join();
                 west.join();
+            }
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aRestoredRecordDoesNotBringTheFormerPrimaryBack() throws Exception {
+        try (PostgresPair pair = PostgresPair.start();
+                var member = new EphemeralMember()) {
+            var everybody = new MemberStore(member, PATIENCE);
+            List<Thread> guards = List.of(guard(pair, "east", everybody), guard(pair, "west", everybody));
+            try {
+                DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
+                Waits.require(
+                        PATIENCE,
+                        () -> store.isGuarded() && said.contains("east: east holds the write lease for epoch 0"),
+                        said::toString);
+                store.await("west", requireNonNull(store.fence("east", 8).position()), PATIENCE);
+                store.promote("west", 8);
+
+                Bytes writer = Bytes.of("/headgate/datastore/orders/writer");
+                everybody.put(writer, Bytes.of("0 east -"));
+                Waits.require(
+                        PATIENCE,
+                        () -> said.contains("west: west no longer accepts writes")
+                                && said.stream().anyMatch(line -> line.contains("east will not become the primary")),
+                        said::toString);
+
+                everybody.put(writer, Bytes.of("0 west -"));
+                everybody.put(Bytes.of("/headgate/datastore/orders/generation"), Bytes.of("1"));
+                Waits.require(PATIENCE, () -> store.standing("west").role() == Role.PRIMARY, said::toString);
+                assertThat(said).noneMatch(line -> line.contains("east is becoming the primary"));
+
+                store.rejoin("east", "west");
+                store.await("east", requireNonNull(store.fence("west", 2).position()), PATIENCE);
+                store.promote("east", 2);
+            } finally {
+                guards.forEach(Thread::interrupt);
+                for (Thread guard : guards) {
+                    guard.join();
+                }
             }
         }
     }
