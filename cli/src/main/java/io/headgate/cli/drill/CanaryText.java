@@ -62,10 +62,15 @@ final class CanaryText {
     }
 
     private static String lost(Lost lost) {
+        Long rpoMillis = lost.rpoMillis();
+        if (rpoMillis == null) {
+            return "lost writes were not measured: none of the " + lost.acknowledged()
+                    + " acknowledged writes was made before a failover and read back after it\n";
+        }
         String ids = lost.ids().stream().limit(SHOWN_IDS).collect(Collectors.joining(", "));
         int more = lost.ids().size() - SHOWN_IDS;
         return lost.ids().size() + " of " + lost.acknowledged() + " acknowledged writes were lost"
-                + (lost.ids().isEmpty() ? "" : ", RPO " + seconds(lost.rpoMillis()) + ": " + ids)
+                + (lost.ids().isEmpty() ? "" : ", RPO " + seconds(rpoMillis) + ": " + ids)
                 + (more > 0 ? " and " + more + " more" : "")
                 + (lost.unknown() == 0 ? "" : "; " + lost.unknown() + " were not checked") + "\n";
     }

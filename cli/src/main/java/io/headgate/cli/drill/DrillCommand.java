@@ -47,6 +47,7 @@ import picocli.CommandLine.Spec;
             DrillResumeCommand.class,
             DrillStatusCommand.class,
             DrillReportCommand.class,
+            DrillWriterCommand.class,
             DrillGuardCommand.class,
             DrillEnterCommand.class,
             DrillCleanUpCommand.class

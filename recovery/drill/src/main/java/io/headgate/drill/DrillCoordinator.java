@@ -1,5 +1,6 @@
 package io.headgate.drill;
 
+import io.headgate.configuration.error.Attempt;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.drill.plan.DrillPlan;
@@ -9,11 +10,14 @@ import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.plan.StepGraph;
 import io.headgate.drill.readiness.FailoverReadiness;
+import io.headgate.drill.readiness.WriteExposure;
 import io.headgate.drill.rehearsal.Rehearsal;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.report.DrillReport.ReportedFinding;
 import io.headgate.drill.report.DrillReport.ServiceReport;
+import io.headgate.drill.report.RoutingCheck;
 import io.headgate.drill.report.RunRecord;
+import io.headgate.drill.routing.NameServerAudit;
 import io.headgate.drill.run.DrillRun;
 import io.headgate.drill.run.DrillRunner;
 import io.headgate.drill.run.DrillStore;
@@ -28,6 +32,7 @@ import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreSpec;
 import io.headgate.failover.ReplicationStatus.Role;
 import io.headgate.failover.stores.DataStores;
+import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.sandbox.Sandbox;
 import io.headgate.store.EphemeralMember;
@@ -58,6 +63,8 @@ import org.jspecify.annotations.Nullable;
  * one thread. If that thread is interrupted, no new step starts, and another process can {@link #resume} the run.
  */
 public final class DrillCoordinator {
+    private static final Set<String> ROUTING_ACTIONS = Set.of("drain", "shift", "fence", "promote");
+
     private final Environment around;
     private final DrillStore drills;
     private final InstantSource clock = InstantSource.system();
@@ -131,7 +138,8 @@ public final class DrillCoordinator {
             rejoinBeforeFailback(plan, file);
         }
         List<ReadinessFinding> found = switch (kind) {
-            case DISASTER, REHEARSAL, REJOIN -> List.of();
+            case REHEARSAL, REJOIN -> List.of();
+            case DISASTER -> FailoverReadiness.writerConflicts(its, around.store());
             case FAILOVER, FAILBACK, PRACTICE -> FailoverReadiness.of(its, from, to, around.store(), folder(file));
         };
         refuse(kind, its, found, isForced);
@@ -282,6 +290,7 @@ public final class DrillCoordinator {
         DrillRun run = run(record, plan);
         List<ServiceReport> services;
         List<DataStoreCheck> checks;
+        List<RoutingCheck> routing;
         RunRecord over;
         try (DrillCanaries canaries = DrillCanaries.start(plan, around.folder());
                 PlanExecutor executor = new PlanExecutor(
@@ -296,6 +305,7 @@ public final class DrillCoordinator {
             RunTimeline timeline = timeline(run);
             checks = RunAudit.of(
                     run, Runbook.of(run), timeline.parts(), "done".equals(over.ending()), executor.stores());
+            routing = routing(run, timeline, file);
             canaries.settle();
             Supplier<List<ServiceReport>> measured = () -> canaries.measured(
                     run.from(), run.to(), timeline.phases(Runbook.of(run), run.begun()), addresses(plan, file));
@@ -306,7 +316,40 @@ public final class DrillCoordinator {
         }
         RunTimeline timeline = timeline(run);
         return keep(new DrillReport(
-                over, timeline.parts(), timeline.turns(), services, List.of(), known(plan, found), notes(run), checks));
+                over,
+                timeline.parts(),
+                timeline.turns(),
+                services,
+                List.of(),
+                known(plan, found),
+                notes(run, file),
+                checks,
+                routing));
+    }
+
+    /** Checks the name servers if the run has touched a drain or a writer. A failure must not cost the report. */
+    private List<RoutingCheck> routing(DrillRun run, RunTimeline timeline, Path file) {
+        boolean hasRouted = timeline.parts().stream()
+                .anyMatch(part -> part.part().equals("act") && ROUTING_ACTIONS.contains(String.valueOf(part.action())));
+        if (!hasRouted || run.plan().configuration() != null) {
+            return List.of();
+        }
+        Store store = around.store();
+        Attempt<List<RoutingCheck>> audit =
+                Attempt.at(() -> new ConfigRepository(store).newest().number() == 0
+                        ? List.of()
+                        : new NameServerAudit(
+                                        run.plan(),
+                                        ProxyConfigSnapshot.read(run.plan(), store, folder(file)),
+                                        store,
+                                        run.drainedSite())
+                                .await(around.told()));
+        return switch (audit) {
+            case Attempt.Made<List<RoutingCheck>>(var checks) -> checks;
+            case Attempt.Failed<List<RoutingCheck>>(var why) ->
+                List.of(new RoutingCheck(
+                        "the name servers", RoutingCheck.Status.UNKNOWN, "could not be checked: " + why));
+        };
     }
 
     private static DrillRun run(RunRecord record, DrillPlan plan) {
@@ -321,7 +364,7 @@ public final class DrillCoordinator {
     }
 
     /** Names what a disaster leaves out. */
-    private static List<String> notes(DrillRun run) {
+    private List<String> notes(DrillRun run, Path file) {
         if (run.kind() != RunKind.DISASTER) {
             return List.of();
         }
@@ -330,6 +373,12 @@ public final class DrillCoordinator {
         run.plan().steps().stream()
                 .filter(step -> !step.scope().includes(RunKind.DISASTER))
                 .forEach(step -> notes.add("Step " + step.name() + " is not part of a disaster and was not run."));
+        try {
+            notes.addAll(WriteExposure.notes(
+                    run.plan(), run.from(), ProxyConfigSnapshot.read(run.plan(), around.store(), folder(file))));
+        } catch (ConfigRejectedException _) {
+            // Without a configuration there are no hosts. The confirmation has warned about the database.
+        }
         return notes;
     }
 

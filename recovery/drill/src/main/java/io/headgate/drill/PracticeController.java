@@ -10,6 +10,7 @@ import io.headgate.drill.plan.JourneyRunner;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.PracticeSchedule;
+import io.headgate.drill.readiness.ServingReadiness;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.drill.run.PracticeRecord;
 import io.headgate.drill.run.ReadinessStatus;
@@ -67,6 +68,9 @@ public final class PracticeController implements SingletonController<PracticeCon
         /** Clients leave. */
         record Begin(DrillPlan plan, Instant due, PracticeSchedule practice) implements Decision {}
 
+        /** The target cannot serve, so no clients move until the next planned time. */
+        record Skip(PracticeRecord skipped) implements Decision {}
+
         /** Clients are back, or have to be. */
         record End(PracticeRecord practised, String from, String ending) implements Decision {}
     }
@@ -107,7 +111,7 @@ public final class PracticeController implements SingletonController<PracticeCon
             if (plan != null && practice != null) {
                 PracticeRecord last = drills.practised(each.getKey()).orElse(null);
                 Decision decision = last != null && last.ending().isEmpty()
-                        ? end(last, plan, sight.now())
+                        ? end(last, plan, sight)
                         : begin(last, plan, practice, sight, drills);
                 if (decision != null) {
                     decisions.add(decision);
@@ -138,15 +142,16 @@ public final class PracticeController implements SingletonController<PracticeCon
         return PlanReader.read(name, text, folder) instanceof PlanResult.Valid valid ? valid.plan() : null;
     }
 
-    private @Nullable Decision end(PracticeRecord last, DrillPlan plan, Instant now) {
-        String trouble = troubles.get(last.plan());
+    private @Nullable Decision end(PracticeRecord last, DrillPlan plan, ControllerContext sight) {
+        Instant now = sight.now();
+        String trouble = troubles.containsKey(last.plan()) ? troubles.get(last.plan()) : targetProblem(plan, sight);
         if (trouble != null) {
             return new Decision.End(last, plan.from(), "ended early and moved the clients back: " + trouble);
         }
         return now.isBefore(Instant.parse(last.until())) ? null : new Decision.End(last, plan.from(), "went well");
     }
 
-    private static @Nullable Decision begin(
+    private @Nullable Decision begin(
             @Nullable PracticeRecord last,
             DrillPlan plan,
             PracticeSchedule practice,
@@ -157,12 +162,25 @@ public final class PracticeController implements SingletonController<PracticeCon
         boolean isTime = due.plus(LATEST).isAfter(now)
                 && (last == null || Instant.parse(last.due()).isBefore(due))
                 && plan.blackouts().stream().noneMatch(hours -> hours.contain(now));
-        return isTime
-                        && !isDrained(sight, plan.from())
-                        && !isDrained(sight, plan.to())
-                        && drills.active().isEmpty()
+        if (!isTime
+                || isDrained(sight, plan.from())
+                || isDrained(sight, plan.to())
+                || drills.active().isPresent()) {
+            return null;
+        }
+        String problem = targetProblem(plan, sight);
+        return problem == null
                 ? new Decision.Begin(plan, due, practice)
-                : null;
+                : new Decision.Skip(new PracticeRecord(
+                        plan.name(), due.toString(), now.toString(), node, "was skipped: " + problem));
+    }
+
+    /** Returns why the target cannot serve; null if it can. A drain moves every host, so all of its pools count. */
+    private static @Nullable String targetProblem(DrillPlan plan, ControllerContext sight) {
+        return ServingReadiness.of(_ -> true, plan.to(), sight.nodes()).stream()
+                .map(finding -> finding.subject() + ": " + finding.message())
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether anybody has decided anything about the site: that is no time to practise. */
@@ -178,6 +196,10 @@ public final class PracticeController implements SingletonController<PracticeCon
     public void act(Decision decision, LeaderLease turn) {
         switch (decision) {
             case Decision.Begin(var plan, var due, var practice) -> begin(plan, due, practice, turn);
+            case Decision.Skip(var skipped) -> {
+                DrillStore.practised(turn, skipped);
+                told.accept("practice of " + skipped.plan() + " " + skipped.ending());
+            }
             case Decision.End(var practised, var from, var ending) -> {
                 String words = "practice of " + practised.plan() + " " + ending;
                 turn.change(List.of(new ConfigChange.Drain(from, null, DrainOwner.PRACTICE)), words);

@@ -22,6 +22,7 @@
  *   <li>{@code draft}: generates a first plan from the configuration and from discovered databases.
  *   <li>{@code readiness}: reports at any time what would go wrong in a failover.
  *   <li>{@code run}: executes a runbook against production, with a journal and rollback.
+ *   <li>{@code routing}: checks that nodes and name servers have followed a run.
  *   <li>{@code rehearsal}: executes it against copies in a sandbox.
  *   <li>{@code report}: the result of a run, and its rendering.
  * </ul>

@@ -12,6 +12,9 @@ import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.leader.ControllerContext;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.NodeTraffic;
+import io.headgate.fleet.membership.ServingState;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
@@ -49,6 +52,12 @@ final class PracticeControllerTest {
     private final ConfigRepository shared = new ConfigRepository(store);
     private final PracticeController loop = new PracticeController("n1", Path.of("/"), _ -> {});
     private long looks;
+    private List<NodeReport> nodes = west(ServingState.SERVING);
+
+    private static List<NodeReport> west(ServingState state, String... deadPools) {
+        return List.of(NodeReport.starting("west-1", "west", "id", null)
+                .withTraffic(new NodeTraffic(state, List.of(), List.of(), List.of(deadPools), 1, new TreeMap<>())));
+    }
 
     @BeforeEach
     void schedule() {
@@ -74,7 +83,7 @@ final class PracticeControllerTest {
         var copy = LocalConfigCopy.of(newest, texts, FleetSecrets.first("00".repeat(32)));
         looks++;
         List<PracticeController.Decision> decisions = loop.look(new ControllerContext(
-                store, copy, List.of(), 0, looks * Duration.ofMinutes(1).toNanos(), now));
+                store, copy, nodes, 0, looks * Duration.ofMinutes(1).toNanos(), now));
         try (var lease = store.lease(Duration.ofMinutes(1))) {
             LeaderLease turn = Objects.requireNonNull(LeaderLease.take(store, loop.name(), "n1", lease.id(), now));
             decisions.forEach(decision -> loop.act(decision, turn));
@@ -111,5 +120,28 @@ final class PracticeControllerTest {
         store.put(
                 Bytes.of("/headgate/drill/runs/0000000001"), Bytes.of("{\"id\":1,\"kind\":\"failover\",\"why\":\"\"}"));
         assertThat(lookAndAct(TUESDAY.plusSeconds(5))).isZero();
+    }
+
+    @Test
+    void noClientsMoveToASiteThatCannotServe() {
+        Instant due = TUESDAY;
+        for (List<NodeReport> target :
+                List.of(List.<NodeReport>of(), west(ServingState.NOT_SERVING), west(ServingState.SERVING, "shop"))) {
+            nodes = target;
+            due = due.plus(Duration.ofDays(7));
+
+            assertThat(lookAndAct(due.plusSeconds(5))).isEqualTo(1);
+            assertThat(east()).doesNotContain("drain");
+            assertThat(new DrillStore(store).practised().getFirst().ending()).startsWith("was skipped: ");
+        }
+    }
+
+    @Test
+    void clientsReturnWhenTheTargetStopsServing() {
+        lookAndAct(TUESDAY.plusSeconds(5));
+        nodes = west(ServingState.SERVING, "shop");
+
+        assertThat(lookAndAct(TUESDAY.plusSeconds(65))).isEqualTo(1);
+        assertThat(east()).doesNotContain("drain");
     }
 }

@@ -59,11 +59,23 @@ public record FailoverMeasurement(
      * @param ids those that are gone, the oldest first
      * @param unknown how many nobody has looked for since
      * @param rpoMillis from the last write before the first that is gone to the last that was acknowledged at the old
-     *     site; 0 if none is gone
+     *     site; 0 if none is gone; null if that was not measured
      */
-    public record Lost(int acknowledged, List<String> ids, int unknown, long rpoMillis) {
+    public record Lost(
+            int acknowledged,
+            List<String> ids,
+            int unknown,
+            @Nullable Long rpoMillis) {
         public Lost {
             ids = List.copyOf(ids);
+            if (ids.isEmpty() && unknown >= acknowledged) {
+                rpoMillis = null;
+            }
+        }
+
+        /** Returns the result for writes that do not cover the failure: they can show a loss, but not its absence. */
+        Lost inconclusive() {
+            return ids.isEmpty() ? new Lost(acknowledged, ids, unknown, /* rpoMillis= */ null) : this;
         }
     }
 
@@ -81,6 +93,21 @@ public record FailoverMeasurement(
         clients = List.copyOf(clients);
         phaseMillis = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(phaseMillis));
         outages = List.copyOf(outages);
+    }
+
+    /** Returns the measurement of a canary that started after the failure, which cannot show an RPO of 0. */
+    public FailoverMeasurement startedLate() {
+        return new FailoverMeasurement(
+                clients,
+                rtoMillis,
+                rtoAtLeastMillis,
+                phaseMillis,
+                lost.inconclusive(),
+                outages,
+                errorSeconds,
+                slowSeconds,
+                readOnlySeconds,
+                stalePercent);
     }
 
     /** Computes it. Pure: the same log and move give the same. */

@@ -46,6 +46,12 @@ final class LostWrites {
                 lastMillis = write.atMillis();
             }
         }
-        return new Lost(acknowledged.size(), gone, unknown, gone.isEmpty() ? 0 : Math.max(0, lastMillis - keptMillis));
+        var lost =
+                new Lost(acknowledged.size(), gone, unknown, gone.isEmpty() ? 0 : Math.max(0, lastMillis - keptMillis));
+        boolean coversSource = move.from().isEmpty()
+                || acknowledged.stream()
+                        .anyMatch(write -> isThere.containsKey(write.id())
+                                && move.from().equals(ClientFailover.siteOf(write, move)));
+        return coversSource ? lost : lost.inconclusive();
     }
 }

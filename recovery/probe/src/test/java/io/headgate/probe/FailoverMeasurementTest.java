@@ -198,7 +198,7 @@ class FailoverMeasurementTest {
                         measured.lost().acknowledged(),
                         List.of("asking-55000", "asking-56000", "asking-57000", "asking-58000", "asking-59000"),
                         0,
-                        5_000));
+                        5_000L));
         assertThat(Map.copyOf(measured.phaseMillis())).containsOnlyKeys(FailoverPhase.WARM_UP);
     }
 }

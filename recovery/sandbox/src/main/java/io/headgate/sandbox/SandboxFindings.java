@@ -6,6 +6,7 @@ import io.headgate.sandbox.egress.EgressLog;
 import io.headgate.sandbox.egress.ObservedDnsQuery;
 import io.headgate.sandbox.model.HostFormat;
 import io.headgate.sandbox.model.SandboxSettings;
+import io.headgate.telemetry.DisplayText;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.net.InetAddress;
@@ -90,8 +91,14 @@ final class SandboxFindings {
 
     private void notReady(ApplicationState state) {
         String seconds = "%.1f s".formatted(state.after().toMillis() / 1e3);
+        String lastLine = state.logEnd()
+                .strip()
+                .lines()
+                .reduce((_, last) -> last)
+                .map(line -> ": " + DisplayText.text(line))
+                .orElse("");
         String message = state.exitCode().isPresent()
-                ? "exited with code " + state.exitCode().getAsInt() + " after " + seconds
+                ? "exited with code " + state.exitCode().getAsInt() + " after " + seconds + lastLine
                 : "was not ready after " + seconds;
         add(
                 "not-ready",

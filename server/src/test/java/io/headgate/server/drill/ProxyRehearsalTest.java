@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.process.SelfCommand;
 import io.headgate.sandbox.Sandbox;
+import io.headgate.server.testing.RunningStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,8 +45,10 @@ class ProxyRehearsalTest {
         Files.writeString(folder.resolve("front.yaml"), """
                 sites: { east: { addresses: ["192.0.2.1"] }, west: { addresses: ["192.0.2.2"] } }
                 listeners: { web: { bind: "192.0.2.2:80" } }
+                data-stores: { orders: { initial-writer: east } }
                 hosts:
                   shop.example.com:
+                    follows: orders
                     routes:
                       - { match: { path: /old }, redirect: { path: /new } }
                       - { match: { path: /closed }, respond: { status: 403 } }
@@ -120,11 +123,53 @@ class ProxyRehearsalTest {
         }
     }
 
-    private JsonNode rehearse(List<String> prefix, Path plan) throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("exhaustive")
+    void theTargetIsTheWriterInTheSandboxAndAMissingFileIsNamed(boolean isShared) throws Exception {
+        Assumptions.assumeTrue(Sandbox.missing().isEmpty(), "this machine cannot create a sandbox");
+        Path front = Files.writeString(folder.resolve("front.yaml"), """
+                sites: { east: { addresses: ["192.0.2.1"] }, west: { addresses: ["192.0.2.2"] } }
+                listeners: { web: { bind: "192.0.2.2:80" } }
+                data-stores: { orders: { initial-writer: east } }
+                authenticators:
+                  api: { jwt: { issuer: a, audience: [a], secret-file: jwt.secret, algorithms: [HS256] } }
+                hosts:
+                  shop.example.com: { follows: { data-store: orders, elsewhere: reject }, routes: [{ pool: shop }] }
+                pools: { shop: { endpoints: { east: ["192.0.2.1:9000"], west: ["192.0.2.2:9000"] } } }
+                """);
+        Path plan = Files.writeString(folder.resolve("shop.yaml"), """
+                from: east
+                to: west
+                rehearse-steps: true
+                journeys: { home: [{ get: "http://shop.example.com/", expect: { status: 200 } }] }
+                steps: { look: { verify: [home] }, move: { shift: 100% } }
+                applications:
+                  shop: { command: [python3, -m, http.server, "9000"], ready: "http://192.0.2.2:9000/" }
+                """ + (isShared ? "" : "configuration: front.yaml"));
+        try (RunningStore store = RunningStore.in(folder.resolve("store"))) {
+            String endpoints = "--endpoints=" + store.endpoint;
+            assertThat(RunningStore.headgate("apply", front.toString(), "--wait", "0", endpoints)
+                            .err())
+                    .contains("jwt.secret");
+            assertThat(rehearse(List.of(), plan, endpoints).toString())
+                    .contains("jwt.secret")
+                    .doesNotContain("exited with code", "journey-failed");
+
+            Files.writeString(folder.resolve("jwt.secret"), "0123456789abcdef".repeat(4));
+            JsonNode report = rehearse(List.of(), plan, endpoints);
+            assertThat(report.at("/run/ending").asString(""))
+                    .as(report.toString())
+                    .isEqualTo("passed");
+        }
+    }
+
+    private JsonNode rehearse(List<String> prefix, Path plan, String... options) throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.addAll(SelfCommand.words());
         String own = folder.resolve("own").toString();
         command.addAll(List.of("drill", "rehearse", plan.toString(), "--folder", own, "-o", "json"));
+        command.addAll(List.of(options));
         Process rehearsal = new ProcessBuilder(command)
                 .redirectError(folder.resolve("errors").toFile())
                 .start();

@@ -227,10 +227,19 @@ public final class LeaderLease {
      * @throws LostException if another node acts now
      */
     public void change(List<? extends ConfigChange> changes, String why) {
+        apply(changes, why, /* force= */ false);
+    }
+
+    /** Like {@link #change}, with the effect of {@code --force}: it may drain a host's only site. */
+    public void forceChange(List<? extends ConfigChange> changes, String why) {
+        apply(changes, why, /* force= */ true);
+    }
+
+    private void apply(List<? extends ConfigChange> changes, String why, boolean force) {
         var shared = new ConfigRepository(store);
         var editor = new ConfigEditor(
                 shared.fencedBy(this::check), ConfigFiles.elsewhere(Path.of("").toAbsolutePath()));
         var signature = new Attribution(now.truncatedTo(ChronoUnit.MILLIS).toString(), AUTHOR + loop + "@" + node, why);
-        shared.tidy(editor.apply(changes, /* force= */ false, signature).after());
+        shared.tidy(editor.apply(changes, force, signature).after());
     }
 }

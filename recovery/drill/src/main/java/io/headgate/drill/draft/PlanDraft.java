@@ -95,9 +95,16 @@ public final class PlanDraft {
                     + " (expected: two different sites out of " + sites + ")"));
         }
         Set<String> names = new HashSet<>();
+        var ties = new TieDraft(door);
         List<StoreDraft> stores = databases.clusters().stream()
-                .map(cluster ->
-                        new StoreDraft(uniqueName(cluster.target().database(), names), cluster, addresses, from, to))
+                .map(cluster -> new StoreDraft(
+                        ties.storeName(
+                                uniqueName(cluster.target().database(), names),
+                                databases.clusters().size()),
+                        cluster,
+                        addresses,
+                        from,
+                        to))
                 .toList();
 
         var yaml = new DraftYaml();
@@ -117,9 +124,11 @@ public final class PlanDraft {
         if (!stores.isEmpty()) {
             yaml.blank();
             yaml.line(0, "stores:");
-            stores.forEach(store -> store.write(yaml, databases.passwordFile(), databases.hasPassword()));
+            stores.forEach(store -> store.write(
+                    yaml, databases.passwordFile(), databases.hasPassword(), /* isShared= */ configuration == null));
             stores.forEach(StoreDraft::registerServers);
         }
+        ties.write(yaml, stores.stream().map(StoreDraft::name).toList(), from);
         yaml.blank();
         steps(yaml, stores.stream().map(StoreDraft::name).toList());
         yaml.blank();

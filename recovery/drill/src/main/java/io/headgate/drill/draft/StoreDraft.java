@@ -66,14 +66,22 @@ final class StoreDraft {
      *
      * @param passwordFile the file that the user named; null if there is none
      * @param hasPassword whether a password came from the environment
+     * @param isShared whether there is a store in which fencing agents can hold a lease
      */
-    void write(DraftYaml yaml, @Nullable Path passwordFile, boolean hasPassword) {
+    void write(DraftYaml yaml, @Nullable Path passwordFile, boolean hasPassword, boolean isShared) {
         yaml.line(1, scalar(name) + ":");
         warn(yaml);
         if (isUnderPatroni()) {
             patroni(yaml);
         } else {
             yaml.line(2, "postgres:");
+            yaml.todo(
+                    3,
+                    (isShared ? "Run" : "With a shared configuration, enable this and run")
+                            + " `headgate drill guard PLAN " + name
+                            + " SITE` on each server. Without these fencing agents, an isolated primary accepts"
+                            + " writes that are then lost.");
+            yaml.line(3, isShared ? "guard: 10s" : "# guard: 10s");
             programs(yaml);
             yaml.line(3, "servers:");
             site(yaml, from);

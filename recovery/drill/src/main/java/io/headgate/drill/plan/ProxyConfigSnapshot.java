@@ -2,8 +2,11 @@ package io.headgate.drill.plan;
 
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.datastore.DataStoreConfig;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
@@ -14,12 +17,17 @@ import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.store.Store;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,5 +105,40 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
                 .map(IpAddress::toString)
                 .map(InetAddress::ofLiteral)
                 .toList();
+    }
+
+    public Optional<SiteConfig> site(String name) {
+        return frontDoor.sites().stream()
+                .filter(site -> site.name().equals(name))
+                .findFirst();
+    }
+
+    /** Returns the hosts of a plan's services; all hosts if it lists none. */
+    public List<HostConfig> hosts(DrillPlan plan) {
+        Set<String> names = plan.services().stream()
+                .flatMap(service -> service.hosts().stream())
+                .collect(Collectors.toSet());
+        return frontDoor.hosts().stream()
+                .filter(host -> names.isEmpty()
+                        || host.names().stream().map(Object::toString).anyMatch(names::contains))
+                .toList();
+    }
+
+    /** Returns the site to which a data store's tied traffic goes; empty between a fence and a promotion. */
+    public Optional<String> writer(String dataStore, Map<String, WriterRecord> records) {
+        WriterRecord record = records.get(dataStore);
+        return record != null
+                ? Optional.ofNullable(record.site())
+                : frontDoor.all(ObjectKind.DATA_STORES).stream()
+                        .filter(each -> each.name().equals(dataStore))
+                        .map(DataStoreConfig::initialWriter)
+                        .findFirst();
+    }
+
+    /** Returns the {@code data-stores} section with one site as every initial writer. */
+    public Map<String, Map<String, String>> dataStoresAt(String site) {
+        Map<String, Map<String, String>> section = new TreeMap<>();
+        frontDoor.all(ObjectKind.DATA_STORES).forEach(each -> section.put(each.name(), Map.of("initial-writer", site)));
+        return section;
     }
 }

@@ -15,11 +15,14 @@ import io.headgate.failover.CommandHost;
 import io.headgate.failover.DataStore;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.DataStoreSpec;
+import io.headgate.failover.ReplicationStatus.Role;
 import io.headgate.failover.stores.DataStores;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.DrainOwner;
 import io.headgate.fleet.config.SiteDrains;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.writer.WriterRecord;
+import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.store.Store;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
@@ -30,6 +33,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Checks whether a site could take over now: the proxy configuration, the site as clients see it, and the data stores.
@@ -83,6 +89,15 @@ public final class FailoverReadiness {
         return sorted(found);
     }
 
+    /** Finds the nodes that might ignore a promotion. It reads only the store, so a disaster has time for it. */
+    public static List<ReadinessFinding> writerConflicts(DrillPlan plan, Store store) {
+        List<NodeReport> nodes = NodeReport.all(store);
+        Map<String, WriterRecord> records = new WriterRepository(store).all();
+        return Runbook.promotedStores(plan).stream()
+                .flatMap(name -> WriterReadiness.conflicts(name, records.get(name), nodes).stream())
+                .toList();
+    }
+
     /** Finds steps whose rollback cannot even start. */
     private static void undoCommands(DrillPlan plan, RunKind kind, String from, List<ReadinessFinding> found) {
         for (RunbookStep step : Runbook.of(plan, kind, from)) {
@@ -131,6 +146,15 @@ public final class FailoverReadiness {
         }
         List<NodeReport> nodes = plan.configuration() == null ? NodeReport.all(store) : null;
         found.addAll(ProxyReadiness.of(plan, from, to, doors.frontDoor(), nodes, doors.revision()));
+        if (nodes != null) {
+            Set<String> pools = doors.hosts(plan).stream()
+                    .flatMap(host -> host.reachablePools().stream())
+                    .collect(Collectors.toSet());
+            found.addAll(ServingReadiness.of(pools::contains, to, nodes));
+        }
+        found.addAll(new WriterReadiness(plan, to, doors, new WriterRepository(store).all())
+                .check(nodes == null ? List.of() : nodes, name -> primaries(plan, name, store)));
+        found.addAll(WriteExposure.findings(plan, from, doors));
         if (plan.configuration() == null && !to.equals(plan.to())) {
             failbackDrains(to, store, found);
         }
@@ -144,6 +168,17 @@ public final class FailoverReadiness {
             found.addAll(VersionCheck.at(plan, from, to, doors.frontDoor()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static List<String> primaries(DrillPlan plan, String name, Store store) {
+        try (DataStore data =
+                DataStores.open(name, Objects.requireNonNull(plan.stores().get(name)), store)) {
+            return data.sites().stream()
+                    .filter(site -> data.standing(site).role() == Role.PRIMARY)
+                    .toList();
+        } catch (DataStoreException _) {
+            return List.of(); // The data store's own checks report the error.
         }
     }
 

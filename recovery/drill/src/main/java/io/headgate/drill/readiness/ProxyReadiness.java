@@ -314,16 +314,6 @@ public final class ProxyReadiness {
     private void nodes(List<NodeReport> nodes, long newest) {
         List<NodeReport> there =
                 nodes.stream().filter(node -> to.equals(node.site())).toList();
-        if (there.isEmpty()) {
-            add(
-                    "no-node",
-                    Severity.CRITICAL,
-                    "sites." + to,
-                    "no Headgate node is running at this site",
-                    "start a node at " + to + ", and check that headgate nodes lists it",
-                    "nodes",
-                    nodes.stream().map(NodeReport::node).toList());
-        }
         for (NodeReport node : there) {
             String subject = "nodes." + node.node();
             if (node.refused() > 0) {

@@ -1,11 +1,15 @@
 package io.headgate.drill.rehearsal;
 
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.JourneyRunner;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.readiness.FailoverReadiness;
 import io.headgate.drill.readiness.ProxyReadiness;
+import io.headgate.drill.readiness.WriteExposure;
 import io.headgate.drill.report.DrillReport.PartTime;
 import io.headgate.drill.run.DrillRun;
 import io.headgate.drill.run.PlanCommandRunner;
@@ -38,6 +42,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -142,7 +147,8 @@ public final class Rehearsal {
             rehearseDoor();
             return;
         }
-        if (!hasRoom()) {
+        notes.addAll(WriteExposure.notes(plan, plan.from(), doors));
+        if (!hasFiles() || !hasRoom()) {
             return;
         }
         Files.createDirectories(copies(folder)); // before the bubble is there, which shares it
@@ -283,6 +289,27 @@ public final class Rehearsal {
                     String.valueOf(e.getMessage()),
                     "correct the configuration, and make its files readable by this user"));
         }
+    }
+
+    /** A shared configuration may name files that only the nodes have, without which the proxy would exit. */
+    private boolean hasFiles() {
+        if (network.door() == null
+                || !(ConfigReader.read("configuration", doors.text(), doors.folder(), Instant.now())
+                        instanceof ConfigResult.Invalid(var problems))) {
+            return true;
+        }
+        List<ReadinessFinding> missing = problems.stream()
+                .filter(problem ->
+                        problem.kind() == ConfigProblem.Kind.FILE && problem.severity() == ConfigProblem.Severity.ERROR)
+                .map(problem -> ProxyReadiness.finding(
+                        "proxy-file-missing",
+                        Severity.CRITICAL,
+                        problem.key(),
+                        problem.message(),
+                        "provide the file on this machine; relative paths start at " + doors.folder()))
+                .toList();
+        found.addAll(missing);
+        return missing.isEmpty();
     }
 
     private boolean hasRoom() {

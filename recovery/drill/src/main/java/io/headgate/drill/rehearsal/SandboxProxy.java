@@ -5,6 +5,9 @@ import io.headgate.configuration.model.HealthCheckConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigFiles;
+import io.headgate.configuration.objects.ConfigObjects;
+import io.headgate.configuration.yaml.Json;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.run.PlanCommandRunner;
@@ -29,8 +32,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** The proxy in a rehearsal's sandbox, and its configuration. Confined to one thread. */
@@ -56,7 +59,18 @@ final class SandboxProxy {
         this.plan = plan;
         this.doors = doors;
         this.bubble = bubble;
-        text = doors.text();
+        text = withWriter(doors, plan.to());
+    }
+
+    /** The sandbox has only the target site, and its proxy has no store from which to learn of a promotion. */
+    private static String withWriter(ProxyConfigSnapshot snapshot, String site) {
+        Map<String, Map<String, String>> dataStores = snapshot.dataStoresAt(site);
+        if (dataStores.isEmpty()) {
+            return snapshot.text();
+        }
+        var objects = new TreeMap<>(ConfigFiles.objects(NAME, snapshot.text()));
+        objects.putAll(ConfigFiles.objects(NAME, Json.line(Map.of("data-stores", dataStores))));
+        return ConfigObjects.text(ConfigObjects.join(SourcePosition.wholeFile(NAME), objects)) + "\n";
     }
 
     /**
@@ -64,8 +78,9 @@ final class SandboxProxy {
      * @param ready an address that accepts connections once the proxy is up
      */
     void start(List<String> headgate, InetSocketAddress ready) throws IOException, InterruptedException {
-        Path file = Objects.requireNonNullElse(plan.configuration(), sharedFile());
-        if (plan.configuration() == null) {
+        Path file = plan.configuration();
+        if (file == null || !text.equals(doors.text())) {
+            file = sharedFile();
             write();
         }
         List<String> command = new ArrayList<>(headgate);
@@ -82,7 +97,7 @@ final class SandboxProxy {
     }
 
     /**
-     * A shared configuration has no file. This one is beside the files that it names, and exists only in the sandbox.
+     * The file of a shared or modified configuration. It is beside the files that it names, and only in the sandbox.
      */
     private Path sharedFile() {
         return doors.folder().resolve("headgate-rehearsal.yaml");

@@ -168,6 +168,9 @@ final class StandaloneProxy implements AutoCloseable {
         Map<?, ?> all = document == null ? Map.of() : (Map<?, ?>) Objects.requireNonNull(ConfigObjects.plain(document));
         Map<String, Object> alone = new LinkedHashMap<>();
         alone.put("sites", Map.of(site, Map.of()));
+        if (all.containsKey("data-stores")) {
+            alone.put("data-stores", doors.dataStoresAt(site));
+        }
         // The issuers' own settings may refer to zones and files that this proxy does not have.
         Map<String, Object> issuers = new LinkedHashMap<>();
         doors.frontDoor().hosts().stream()

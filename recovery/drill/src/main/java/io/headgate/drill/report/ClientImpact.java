@@ -52,17 +52,12 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
 
     /** Returns the measurement; null if there is none, or if the canary recorded no request. */
     public @Nullable FailoverMeasurement measured() {
-        FailoverMeasurement measured = service.measured();
-        return measured == null
-                        || (measured.lost().acknowledged() == 0
-                                && measured.outages().isEmpty())
-                ? null
-                : measured;
+        return service.measured();
     }
 
     /** Returns why {@link #measured} is null. */
     public String problem() {
-        return service.measured() == null ? service.problem() : "the canary recorded no requests";
+        return service.problem();
     }
 
     private boolean hasMoved() {
@@ -95,16 +90,17 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
             return Kept.UNKNOWN;
         }
         Long rto = hasMoved() ? measured.rtoMillis() : null;
+        Long rpo = rpoMillis();
         long downMillis = rto == null ? longestOutageMillis(measured) : rto;
         if (isUnserved()
                 || downMillis > service.recoveryTimeMillis()
-                || measured.lost().rpoMillis() > service.recoveryPointMillis()) {
+                || (rpo != null && rpo > service.recoveryPointMillis())) {
             return Kept.NO;
         }
         if (!hasMoved()) {
             return Kept.NOT_APPLICABLE;
         }
-        return rto == null || !isAudited(measured) ? Kept.UNKNOWN : Kept.YES;
+        return rto == null || rpo == null ? Kept.UNKNOWN : Kept.YES;
     }
 
     /** Returns whether the canary read back any of its writes at the target site. */
@@ -130,13 +126,13 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
         return measured == null || !hasMoved() ? null : measured.rtoMillis();
     }
 
-    /** Returns the measured recovery point; null if no write was read back. */
+    /** Returns the measured recovery point; null if it was not measured. */
     public @Nullable Long rpoMillis() {
         FailoverMeasurement measured = measured();
-        return measured == null || !isAudited(measured) ? null : measured.lost().rpoMillis();
+        return measured == null ? null : measured.lost().rpoMillis();
     }
 
-    /** Returns the number of lost writes, or {@code -} if no write was read back. */
+    /** Returns the number of lost writes, or {@code -} if it was not measured. */
     public String lost() {
         return rpoMillis() == null ? "-" : Integer.toString(lostWrites());
     }
@@ -201,6 +197,9 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
         }
         if (!isAudited(measured)) {
             return " The canary did not check for lost writes.";
+        }
+        if (lost.rpoMillis() == null) {
+            return " Lost writes were not measured: the canary started after " + run.from() + " had failed.";
         }
         return " No acknowledged test write was found missing (" + (lost.acknowledged() - lost.unknown()) + " of "
                 + lost.acknowledged() + " read back).";

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings the worst first
  * @param notes what else a reader has to know, such as what was not rehearsed
  * @param checks of the data stores after the run; null, as in reports stored without them, is read as empty
+ * @param routing the name servers and nodes after the run; null is read as empty
  */
 public record DrillReport(
         RunRecord run,
@@ -27,23 +28,48 @@ public record DrillReport(
         List<JourneyResult> journeys,
         List<ReportedFinding> findings,
         List<String> notes,
-        List<DataStoreCheck> checks) {
+        List<DataStoreCheck> checks,
+        List<RoutingCheck> routing) {
     /** More findings nobody reads, and a report has to fit into a value of the store. */
     static final int MOST_FINDINGS = 300;
 
     public DrillReport {
         parts = List.copyOf(parts);
         turns = List.copyOf(turns);
-        services = List.copyOf(services);
+        services =
+                services.stream().map(service -> service.withoutUnmeasured(run)).toList();
         journeys = List.copyOf(journeys);
         findings = List.copyOf(findings.subList(0, Math.min(findings.size(), MOST_FINDINGS)));
         notes = List.copyOf(notes);
         checks = List.copyOf(Objects.requireNonNullElse(checks, List.of()));
+        routing = List.copyOf(Objects.requireNonNullElse(routing, List.of()));
+    }
+
+    /** The report of a run that does not affect production's name servers. */
+    public DrillReport(
+            RunRecord run,
+            List<PartTime> parts,
+            List<Moment> turns,
+            List<ServiceReport> services,
+            List<JourneyResult> journeys,
+            List<ReportedFinding> findings,
+            List<String> notes,
+            List<DataStoreCheck> checks) {
+        this(run, parts, turns, services, journeys, findings, notes, checks, List.of());
+    }
+
+    /** Returns the name servers and nodes that have a status. */
+    List<String> servers(RoutingCheck.Status status) {
+        return routing.stream()
+                .filter(check -> check.status() == status)
+                .map(RoutingCheck::server)
+                .toList();
     }
 
     /** Returns whether the run ended as planned and no check failed afterwards. */
     public boolean succeeded() {
         return ("done".equals(run.ending()) || "passed".equals(run.ending()))
+                && servers(RoutingCheck.Status.STALE).isEmpty()
                 && checks.stream().noneMatch(check -> check.result() == DataStoreCheck.Result.FAILED);
     }
 
@@ -101,11 +127,33 @@ public record DrillReport(
             long recoveryPointMillis,
             @Nullable FailoverMeasurement measured,
             String problem) {
+        /** Replaces the zeros that were not measured, also in reports that earlier releases have stored. */
+        private ServiceReport withoutUnmeasured(RunRecord run) {
+            if (measured == null) {
+                return this;
+            }
+            if (measured.lost().acknowledged() == 0 && measured.outages().isEmpty()) {
+                return new ServiceReport(
+                        service,
+                        recoveryTimeMillis,
+                        recoveryPointMillis,
+                        /* measured= */ null,
+                        "the canary recorded no requests");
+            }
+            boolean isLate = run.kind().equals("disaster")
+                    || measured.clients().stream().allMatch(client -> client.lastAtOld() == null);
+            return isLate
+                    ? new ServiceReport(
+                            service, recoveryTimeMillis, recoveryPointMillis, measured.startedLate(), problem)
+                    : this;
+        }
+
         /** Whether clients had what the plan promises; false if nobody knows. */
         public boolean isKept() {
             return measured != null
                     && measured.rtoMillis() != null
                     && measured.rtoMillis() <= recoveryTimeMillis
+                    && measured.lost().rpoMillis() != null
                     && measured.lost().rpoMillis() <= recoveryPointMillis;
         }
     }

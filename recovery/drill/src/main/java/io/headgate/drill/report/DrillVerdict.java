@@ -67,10 +67,13 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
         List<String> all = new ArrayList<>(reasons);
         failed.forEach(check -> all.add(describe(check, "failed")));
         unknown.forEach(check -> all.add(describe(check, "could not be checked")));
+        report.routing().stream()
+                .filter(check -> check.status() != RoutingCheck.Status.CURRENT)
+                .forEach(check -> all.add(sentence("Routing: " + check.describe())));
+        String outcome = level == Level.SUCCESS ? title(report.run()) + " finished, but " : headline + "; ";
         if (!failed.isEmpty()) {
             String stores =
                     failed.stream().map(DataStoreCheck::store).distinct().collect(Collectors.joining(" and "));
-            String outcome = level == Level.SUCCESS ? title(report.run()) + " finished, but " : headline + "; ";
             return new DrillVerdict(
                     Level.FAILURE,
                     outcome + stores + " failed " + (failed.size() == 1 ? "a check" : failed.size() + " checks"),
@@ -78,7 +81,16 @@ public record DrillVerdict(Level level, String headline, List<String> reasons, L
                     clients(report),
                     "Do not sign off yet. Fix what the failed checks report first. " + next);
         }
-        if (unknown.isEmpty()) {
+        List<String> stale = report.servers(RoutingCheck.Status.STALE);
+        if (!stale.isEmpty()) {
+            return new DrillVerdict(
+                    Level.FAILURE,
+                    outcome + String.join(", ", stale) + " may still send clients to the wrong site",
+                    all,
+                    clients(report),
+                    "Reconnect or stop each of these servers; `headgate nodes` shows their problems. " + next);
+        }
+        if (unknown.isEmpty() && report.servers(RoutingCheck.Status.UNKNOWN).isEmpty()) {
             return new DrillVerdict(level, headline, all, clients(report), next);
         }
         return new DrillVerdict(

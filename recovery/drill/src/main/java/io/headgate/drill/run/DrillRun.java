@@ -13,4 +13,9 @@ import java.time.Instant;
  * @param to the site that they come to
  * @param by who has begun it, as {@code user@machine}
  */
-public record DrillRun(long id, RunKind kind, DrillPlan plan, String from, String to, Instant begun, String by) {}
+public record DrillRun(long id, RunKind kind, DrillPlan plan, String from, String to, Instant begun, String by) {
+    /** Returns the site whose drain the run changes: a failback undrains its target. */
+    public String drainedSite() {
+        return kind == RunKind.FAILBACK ? to : from;
+    }
+}

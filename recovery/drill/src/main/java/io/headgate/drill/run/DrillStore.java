@@ -269,7 +269,9 @@ public final class DrillStore {
 
     /** Keeps a report, in place of the one before. */
     public void keep(DrillReport report) {
-        store.put(key(REPORTS, report.run().id()), json(report));
+        // Release 0.3.0 cannot read a null there. DrillReport restores it from the other fields.
+        String stored = Json.line(report).replace("\"rpoMillis\":null", "\"rpoMillis\":0");
+        store.put(key(REPORTS, report.run().id()), Bytes.of(stored));
     }
 
     /** What came of a run; empty if nobody has said. */

@@ -1,12 +1,9 @@
 package io.headgate.drill.run;
 
 import io.headgate.configuration.error.ConfigRejectedException;
-import io.headgate.configuration.model.SiteConfig;
-import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.JourneyRunner;
-import io.headgate.drill.plan.PracticeSchedule;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.plan.RunGuard;
 import io.headgate.drill.plan.RunKind;
@@ -18,9 +15,6 @@ import io.headgate.drill.plan.StepRollback;
 import io.headgate.failover.DataStore;
 import io.headgate.failover.DataStoreException;
 import io.headgate.failover.stores.DataStores;
-import io.headgate.fleet.config.ConfigChange;
-import io.headgate.fleet.config.ConfigRepository;
-import io.headgate.fleet.config.DrainOwner;
 import io.headgate.probe.HttpStep;
 import io.headgate.probe.Journey;
 import io.headgate.probe.NameResolution;
@@ -32,7 +26,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +52,8 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
     private final Path folder;
     private final Store store;
     private final DrillStore drills;
+    private final DrainSteps drains;
+    private final WriterSteps writers;
     private final OperatorPrompt prompt;
     private final boolean isForced;
     private final Map<String, DataStore> stores = new TreeMap<>();
@@ -74,6 +69,8 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         this.store = store;
         this.drills = new DrillStore(store);
         this.prompt = prompt;
+        drains = new DrainSteps(plan, store, folder);
+        writers = new WriterSteps(store);
         plan.stores().forEach((name, spec) -> stores.put(name, DataStores.open(name, spec, store)));
     }
 
@@ -117,22 +114,20 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         DataStoreFailover moves = moves(run, store);
         boolean isDisaster = run.kind() == RunKind.DISASTER;
         String problem = isForced || isDisaster || !moves.isSourceWriting() ? null : moves.undoProblem();
-        return problem == null ? moves.fence(order.epoch(), isDisaster) : new StepOutcome.Failed(problem);
+        return problem == null ? writers.fence(order, moves) : new StepOutcome.Failed(problem);
     }
 
     private StepOutcome act(StepTask order) throws IOException, InterruptedException {
         DrillRun run = order.run();
         return switch (order.step().action()) {
-            case StepAction.Drain(var over) -> drain(order, over);
-            case StepAction.Shift(var percent, var _) -> shift(order, percent);
+            case StepAction.Drain(var over) -> drains.moveAndWait(order, 100, over);
+            case StepAction.Shift(var percent, var _) -> drains.moveAndWait(order, percent, Duration.ZERO);
             case StepAction.Wait(var time) -> {
                 TimeUnit.MILLISECONDS.sleep(time.toMillis());
                 yield new StepOutcome.Done("waited " + DurationBounds.format(time));
             }
             case StepAction.Fence(var name) -> fence(order, name);
-            case StepAction.Promote(var name) ->
-                moves(run, name)
-                        .promote(order.epoch(), order.facts(), order.step().timeout());
+            case StepAction.Promote(var name) -> writers.promote(order, moves(run, name));
             case StepAction.Rejoin(var name) ->
                 moves(run, name).rejoin(order.epoch(), isForced && run.kind() == RunKind.REJOIN);
             case StepAction.Verify(var journeys) -> verify(run, journeys);
@@ -150,73 +145,12 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
                     : command(order, ((StepAction.Command) action).arguments());
         }
         return switch (order.step().action()) {
-            case StepAction.Drain _ -> shift(order, 0);
-            case StepAction.Shift(var _, var before) -> shift(order, before);
-            case StepAction.Fence(var name) ->
-                moves(run, name).unfence(order.epoch(), run.kind() == RunKind.DISASTER, order.facts());
+            case StepAction.Drain _ -> drains.undo(order, 0);
+            case StepAction.Shift(var _, var before) -> drains.undo(order, before);
+            case StepAction.Fence(var name) -> writers.unfence(order, moves(run, name));
             case StepAction.Promote(var name) -> moves(run, name).demote(order.epoch(), order.facts());
             default -> new StepOutcome.Done("nothing to roll back");
         };
-    }
-
-    /** Clients of the old site go to the new one. Who fails back has them return to where they were drained from. */
-    private StepOutcome shift(StepTask order, int percent) {
-        DrillRun run = order.run();
-        boolean isReturn = run.kind() == RunKind.FAILBACK;
-        String site = isReturn ? run.to() : run.from();
-        int gone = isReturn ? 100 - percent : percent;
-        PracticeSchedule practice = run.plan().practice();
-        Duration lasting = run.kind() == RunKind.PRACTICE && practice != null ? practice.lasting() : null;
-        String words = isReturn
-                ? percent + "% of " + site + "'s clients are back"
-                : gone + "% of " + site + "'s clients go to " + run.to();
-        change(order, site, gone == 0 ? null : SiteDrain.part(gone, lasting), words);
-        var shared = new ConfigRepository(store);
-        String others = gone == 100 ? "" : shared.drains(shared.newest(), site).fullDrainsBesides(DrainOwner.DRILL);
-        if (others.isEmpty()) {
-            return new StepOutcome.Done(words);
-        }
-        String stays = site + " stays drained by " + others;
-        return isReturn && order.part() == StepPhase.ACT
-                ? new StepOutcome.Failed(stays + ". To end that drain, run headgate undrain site " + site)
-                : new StepOutcome.Done(stays);
-    }
-
-    /** A disaster ends every drain of its target, because an operator has chosen that site as the survivor. */
-    private void change(StepTask order, String site, @Nullable SiteDrain how, String words) {
-        DrillRun run = order.run();
-        List<ConfigChange> changes = new ArrayList<>(List.of(new ConfigChange.Drain(site, how, DrainOwner.DRILL)));
-        if (run.kind() == RunKind.DISASTER && drainOf(run.to()) != null) {
-            changes.add(new ConfigChange.Drain(run.to(), /* how= */ null, DrainOwner.DRILL));
-            changes.add(new ConfigChange.Drain(run.to(), /* how= */ null, DrainOwner.OPERATOR));
-        }
-        order.turn().change(changes, "drill " + run.id() + ", " + order.step().name() + ": " + words);
-    }
-
-    private @Nullable SiteDrain drainOf(String name) {
-        return ProxyConfigSnapshot.read(plan, store, folder).frontDoor().sites().stream()
-                .filter(site -> site.name().equals(name))
-                .map(SiteConfig::drain)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
-    private StepOutcome drain(StepTask order, Duration over) throws InterruptedException {
-        DrillRun run = order.run();
-        if (over.isZero() || run.kind() == RunKind.FAILBACK) {
-            return shift(order, 100);
-        }
-        // The drill adopts a drain that is as fast as its own, so that clients that have left do not return.
-        SiteDrain drain = drainOf(run.from());
-        if (drain == null || !drain.isWhole() || drain.over().compareTo(over) > 0) {
-            drain = SiteDrain.slowly(over);
-        }
-        change(order, run.from(), drain, "draining " + run.from() + " over " + DurationBounds.format(over));
-        long left = Duration.between(order.turn().time(), drain.since().plus(drain.over()))
-                .toMillis();
-        TimeUnit.MILLISECONDS.sleep(Math.max(0, left));
-        return new StepOutcome.Done(run.from() + " is drained");
     }
 
     private StepOutcome verify(DrillRun run, List<String> journeys) throws InterruptedException {

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class Runbook {
     /** A rejoin may need a new base backup. */
     static final Duration REJOINED = Duration.ofHours(12);
+
+    /** The names of added steps contain spaces, which those in a plan cannot. */
+    static final String DRAIN_LOST_SITE = "drain lost site";
+
+    static final String UNDRAIN_TARGET = "undrain target site";
 
     private static final Duration CONFIRM_TIMEOUT = Duration.ofHours(4);
     private static final Duration MAX_LAG = Duration.ofSeconds(5);
@@ -47,11 +53,64 @@ public final class Runbook {
         List<RunbookStep> steps = included(from.equals(plan.from()) ? plan.steps() : plan.failbackSteps(), kind);
         return switch (kind) {
             case FAILOVER, REHEARSAL -> steps;
-            case DISASTER -> behind(confirmation(plan, from), steps);
-            case FAILBACK -> behind(rejoins(plan, /* attempts= */ 3, /* awaitsLag= */ true), steps);
+            case DISASTER -> withDrain(plan, behind(confirmation(plan, from), steps));
+            case FAILBACK -> behind(rejoins(plan, /* attempts= */ 3, /* awaitsLag= */ true), withUndrain(plan, steps));
             case REJOIN -> rejoins(plan, /* attempts= */ 1, /* awaitsLag= */ false);
             case PRACTICE -> practice(plan);
         };
+    }
+
+    /**
+     * Drains the lost site before anything else changes, since a command may promote too. Automatic failover would end
+     * its own drain when the site returns. Only the questions and checks that all other steps wait for come earlier.
+     */
+    private static List<RunbookStep> withDrain(DrillPlan plan, List<RunbookStep> steps) {
+        if (plan.configuration() != null) {
+            return steps;
+        }
+        List<RunbookStep> all = new ArrayList<>();
+        List<RunbookStep> rest = new ArrayList<>(steps);
+        List<String> earlier = new ArrayList<>();
+        Predicate<RunbookStep> isNext = step -> earlier.containsAll(step.after());
+        while (rest.stream().filter(isNext).count() == 1
+                && (rest.getFirst().action() instanceof StepAction.Confirm
+                        || rest.getFirst().action() instanceof StepAction.Verify)) {
+            earlier.add(rest.getFirst().name());
+            all.add(rest.removeFirst());
+        }
+        all.add(fullShift(DRAIN_LOST_SITE, earlier));
+        rest.forEach(step -> all.add(isNext.test(step) ? step.after(List.of(DRAIN_LOST_SITE)) : step));
+        return all;
+    }
+
+    /** Ends the drain of a disaster run, unless one of the plan's steps does. It does not wait for a final rejoin. */
+    private static List<RunbookStep> withUndrain(DrillPlan plan, List<RunbookStep> steps) {
+        boolean movesAll = steps.stream()
+                .map(RunbookStep::action)
+                .anyMatch(action -> action instanceof StepAction.Drain
+                        || (action instanceof StepAction.Shift shift && shift.percent() == 100));
+        if (plan.configuration() != null || movesAll) {
+            return steps;
+        }
+        List<String> after = steps.stream()
+                .filter(step -> !(step.action() instanceof StepAction.Rejoin))
+                .map(RunbookStep::name)
+                .toList();
+        return Stream.concat(steps.stream(), Stream.of(fullShift(UNDRAIN_TARGET, after)))
+                .toList();
+    }
+
+    private static RunbookStep fullShift(String name, List<String> after) {
+        return new RunbookStep(
+                name,
+                new LinkedHashSet<>(after),
+                new StepAction.Shift(100, /* before= */ 0),
+                StepCondition.OPEN,
+                StepCondition.OPEN,
+                SHIFT_TIMEOUT,
+                /* attempts= */ 3,
+                new StepRollback.Usual(),
+                StepScope.ALWAYS);
     }
 
     /** A step that depended on an omitted one depends on that one's predecessors instead. */
@@ -88,7 +147,8 @@ public final class Runbook {
                         RunbookStep.of("presumed-gone", List.of(), new StepAction.Confirm(question), CONFIRM_TIMEOUT));
     }
 
-    private static boolean isGuarded(@Nullable DataStoreSpec store) {
+    /** Returns whether a data store stops accepting writes by itself at a site that is cut off. */
+    public static boolean isGuarded(@Nullable DataStoreSpec store) {
         return switch (store) {
             case DataStoreSpec.Postgres postgres -> postgres.guardLease() != null;
             case DataStoreSpec.Patroni patroni -> !patroni.hasStandbyCluster();

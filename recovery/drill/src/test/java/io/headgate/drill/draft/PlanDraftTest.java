@@ -52,8 +52,12 @@ class PlanDraftTest {
     }
 
     private static String draft(Cluster... clusters) {
+        return draft(CONFIGURATION, clusters);
+    }
+
+    private static String draft(String configuration, Cluster... clusters) {
         return PlanDraft.text(
-                ((ConfigResult.Valid) ConfigReader.read("front.yaml", CONFIGURATION)).frontDoor(),
+                ((ConfigResult.Valid) ConfigReader.read("front.yaml", configuration)).frontDoor(),
                 null,
                 null,
                 null,
@@ -159,5 +163,19 @@ class PlanDraftTest {
 
         assertThat(plan.stores()).isEmpty();
         assertThat(plan.steps()).extracting(RunbookStep::action).contains(new StepAction.Shift(5, 0));
+    }
+
+    @Test
+    void theDraftHasFencingAgentsAndTiesTrafficToItsStore() {
+        Cluster cluster = cluster(List.of(), server("10.0.2.20", true, Patroni.NO));
+        String tied = CONFIGURATION
+                        .replace("{ routes:", "{ follows: main, routes:")
+                        .replace("{ west: [\"api", "{ east: [\"10.0.1.10:81\"], west: [\"api")
+                + "data-stores: { main: { initial-writer: east } }";
+
+        assertThat(draft(cluster))
+                .contains("orders: { initial-writer: east }", "shop.example.com: { follows: orders }");
+        assertThat(draft(tied, cluster)).doesNotContain("follows");
+        assertThat(store(checked(draft(tied, cluster)), "main").guardLease()).isNotNull();
     }
 }

@@ -11,16 +11,24 @@ import static io.headgate.drill.report.SampleReports.run;
 import static io.headgate.drill.report.SampleReports.stayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.yaml.Json;
 import io.headgate.drill.report.ClientImpact.Kept;
 import io.headgate.drill.report.DrillReport.PartTime;
 import io.headgate.drill.report.DrillReport.ServiceReport;
 import io.headgate.drill.report.DrillVerdict.Level;
+import io.headgate.drill.run.DrillStore;
 import io.headgate.failover.DataStoreCheck;
 import io.headgate.probe.FailoverMeasurement.Lost;
+import io.headgate.store.Bytes;
+import io.headgate.store.EphemeralMember;
+import io.headgate.store.MemberStore;
 import io.headgate.telemetry.ReadinessFinding.Severity;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DrillVerdictTest {
     private static final List<String> REAL_KINDS = List.of("failover", "disaster", "failback", "practice", "rejoin");
@@ -107,19 +115,19 @@ class DrillVerdictTest {
 
     @Test
     void whatClientsExperiencedChangesTheVerdictOfAFinishedRun() {
-        ServiceReport lossy = moved(3_000L, new Lost(24, List.of("a"), 0, 900));
+        ServiceReport lossy = moved(3_000L, new Lost(24, List.of("a"), 0, 900L));
 
         assertThat(DrillVerdict.of(failover()).clients())
                 .containsExactly(
                         "Clients of shop saw errors for about 2s, on writes only. The slowest was served at west"
                                 + " after 3s (objective: 10s). No acknowledged test write was found missing"
                                 + " (24 of 24 read back).");
-        assertThat(verdict("failover", "done", moved(11_000L, new Lost(24, List.of(), 0, 0)))
+        assertThat(verdict("failover", "done", moved(11_000L, new Lost(24, List.of(), 0, 0L)))
                         .level())
                 .isEqualTo(Level.WARNING);
         assertThat(verdict("failover", "done", lossy).level()).isEqualTo(Level.FAILURE);
         assertThat(verdict("disaster", "done", lossy).level()).isEqualTo(Level.WARNING);
-        assertThat(verdict("disaster", "done", moved(3_000L, new Lost(24, List.of("a"), 0, 2_000)))
+        assertThat(verdict("disaster", "done", moved(3_000L, new Lost(24, List.of("a"), 0, 2_000L)))
                         .level())
                 .isEqualTo(Level.FAILURE);
         assertThat(verdict("failover", "done", stayed()).headline()).endsWith("clients have not recovered");
@@ -128,7 +136,7 @@ class DrillVerdictTest {
     @Test
     void aRecoveryTimeThatWasNotMeasuredIsUnknownRatherThanMissed() {
         DrillReport disaster =
-                report(run("disaster", "done", ""), List.of(), moved(null, new Lost(9, List.of(), 0, 0)));
+                report(run("disaster", "done", ""), List.of(), moved(null, new Lost(9, List.of(), 0, 0L)));
 
         assertThat(kept(disaster)).isEqualTo(Kept.UNKNOWN);
         assertThat(DrillVerdict.of(disaster).clients().getFirst()).contains("the recovery time is unknown");
@@ -177,5 +185,47 @@ class DrillVerdictTest {
         assertThat(whole.reasons()).containsExactly("Steps that were not run: stop-jobs.");
         assertThat(proxyOnly.level()).isEqualTo(Level.WARNING);
         assertThat(proxyOnly.headline()).contains("proxy only");
+    }
+
+    @Test
+    void aLossThatWasNotMeasuredIsNeverZeroExceptInTheStoredFormThatOlderReleasesRead() {
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(30))) {
+            var drills = new DrillStore(store);
+            for (DrillReport report :
+                    List.of(report(run("disaster", "done", ""), List.of(), moved()), rolledBack(stayed()))) {
+                drills.keep(report);
+                String stored = store.get(Bytes.of("/headgate/drill/reports/0000000003"))
+                        .orElseThrow()
+                        .value()
+                        .text();
+                DrillReport read = Json.read(
+                        Bytes.of(stored.replace(",\"routing\":[]", "")).toArray(), DrillReport.class);
+
+                assertThat(stored).contains("\"rpoMillis\":0");
+                assertThat(Json.line(read)).contains("\"rpoMillis\":null");
+                assertThat(ClientImpact.of(read).getFirst().lost()).isEqualTo("-");
+            }
+        }
+        assertThat(ClientImpact.of(failover()).getFirst().lost()).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPORTED, SUCCESS", "UNKNOWN, WARNING", "STALE, FAILURE"})
+    void theVerdictNamesEveryServerThatDidNotGiveTheNewAnswer(RoutingCheck.Status status, Level level) {
+        var report = new DrillReport(
+                run("failover", "done", ""),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(new RoutingCheck("east-1", status, "differs")));
+
+        assertThat(DrillVerdict.of(report).level()).isEqualTo(level);
+        assertThat(DrillVerdict.of(report).reasons()).containsExactly("Routing: east-1 differs.");
+        assertThat(report.succeeded()).isEqualTo(level != Level.FAILURE);
     }
 }

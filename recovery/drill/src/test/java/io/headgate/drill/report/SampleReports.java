@@ -48,13 +48,13 @@ final class SampleReports {
     }
 
     static ServiceReport moved() {
-        return moved(3_000L, new FailoverMeasurement.Lost(24, List.of(), 0, 0));
+        return moved(3_000L, new FailoverMeasurement.Lost(24, List.of(), 0, 0L));
     }
 
     /** Clients that stayed at east, where the canary does not read its writes back. */
     static ServiceReport stayed(FailoverMeasurement.Outage... outages) {
         var client = new FailoverMeasurement.Client("asking", BEGUN, null, null, null);
-        var lost = new FailoverMeasurement.Lost(24, List.of(), 24, 0);
+        var lost = new FailoverMeasurement.Lost(24, List.of(), 24, 0L);
         return service(new FailoverMeasurement(
                 List.of(client),
                 null,

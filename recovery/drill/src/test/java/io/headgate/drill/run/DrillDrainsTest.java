@@ -20,12 +20,15 @@ import io.headgate.telemetry.ReadinessFinding;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs drills against a site that other owners have drained too. */
 class DrillDrainsTest {
@@ -69,9 +72,18 @@ class DrillDrainsTest {
     }
 
     private DrillReport run(RunKind kind) throws Exception {
+        return run(kind, PLAN);
+    }
+
+    private DrillReport run(RunKind kind, String steps) throws Exception {
+        return run(kind, (PlanResult.Valid)
+                PlanReader.read("plan.yaml", "from: east\nto: west\nsteps: " + steps, directory));
+    }
+
+    private DrillReport run(RunKind kind, PlanResult.Valid plan) throws Exception {
         return new DrillCoordinator(new DrillCoordinator.Environment(
                         store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}))
-                .run(kind, PLAN, directory.resolve("plan.yaml"), /* isForced= */ true);
+                .run(kind, plan, directory.resolve("plan.yaml"), /* isForced= */ true);
     }
 
     private List<String> failbackFindings() {
@@ -115,5 +127,30 @@ class DrillDrainsTest {
         assertThat(run(RunKind.DISASTER).succeeded()).isTrue();
 
         assertThat(owners("west")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{ a: { wait: 1s, only: failover } }", "{ a: { shift: 5% } }"})
+    void aDisasterOwnsAFullDrainWhateverItsStepsAndAFailbackEndsIt(String steps) throws Exception {
+        drain("east", DrainOwner.AUTOMATIC, SiteDrain.AT_ONCE);
+
+        assertThat(run(RunKind.DISASTER, steps).succeeded()).isTrue();
+        assertThat(shared.drains(shared.newest(), "east").byOwner())
+                .isEqualTo(Map.of(DrainOwner.DRILL, SiteDrain.AT_ONCE));
+
+        assertThat(run(RunKind.FAILBACK, steps).succeeded()).isTrue();
+        assertThat(owners("east")).isEmpty();
+    }
+
+    @Test
+    void theRollbackOfADisasterEndsItsOwnDrainButNotThatOfAnEarlierRun() throws Exception {
+        String failing = "{ a: { shift: 100% }, b: { command: [/nonexistent], undo: nothing } }";
+
+        assertThat(run(RunKind.DISASTER, failing).run().ending()).isEqualTo("put back");
+        assertThat(owners("east")).isEmpty();
+
+        run(RunKind.FAILOVER);
+        assertThat(run(RunKind.DISASTER, failing).run().ending()).isEqualTo("put back");
+        assertThat(owners("east")).containsExactly(DrainOwner.DRILL);
     }
 }

@@ -67,7 +67,7 @@ class RunbookTest {
         List<RunbookStep> back = Runbook.of(plan, RunKind.FAILBACK, "west");
         assertThat(back.getFirst().action())
                 .isEqualTo(new StepAction.Command(List.of("ssh", "10.1.1.10", "east", "${source.app}", "${HOME}")));
-        assertThat(((StepAction.Call) back.getLast().action()).request().url()).isEqualTo("http://10.0.1.10/start");
+        assertThat(((StepAction.Call) back.get(1).action()).request().url()).isEqualTo("http://10.0.1.10/start");
     }
 
     @Test
@@ -78,8 +78,17 @@ class RunbookTest {
                 .extracting(RunbookStep::name)
                 .containsExactly("a", "b", "c");
         List<RunbookStep> disaster = Runbook.of(plan, RunKind.DISASTER, "east");
-        assertThat(disaster).extracting(RunbookStep::name).containsExactly("a", "c");
+        assertThat(disaster).extracting(RunbookStep::name).containsExactly("drain lost site", "a", "c");
         assertThat(disaster.getLast().after()).containsExactly("a");
+    }
+
+    @Test
+    void aDisasterDrainsAfterTheOpeningQuestionAndBeforeEveryOtherStep() {
+        DrillPlan plan = plan("ask: { confirm: Ready }\na: { wait: 1s }\nb: { confirm: Again, after: ask }");
+
+        assertThat(Runbook.of(plan, RunKind.DISASTER, "east"))
+                .extracting(step -> step.name() + step.after())
+                .containsExactly("ask[]", "drain lost site[ask]", "a[drain lost site]", "b[drain lost site]");
     }
 
     @Test
@@ -112,7 +121,7 @@ class RunbookTest {
 
         assertThat(run(RunKind.DISASTER, steps).parts())
                 .extracting(DrillReport.PartTime::result)
-                .containsExactly("ignored");
+                .containsExactly("done", "ignored");
         assertThat(run(RunKind.FAILOVER, steps).run().ending()).isEqualTo("put back");
         assertThat(run(RunKind.DISASTER, steps.replace("nothing", "nothing, only: disaster"))
                         .run()

@@ -1,0 +1,162 @@
+package io.headgate.drill.run;
+
+import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.model.SiteDrain;
+import io.headgate.configuration.objects.ConfigObjectId;
+import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.drill.plan.DrillPlan;
+import io.headgate.drill.plan.PracticeSchedule;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
+import io.headgate.drill.plan.RunKind;
+import io.headgate.drill.routing.RoutingRollout;
+import io.headgate.fleet.config.ConfigChange;
+import io.headgate.fleet.config.ConfigRepository;
+import io.headgate.fleet.config.ConfigRevision;
+import io.headgate.fleet.config.DrainOwner;
+import io.headgate.store.Store;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Performs and rolls back the steps that move clients, by changing the drill's drain of a site. Thread-safe.
+ *
+ * @param folder of the plan's file
+ */
+record DrainSteps(DrillPlan plan, Store store, Path folder) {
+    /** The journal's key for the share of the drill's drain before a step that the runbook has added. */
+    private static final String SHARE_BEFORE = "drain.share-before";
+
+    /** Moves a share of the clients, gradually unless {@code over} is zero. */
+    StepOutcome move(StepTask order, int percent, Duration over) throws InterruptedException {
+        DrillRun run = order.run();
+        if (isAdded(order)) {
+            return moveAll(order);
+        }
+        if (run.kind() == RunKind.DISASTER) {
+            // A smaller share would send clients back to the lost site.
+            return shift(order, 100);
+        }
+        return over.isZero() || run.kind() == RunKind.FAILBACK ? shift(order, percent) : drain(order, over);
+    }
+
+    /** Like {@link #move}, and then waits until every reporting name server applies the drain, except in a disaster. */
+    StepOutcome moveAndWait(StepTask order, int percent, Duration over) throws InterruptedException {
+        DrillRun run = order.run();
+        StepOutcome outcome = move(order, percent, over);
+        if (!(outcome instanceof StepOutcome.Done)
+                || isAdded(order)
+                || run.kind() == RunKind.DISASTER
+                || ProxyConfigSnapshot.read(plan, store, folder).frontDoor().dns() == null) {
+            return outcome;
+        }
+        return RoutingRollout.await(
+                        order.step().timeout().minus(over),
+                        () -> new RoutingRollout(store).withoutDrain(run.drainedSite()))
+                .<StepOutcome>map(nodes -> new StepOutcome.Failed(nodes + ". See headgate nodes."))
+                .orElse(outcome);
+    }
+
+    /** Returns to the share of moved clients from before a step. */
+    StepOutcome undo(StepTask order, int before) {
+        DrillRun run = order.run();
+        if (isAdded(order)) {
+            String share = order.facts().get(SHARE_BEFORE);
+            return share == null
+                    ? new StepOutcome.Done("nothing to roll back")
+                    : shift(
+                            order,
+                            run.kind() == RunKind.FAILBACK ? 100 - Integer.parseInt(share) : Integer.parseInt(share));
+        }
+        return run.kind() == RunKind.DISASTER
+                ? new StepOutcome.Done(run.from() + " stays drained until the other steps are rolled back")
+                : shift(order, before);
+    }
+
+    private static boolean isAdded(StepTask order) {
+        return List.of(Runbook.DRAIN_LOST_SITE, Runbook.UNDRAIN_TARGET)
+                .contains(order.step().name());
+    }
+
+    /** The plan did not ask for this step, so it also succeeds where Headgate only fails over a database. */
+    private StepOutcome moveAll(StepTask order) {
+        String site = order.run().drainedSite();
+        var shared = new ConfigRepository(store);
+        ConfigRevision newest = shared.newest();
+        if (!newest.ids().contains(new ConfigObjectId("sites", site))) {
+            return new StepOutcome.Done("the shared configuration has no site " + site);
+        }
+        SiteDrain before = shared.drains(newest, site).byOwner().get(DrainOwner.DRILL);
+        if (before == null && order.run().kind() == RunKind.FAILBACK) {
+            return new StepOutcome.Done("no drill has drained " + site);
+        }
+        int share = before == null || before.lasting() != null ? 0 : before.percent();
+        return new StepOutcome.Done(shift(order, 100).words(), Map.of(SHARE_BEFORE, Integer.toString(share)));
+    }
+
+    /** Drains a share of the source site. A failback reduces the drain of its target instead. */
+    private StepOutcome shift(StepTask order, int percent) {
+        DrillRun run = order.run();
+        boolean isReturn = run.kind() == RunKind.FAILBACK;
+        String site = run.drainedSite();
+        int gone = isReturn ? 100 - percent : percent;
+        PracticeSchedule practice = run.plan().practice();
+        Duration lasting = run.kind() == RunKind.PRACTICE && practice != null ? practice.lasting() : null;
+        String words = isReturn
+                ? percent + "% of " + site + "'s clients are back"
+                : gone + "% of " + site + "'s clients go to " + run.to();
+        change(order, site, gone == 0 ? null : SiteDrain.part(gone, lasting), words);
+        var shared = new ConfigRepository(store);
+        String others = gone == 100 ? "" : shared.drains(shared.newest(), site).fullDrainsBesides(DrainOwner.DRILL);
+        if (others.isEmpty()) {
+            return new StepOutcome.Done(words);
+        }
+        String stays = site + " stays drained by " + others;
+        return isReturn && order.part() == StepPhase.ACT
+                ? new StepOutcome.Failed(stays + ". To end that drain, run headgate undrain site " + site)
+                : new StepOutcome.Done(stays);
+    }
+
+    /** A disaster ends every drain of its target, because an operator has chosen that site as the survivor. */
+    private void change(StepTask order, String site, @Nullable SiteDrain how, String words) {
+        DrillRun run = order.run();
+        List<ConfigChange> changes = new ArrayList<>(List.of(new ConfigChange.Drain(site, how, DrainOwner.DRILL)));
+        if (run.kind() == RunKind.DISASTER && drainOf(run.to()) != null) {
+            changes.add(new ConfigChange.Drain(run.to(), /* how= */ null, DrainOwner.DRILL));
+            changes.add(new ConfigChange.Drain(run.to(), /* how= */ null, DrainOwner.OPERATOR));
+        }
+        String why = "drill " + run.id() + ", " + order.step().name() + ": " + words;
+        if (run.kind() == RunKind.DISASTER || (order.part() == StepPhase.UNDO && drainOf(run.from()) == null)) {
+            // A host that has only the lost site must not block the recovery of the others, or a return to that state.
+            order.turn().forceChange(changes, why);
+        } else {
+            order.turn().change(changes, why);
+        }
+    }
+
+    private @Nullable SiteDrain drainOf(String name) {
+        return ProxyConfigSnapshot.read(plan, store, folder)
+                .site(name)
+                .map(SiteConfig::drain)
+                .orElse(null);
+    }
+
+    private StepOutcome drain(StepTask order, Duration over) throws InterruptedException {
+        DrillRun run = order.run();
+
+        // The drill adopts a drain that is as fast as its own, so that clients that have left do not return.
+        SiteDrain drain = drainOf(run.from());
+        if (drain == null || !drain.isWhole() || drain.over().compareTo(over) > 0) {
+            drain = SiteDrain.slowly(over);
+        }
+        change(order, run.from(), drain, "draining " + run.from() + " over " + DurationBounds.format(over));
+        long left = Duration.between(order.turn().time(), drain.since().plus(drain.over()))
+                .toMillis();
+        TimeUnit.MILLISECONDS.sleep(Math.max(0, left));
+        return new StepOutcome.Done(run.from() + " is drained");
+    }
+}
