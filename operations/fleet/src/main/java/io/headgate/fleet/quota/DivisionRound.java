@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -48,14 +49,21 @@ public final class DivisionRound {
     private final List<Node> nodes;
     private final Map<LimitKey, Long> wantedNanos;
     private final List<LimitShare> inUse;
+    private final ReturningNodes returning;
     private final long nowNanos;
 
     /** @param wantedNanos when a node last wanted more than its equal part of each key; updated by this round */
-    DivisionRound(Limit limit, SortedMap<String, Node> byName, Map<LimitKey, Long> wantedNanos, long nowNanos) {
+    DivisionRound(
+            Limit limit,
+            SortedMap<String, Node> byName,
+            Map<LimitKey, Long> wantedNanos,
+            ReturningNodes returning,
+            long nowNanos) {
         this.limit = limit;
         names = List.copyOf(byName.keySet());
         nodes = List.copyOf(byName.values());
         this.wantedNanos = wantedNanos;
+        this.returning = returning;
         this.nowNanos = nowNanos;
         inUse = nodes.stream().map(node -> node.inUse(limit.name())).toList();
     }
@@ -85,8 +93,7 @@ public final class DivisionRound {
                 Collections.nCopies(nodes.size(), floor));
         QuotaFraction leased = leftBy(reserved.most(sum(floorsInUse)));
         List<QuotaFraction> equal = equalParts(leased);
-        List<QuotaFraction> rest =
-                step(leased, inUse.stream().map(LimitShare::rest).toList(), equal);
+        List<QuotaFraction> rest = stepLeased(leased, LimitShare::rest, equal);
         Map<String, List<QuotaFraction>> keys = new TreeMap<>();
         for (String key : negotiated) {
             List<QuotaFraction> used =
@@ -94,7 +101,8 @@ public final class DivisionRound {
             boolean hasFloor = limit.hasFloor(key);
             QuotaFraction its = hasFloor ? leased : leftBy(QuotaFraction.NONE);
             List<QuotaFraction> itsFloors = hasFloor ? floors : Collections.nCopies(nodes.size(), QuotaFraction.NONE);
-            List<QuotaFraction> parts = step(its, used, isCalm(key) ? equal : wanted(key, its, itsFloors));
+            List<QuotaFraction> parts =
+                    stepLeased(its, share -> share.leased(key), isCalm(key) ? equal : wanted(key, its, itsFloors));
             if (!isCalm(key) || !parts.equals(rest) || !used.equals(rest)) {
                 keys.put(key, parts);
             }
@@ -108,6 +116,33 @@ public final class DivisionRound {
             shares.add(new LimitShare(floors.get(i), rest.get(i), own));
         }
         return shares;
+    }
+
+    /** Moves one leased part of each share towards its target, by the rules of {@link ReturningNodes}. */
+    private List<QuotaFraction> stepLeased(
+            QuotaFraction whole, Function<LimitShare, QuotaFraction> part, List<QuotaFraction> fair) {
+        List<QuotaFraction> used = inUse.stream().map(part).toList();
+        if (!limit.outlastsLease()) {
+            return step(whole, used, fair);
+        }
+        List<QuotaFraction> last = nodes.stream()
+                .map(node -> node.isThere() ? part.apply(node.given().limit(limit.name())) : QuotaFraction.NONE)
+                .toList();
+        List<QuotaFraction> targets = returning.isRecovering() && canRestore(whole, last) ? last : fair;
+        List<QuotaFraction> next = step(whole, used, targets);
+        for (int i = 0; i < nodes.size(); i++) {
+            returning.offer(names.get(i), next.get(i), targets.get(i).atMost(last.get(i)));
+        }
+        return next;
+    }
+
+    /** Returns whether every connected node has had a share of this limit, and their last parts fit together. */
+    private boolean canRestore(QuotaFraction whole, List<QuotaFraction> last) {
+        return last.stream().mapToLong(QuotaFraction::rate).sum() <= whole.rate()
+                && nodes.stream()
+                        .filter(Node::isThere)
+                        .allMatch(
+                                node -> node.given().limit(limit.name()).rest().rate() > 0);
     }
 
     /** Nodes that are not there are given nothing, as they would not hear of it. */

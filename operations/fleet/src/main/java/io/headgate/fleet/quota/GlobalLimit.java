@@ -138,7 +138,7 @@ public final class GlobalLimit {
 
     ShareDivider.Limit toDivide(String name) {
         KeyBans its = bans;
-        return new ShareDivider.Limit(name, buckets.quotas(), its == null ? null : its.policy());
+        return new ShareDivider.Limit(name, buckets.quotas(), its == null ? null : its.policy(), settings.away);
     }
 
     /** Returns the table of the keys that have no separate bucket. */

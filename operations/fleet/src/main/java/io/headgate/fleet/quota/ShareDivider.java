@@ -50,6 +50,7 @@ public final class ShareDivider {
     private final Map<LimitKey, Long> wantedNanos = new HashMap<>();
     private final ClockDriftDetector drift = new ClockDriftDetector();
     private final BanAuditor audits = new BanAuditor();
+    private final ReturningNodes returning = new ReturningNodes();
     private TokenPool pool = new TokenPool();
 
     /** The term in which the pool was filled. */
@@ -62,7 +63,12 @@ public final class ShareDivider {
      *
      * @param ban null if keys are not banned
      */
-    public record Limit(String name, GlobalQuotas quotas, KeyBans.@Nullable Policy ban) {
+    public record Limit(String name, GlobalQuotas quotas, KeyBans.@Nullable Policy ban, GlobalLimit.Away away) {
+        /** Returns whether a node without a lease admits more than its floor. */
+        boolean outlastsLease() {
+            return away == GlobalLimit.Away.LAST || away == GlobalLimit.Away.OPEN;
+        }
+
         /** Returns one token as a part of the burst, rounded up: a smaller part admits nothing. */
         long token() {
             return token(quotas.whole());
@@ -93,6 +99,16 @@ public final class ShareDivider {
 
         boolean isThere() {
             return lease != 0;
+        }
+
+        /** Returns whether its share is for its current lease. */
+        boolean hasValidShare() {
+            return isThere() && lease == given.lease();
+        }
+
+        /** Returns whether its process has lost a lease, and has a new one without a share yet. */
+        boolean isReturning() {
+            return isThere() && !hasValidShare() && given.version() > 0 && !demand.isStarting();
         }
 
         /** Whether it may use something that it was given earlier. */
@@ -151,13 +167,14 @@ public final class ShareDivider {
         SortedMap<String, Node> known = new TreeMap<>(view.nodes);
         known.keySet().removeAll(forgotten);
         DividerRecord registry = fillPool(view, limits);
+        returning.beginRound(known, nowNanos);
         List<Draft> drafts = new ArrayList<>();
         known.forEach((name, node) -> drafts.add(new Draft(name, node, new TreeMap<>(), new TreeMap<>())));
         Set<LimitKey> offenders = new HashSet<>();
         limits.forEach(limit -> divide(limit, known, drafts, offenders, nowNanos));
 
         List<Draft> ready = drafts.stream()
-                .filter(draft -> draft.node.isThere() && draft.isNew())
+                .filter(draft -> draft.node.isThere() && draft.isNew() && !returning.isWaiting(draft.name))
                 .filter(draft -> !draft.node.isUnconfirmed()
                         || draft.node.lease() != draft.node.given().lease())
                 .toList();
@@ -207,7 +224,7 @@ public final class ShareDivider {
 
     private void divide(
             Limit limit, SortedMap<String, Node> nodes, List<Draft> drafts, Set<LimitKey> offenders, long nowNanos) {
-        var round = new DivisionRound(limit, nodes, wantedNanos, nowNanos);
+        var round = new DivisionRound(limit, nodes, wantedNanos, returning, nowNanos);
         List<LimitShare> shares = round.shares();
         Set<String> negotiated =
                 shares.isEmpty() ? Set.of() : shares.getFirst().keys().keySet();

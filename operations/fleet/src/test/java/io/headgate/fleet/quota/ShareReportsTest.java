@@ -25,7 +25,8 @@ class ShareReportsTest {
     private static final ShareDivider.Limit LIMIT = new ShareDivider.Limit(
             "api",
             new GlobalQuotas(new RateShare(0.001, 5), new TreeMap<>()),
-            new KeyBans.Policy(/* nanos= */ 1, /* countsFailures= */ true, /* isShared= */ true));
+            new KeyBans.Policy(/* nanos= */ 1, /* countsFailures= */ true, /* isShared= */ true),
+            GlobalLimit.Away.HOLD);
 
     private static Node node(long confirmed, long clockMillis, ShareActivity activity, double released) {
         return new Node(
