@@ -183,6 +183,28 @@ final class MainTest {
     }
 
     @Test
+    void aSharedConfigurationIsCheckedWithoutTheFilesOfItsNodes(@TempDir Path directory) throws IOException {
+        String file = Files.writeString(directory.resolve("shared.yaml"), """
+                listeners: { web: { bind: "127.0.0.1:8080" } }
+                hosts: { shop.example.com: { routes: [{ publish: orders }] } }
+                topics: { orders: {} }
+                subscriptions: { billing: { topic: orders, url: "https://example.com/", secret-files: [hook.key] } }
+                """).toString();
+
+        var alone = Run.of("check", file);
+        assertThat(alone.exitCode()).isEqualTo(1);
+        assertThat(alone.err()).contains("hook.key", "use headgate check --shared");
+
+        var shared = Run.of("check", "--shared", file);
+        assertThat(shared.exitCode()).as(shared.err()).isZero();
+        assertThat(shared.err()).contains("warning: hook.key was not found");
+
+        Files.createFile(directory.resolve("hook.key"));
+        assertThat(Run.of("check", "--shared", file).exitCode()).isEqualTo(1);
+        assertThat(Run.of("check", file).err()).contains("hook.key").doesNotContain("--shared");
+    }
+
+    @Test
     void aRefusedFileIsExplainedByPlaceAndCounted() {
         var run = Run.of("check", ACCEPTED, refused);
 

@@ -4,12 +4,14 @@ import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.read.TopLevelReader.Scope;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.ConfigProblem.Severity;
 import io.headgate.node.config.NodeFile;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.telemetry.DisplayText;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,9 +52,15 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(names = "--kubernetes", description = "Validate files for run --kubernetes, which need no listeners.")
     private boolean isForKubernetes;
 
+    @Option(
+            names = "--shared",
+            description = "Validate files for apply: only warn if a file that they refer to is missing here.")
+    private boolean isShared;
+
     @Override
     public Integer call() {
         List<ConfigProblem> problems = new ArrayList<>();
+        boolean lacksFiles = false;
         PrintWriter out = spec.commandLine().getOut();
         for (Path file : files) {
             switch (NodeFile.read(file).orElse(null)) {
@@ -69,28 +77,51 @@ public final class CheckCommand implements Callable<Integer> {
                 }
                 case null -> {}
             }
-            switch (isForKubernetes ? ConfigReader.readForOverlay(file) : ConfigReader.read(file)) {
+            switch (isShared ? readShared(file) : read(file)) {
                 case ConfigResult.Valid(var frontDoor, var warnings) -> {
                     problems.addAll(warnings);
                     warnOfShortage(frontDoor, problems);
-                    ConfigProblem refusal = SnapshotCompiler.refusal(frontDoor);
+                    // Compiling needs the contents of the files, so apply also leaves it to the nodes.
+                    ConfigProblem refusal = isShared ? null : SnapshotCompiler.refusal(frontDoor);
                     if (refusal != null) {
                         problems.add(refusal);
                     } else if (output == Output.TEXT) {
                         out.println(DisplayText.text(file + ": " + frontDoor.summary()));
                     }
                 }
-                case ConfigResult.Invalid(var found) -> problems.addAll(found);
+                case ConfigResult.Invalid(var found) -> {
+                    problems.addAll(found);
+                    lacksFiles |= !isShared && lacksFiles(file, found);
+                }
             }
         }
         out.flush();
         if (output == Output.JSON) {
             out.println(ProblemsJson.render(problems));
         } else {
-            printText(problems);
+            printText(problems, lacksFiles);
         }
         boolean refused = problems.stream().anyMatch(problem -> problem.severity() == Severity.ERROR);
         return refused ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
+    }
+
+    private ConfigResult read(Path file) {
+        return isForKubernetes ? ConfigReader.readForOverlay(file) : ConfigReader.read(file);
+    }
+
+    private ConfigResult readShared(Path file) {
+        return ConfigReader.readShared(file, isForKubernetes ? Scope.BASE : Scope.COMPLETE);
+    }
+
+    /** Returns whether {@code --shared} would turn one of the errors into a warning. */
+    private boolean lacksFiles(Path file, List<ConfigProblem> problems) {
+        List<ConfigProblem> errors = problems.stream()
+                .filter(problem -> problem.kind() == ConfigProblem.Kind.FILE && problem.severity() == Severity.ERROR)
+                .toList();
+        // A pipe cannot be read twice.
+        return !errors.isEmpty()
+                && Files.isRegularFile(file)
+                && !(readShared(file) instanceof ConfigResult.Invalid(var left) && left.containsAll(errors));
     }
 
     /** Who serves it may have another limit than this process, so it is no error here. */
@@ -103,12 +134,15 @@ public final class CheckCommand implements Callable<Integer> {
         }
     }
 
-    private void printText(List<ConfigProblem> problems) {
+    private void printText(List<ConfigProblem> problems, boolean lacksFiles) {
         if (problems.isEmpty()) {
             return;
         }
         PrintWriter err = spec.commandLine().getErr();
         problems.forEach(err::println);
+        if (lacksFiles) {
+            err.println("If the missing files exist only on the nodes, use headgate check --shared.");
+        }
         long errors = problems.stream()
                 .filter(problem -> problem.severity() == Severity.ERROR)
                 .count();

@@ -60,12 +60,25 @@ public final class ConfigReader {
             Path file, ExposurePolicy policy, Scope scope, Consumer<Path> opening, ConfigCache accepted) {
         String name = file.toString();
         opening.accept(file);
-        return attempt(name, accepted, () -> readFile(file, policy, scope, opening, accepted));
+        return attempt(
+                name,
+                accepted,
+                () -> readFile(file, policy, scope, ReferencedFiles.Missing.REFUSED, opening, accepted));
     }
 
     /** Reads a file to which a {@link ConfigOverlay} adds, and which therefore needs no listeners. */
     public static ConfigResult readForOverlay(Path file) {
         return read(file, ExposurePolicy.of(file), Scope.BASE, _ -> {}, new ConfigCache());
+    }
+
+    /** Reads a file that other machines will serve. A missing file that it refers to is only a warning. */
+    public static ConfigResult readShared(Path file, Scope scope) {
+        var cache = new ConfigCache();
+        return attempt(
+                file.toString(),
+                cache,
+                () -> readFile(
+                        file, ExposurePolicy.of(file), scope, ReferencedFiles.Missing.ELSEWHERE, _ -> {}, cache));
     }
 
     /** Returns a configuration without listeners in which every setting has its default. */
@@ -76,13 +89,19 @@ public final class ConfigReader {
     }
 
     private static ConfigResult readFile(
-            Path file, ExposurePolicy policy, Scope scope, Consumer<Path> opening, ConfigCache accepted) {
+            Path file,
+            ExposurePolicy policy,
+            Scope scope,
+            ReferencedFiles.Missing missing,
+            Consumer<Path> opening,
+            ConfigCache accepted) {
         var problems = new ProblemCollector();
         YamlNode root = YamlReader.read(file, problems);
         Path folder = file.toAbsolutePath().normalize().getParent();
         Path base = folder == null ? Path.of("").toAbsolutePath() : folder;
-        return read(
-                root, new ReferencedFiles(base, Instant.now(), opening, accepted).exposing(policy), scope, problems);
+        var files = new ReferencedFiles(
+                base, Instant.now(), opening, accepted, missing, /* bounds= */ null, /* isFromOthers= */ false);
+        return read(root, files.exposing(policy), scope, problems);
     }
 
     private static ConfigResult attempt(String name, ConfigCache accepted, Callable<ConfigResult> reading) {
