@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A certificate has changed.
  * </ul>
  *
- * <p>In the last two cases the old client is retired: it gets no new requests, and is closed after its last one.
+ * <p>In the last two cases the old client is retired: it gets no new requests, and is closed after its last one. If
+ * an HTTP/2 client has received nothing at all during the request that timed out, it is closed at once, so that its
+ * watches reconnect.
  */
 final class HttpClientPool {
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -39,6 +41,10 @@ final class HttpClientPool {
         private final @Nullable SSLContext tls;
         private int requests;
         private boolean isRetired;
+
+        // Written by the threads of its requests.
+        private volatile long receivedNanos = System.nanoTime();
+        private volatile boolean isSilent;
 
         private Slot(@Nullable SSLContext tls) {
             HttpClient.Builder builder = HttpClient.newBuilder()
@@ -58,6 +64,23 @@ final class HttpClientPool {
             synchronized (HttpClientPool.this) {
                 isRetired = true;
             }
+        }
+
+        /** Records that a part of a response has arrived. */
+        void received() {
+            receivedNanos = System.nanoTime();
+        }
+
+        /** Aborts the other requests if they share a connection on which nothing has arrived since this time. */
+        void abortIfSilentSince(long startNanos) {
+            if (version == HttpClient.Version.HTTP_2 && receivedNanos - startNanos < 0) {
+                isSilent = true;
+                client.shutdownNow();
+            }
+        }
+
+        boolean isSilent() {
+            return isSilent;
         }
 
         /** Ends the request for which the slot was acquired. */

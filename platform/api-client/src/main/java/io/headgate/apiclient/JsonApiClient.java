@@ -230,6 +230,7 @@ public final class JsonApiClient implements AutoCloseable {
             slot.release();
             throw e;
         }
+        slot.received();
         var response = new RemoteResponse(this, slot, head.body(), request.timeout(), startNanos);
         try {
             check(head, response);
@@ -249,6 +250,7 @@ public final class JsonApiClient implements AutoCloseable {
 
     private HttpResponse<InputStream> send(HttpClientPool.Slot slot, Request request, Credential credential)
             throws InterruptedException {
+        long startNanos = System.nanoTime();
         try {
             return slot.client().send(httpRequest(request, credential), BodyHandlers.ofInputStream());
         } catch (HttpConnectTimeoutException _) {
@@ -256,6 +258,7 @@ public final class JsonApiClient implements AutoCloseable {
                     Outcome.REFUSED, 0, "cannot connect within " + HttpClientPool.CONNECT_TIMEOUT.toSeconds() + " s");
         } catch (HttpTimeoutException _) {
             slot.retire();
+            slot.abortIfSilentSince(startNanos);
             throw timedOut(headerTimeout(request));
         } catch (ConnectException e) {
             String why = hasCause(e, UnresolvedAddressException.class)
@@ -273,7 +276,7 @@ public final class JsonApiClient implements AutoCloseable {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            throw broken(e);
+            throw broken(slot, e);
         }
     }
 
@@ -373,7 +376,10 @@ public final class JsonApiClient implements AutoCloseable {
         return failure(Outcome.UNKNOWN, 0, "no complete response within " + timeout.toSeconds() + " s");
     }
 
-    RemoteApiException broken(IOException cause) {
+    RemoteApiException broken(HttpClientPool.Slot slot, IOException cause) {
+        if (slot.isSilent()) {
+            return failure(Outcome.UNKNOWN, 0, "the server has stopped responding on this connection");
+        }
         return failure(
                 Outcome.UNKNOWN,
                 0,

@@ -114,11 +114,12 @@ public final class RemoteResponse implements AutoCloseable {
         try {
             position = 0;
             end = Math.max(0, body.read(buffer));
+            slot.received();
         } catch (IOException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            throw isLate ? api.timedOut(timeout) : api.broken(e);
+            throw isLate ? api.timedOut(timeout) : api.broken(slot, e);
         }
         if (isLate) {
             throw api.timedOut(timeout);

@@ -154,7 +154,7 @@ final class LeaseMachine {
                 skippedRead = false;
                 yield readsNow ? new Effect.Read() : pause(random);
             }
-            case Input.Failed _ -> pause(random);
+            case Input.Failed _ -> isRenewalOverdue(nowNanos) ? new Effect.Sleep(Duration.ZERO) : pause(random);
             case Input.Stop _ -> {
                 isStopping = true;
                 leadsUntilNanos = null;
@@ -215,6 +215,12 @@ final class LeaseMachine {
                 .put("leaseDurationSeconds", 1)
                 .put("renewTime", MICRO_TIME.format(wallTime));
         return new Effect.Update(lease);
+    }
+
+    /** After a renewal that timed out, a pause would use up most of the time before the renew deadline. */
+    private boolean isRenewalOverdue(long nowNanos) {
+        return leadership().isLeader(nowNanos)
+                && nowNanos - writeSentNanos >= timing.retryPeriod().toNanos();
     }
 
     /** Ends an attempt. */

@@ -10,6 +10,7 @@ import io.headgate.apiclient.RemoteResponse;
 import io.headgate.pki.CertifiedKey;
 import io.headgate.pki.JdkClientTls;
 import io.headgate.pki.PemFile;
+import io.headgate.testkit.SilentRelay;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -48,6 +49,7 @@ final class ConnectionSharingTest {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final AtomicInteger connections = new AtomicInteger();
     private final List<RemoteResponse> watches = new ArrayList<>();
+    private final SilentRelay relay;
     private final KubernetesClient client;
 
     /** Starts the response of every watch, and ignores all other requests. */
@@ -88,7 +90,8 @@ final class ConnectionSharingTest {
                 .bind(InetAddress.getLoopbackAddress(), 0)
                 .sync()
                 .channel();
-        String address = "https://localhost:" + ((InetSocketAddress) server.localAddress()).getPort();
+        relay = new SilentRelay((InetSocketAddress) server.localAddress());
+        String address = "https://localhost:" + relay.port();
         client = KubernetesClient.of(new KubernetesAccess(
                 address, new ApiCredentials.Anonymous(), RemoteApiTls.ofFiles(PEM, null, null), "default"));
     }
@@ -96,6 +99,7 @@ final class ConnectionSharingTest {
     @AfterEach
     void close() {
         client.close();
+        relay.close();
         watches.forEach(RemoteResponse::close);
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
@@ -112,6 +116,20 @@ final class ConnectionSharingTest {
         assertThat(connections).hasValue(1);
         watch(90);
         assertThat(connections).hasValue(2);
+    }
+
+    @Test
+    void aRequestThatFindsTheConnectionSilentEndsItsWatches() throws Exception {
+        watch(1);
+        relay.relayOnlyNewConnections();
+
+        assertThatExceptionOfType(RemoteApiException.class)
+                .isThrownBy(() -> client.withTimeout(Duration.ofMillis(100)).get("/version"));
+
+        assertThatExceptionOfType(RemoteApiException.class)
+                .isThrownBy(watches.getFirst()::next)
+                .withMessageContaining("stopped responding");
+        watch(1);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
@@ -179,6 +180,20 @@ final class LeaseSimulationTest {
         assertThat(leaders).hasSize(1);
         election.run(Duration.ofMinutes(1));
         assertThat(election.leaders()).isEqualTo(leaders);
+    }
+
+    @Test
+    void aRenewalIsRepeatedAtOnceOnlyAfterATimeout() {
+        var machine = new LeaseMachine(new ObjectName("default", "lease"), "pod", LeaseTiming.DEFAULT);
+        BiFunction<Input, Integer, Effect> stepAt = (input, second) ->
+                machine.step(input, Duration.ofSeconds(second).toNanos(), Instant.EPOCH, /* random= */ 0);
+        var create = (Effect.Create) stepAt.apply(new Input.Missing(), 0);
+        assertThat(stepAt.apply(new Input.Written(create.lease()), 0)).isInstanceOf(Effect.Sleep.class);
+
+        assertThat(stepAt.apply(new Input.Wake(), 2)).isInstanceOf(Effect.Update.class);
+        assertThat(stepAt.apply(new Input.Failed(), 7)).isEqualTo(new Effect.Sleep(Duration.ZERO));
+        assertThat(stepAt.apply(new Input.Wake(), 7)).isInstanceOf(Effect.Update.class);
+        assertThat(stepAt.apply(new Input.Failed(), 7)).isEqualTo(new Effect.Sleep(Duration.ofSeconds(2)));
     }
 
     @Test
