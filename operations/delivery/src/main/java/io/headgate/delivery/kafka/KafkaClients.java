@@ -41,6 +41,9 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
     /** Also bounds how long a node that dies in a transaction holds up the partition's consumers. */
     private static final Duration WRITE_TIMEOUT = TIMEOUT.multipliedBy(2);
 
+    /** Lets a write outlast two silent connections: its own, and that of the following metadata request. */
+    private static final Duration WRITE_ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
+
     /** Small, so that the cache has room for the next fetch of many subscriptions that lag. */
     private static final int PARTITION_FETCH_BYTES = 256 << 10;
 
@@ -87,6 +90,7 @@ record KafkaClients(KafkaTopicConfig config, int maxEventBytes) {
         settings.put(ProducerConfig.BUFFER_MEMORY_CONFIG, BUFFER_BYTES);
         settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, BUFFER_BYTES);
         settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, millis(TIMEOUT));
+        settings.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, millis(WRITE_ATTEMPT_TIMEOUT));
         settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, millis(WRITE_TIMEOUT));
         if (!transactionalId.isEmpty()) {
             settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
