@@ -29,8 +29,10 @@ import io.headgate.store.Unavailable;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.SilentRelay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,6 +116,22 @@ abstract class LoginContract {
         assertThat(store.get(KEY).orElseThrow().version())
                 .as("each write happened once")
                 .isEqualTo(steps.size());
+    }
+
+    @Test
+    void aClientOfSeveralMembersLogsInAlthoughTheFirstIsSilent() throws IOException {
+        enable();
+        var silent = new SilentRelay(address);
+        open.add(silent);
+        silent.silence();
+        List<URI> members = IntStream.of(silent.port(), address.getPort())
+                .mapToObj(port -> URI.create("http://127.0.0.1:" + port))
+                .toList();
+
+        try (var store = EtcdStore.connect(members, /* tls= */ null, login, TIMEOUT)) {
+            store.put(KEY, Bytes.of("value"), /* lease= */ 0);
+            assertThat(store.delete(OWN_KEYS)).isEqualTo(1);
+        }
     }
 
     @Test
