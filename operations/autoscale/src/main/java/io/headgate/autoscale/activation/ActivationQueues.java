@@ -78,7 +78,8 @@ public final class ActivationQueues implements FilterProvider {
         @Override
         public FilterResult onRequest(FilterContext request) {
             ActivationQueue door = byPool.get(Objects.requireNonNull(request.poolName()));
-            return door == null
+            // More replicas would not help a request that its tie rejects.
+            return door == null || request.isRejectedByTie()
                     ? FilterResult.CONTINUE
                     : door.decide(request.hold(), request.path(), request.nowNanos());
         }

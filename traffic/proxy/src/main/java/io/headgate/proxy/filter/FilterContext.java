@@ -78,6 +78,9 @@ public interface FilterContext extends RequestDetails {
     @Nullable
     String poolName();
 
+    /** Returns whether a tie to a data store would reject the request now, so that its pool would not get it. */
+    boolean isRejectedByTie();
+
     /** Returns the monotonic time at which the request arrived or was last resumed. */
     long nowNanos();
 

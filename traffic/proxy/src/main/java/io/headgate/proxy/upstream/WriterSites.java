@@ -46,6 +46,11 @@ public final class WriterSites {
         return !sites.equals(before);
     }
 
+    /** Returns whether no data store is configured. */
+    public boolean isEmpty() {
+        return sites.isEmpty();
+    }
+
     public TieTable ties() {
         return ties;
     }

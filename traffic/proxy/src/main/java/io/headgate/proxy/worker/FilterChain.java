@@ -19,6 +19,7 @@ import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.stats.RouteStats;
+import io.headgate.proxy.upstream.WorkerPool;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 import java.util.List;
@@ -337,6 +338,12 @@ public final class FilterChain implements FilterContext {
     @Override
     public @Nullable String poolName() {
         return pool;
+    }
+
+    @Override
+    public boolean isRejectedByTie() {
+        WorkerPool target = pool == null || worker.pools().writers().isEmpty() ? null : worker.findPool(pool);
+        return target != null && target.rejection(route().tie()) != null;
     }
 
     @Override
