@@ -93,7 +93,7 @@ final class SchemaTest {
         for (ObjectKind<?> kind : ObjectKind.ALL) {
             assertThat(SOURCE.at("/properties/" + kind.key() + "/additionalProperties/$ref")
                             .asString())
-                    .isEqualTo("#/$defs/" + kind.noun());
+                    .isEqualTo("#/$defs/" + kind.noun().replace(' ', '-'));
         }
     }
 

@@ -4,6 +4,9 @@ sites:
     addresses: ["198.51.100.10"]
     capacity: 2000
     drain: { since: "2030-01-31T08:00:00Z", over: 10m, share: 50%, for: 2h }
+data-stores:
+  orders: { initial-writer: west }
+
 admin:
   bind: "127.0.0.1:9901"
   cert: shop.pem
@@ -381,6 +384,7 @@ pools:
       tls: { verify: true }
       proxy-protocol: false
     close-when-down: true
+    follows: { data-store: orders, elsewhere: reject }
     endpoints: ["10.0.1.30:5432", { address: "10.0.1.31:5432", health-port: 8009, backup: true }]
   php:
     protocol: fastcgi

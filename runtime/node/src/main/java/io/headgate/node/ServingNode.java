@@ -106,7 +106,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var console = components.add(new ConsoleComponent(context, tables, this::admin, cluster != null));
             admin = components.add(new NodeAdmin(context, components, console, InstantSource.system()));
             components.add(ConfigApi.of(context.node(), context.file()));
-            components.add(new RoutingApi());
+            components.add(new RoutingApi(proxy));
             components.add(new AutoscalingComponent(capacity, proxy));
             components.add(new AccessLogComponent(proxy));
             components.add(new FleetComponent(context, limits));

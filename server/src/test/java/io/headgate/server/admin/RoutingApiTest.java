@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URLEncoder;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,25 @@ class RoutingApiTest {
             socket.getOutputStream().write(head.getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
         }
+    }
+
+    @Test
+    void theExplanationAndTheMetricsShowATie() throws Exception {
+        node.apply("""
+            sites: { east: {}, west: {} }
+            data-stores: { orders: { initial-writer: east } }
+            listeners: { web: { bind: "127.0.0.1:80" } }
+            hosts: { shop.test: { follows: orders, routes: [{ name: all, pool: shop }] } }
+            pools: { shop: { endpoints: { east: ["127.0.0.1:1"], west: ["127.0.0.1:2"] } } }
+            """, RunningNode.ANY_PORT);
+        assertThat(explain("GET", "http://shop.test/", "").path("outcome").asString())
+                .endsWith("It follows the data store orders, so it uses only endpoints at east.");
+        node.proxy.followWriters(Map.of("orders", ""));
+        assertThat(explain("GET", "http://shop.test/", "").path("outcome").asString())
+                .endsWith("503 no-writer.");
+        assertThat(send("GET", "shop.test", "/", "a: b")).startsWith("HTTP/1.1 503");
+        assertThat(node.ask("/metrics").body())
+                .containsPattern("headgate_route_writer_rejections_total.*no-writer.* 1");
     }
 
     @ParameterizedTest

@@ -86,8 +86,10 @@ class HttpStatusesPageTest {
             "503 ingress-blocked",
             "503 invalid-backend",
             "503 invalid-route",
+            "503 no-writer",
             "503 not-applied",
             "503 storage-unavailable",
+            "503 writer-elsewhere",
             "507 quota-full");
 
     private static final Pattern PREFLIGHT_REJECTION = Pattern.compile("reject\\(request, \"(cors-[a-z-]+)\"\\)");

@@ -90,6 +90,9 @@ public final class Proxy implements AutoCloseable {
     /** Makes all workers receive changes of the writers in the same order. */
     private final Object writersLock = new Object();
 
+    /** Written under {@link #writersLock}, read by any thread. */
+    private volatile Map<String, String> recordedWriters = Map.of();
+
     /** Separate from this object's lock, which a drain holds for as long as it lasts. */
     private final Object certificatesLock = new Object();
     /** Null until it is first requested. Guarded by {@link #certificatesLock}. */
@@ -396,6 +399,7 @@ public final class Proxy implements AutoCloseable {
         Map<String, String> sites = Map.copyOf(siteByDataStore);
         List<Future<?>> applied = new ArrayList<>();
         synchronized (writersLock) {
+            recordedWriters = sites;
             try {
                 workers.forEach(worker -> applied.add(worker.loop().submit(() -> worker.followWriters(sites))));
             } catch (RejectedExecutionException _) {
@@ -404,6 +408,11 @@ public final class Proxy implements AutoCloseable {
         }
         long deadlineNanos = System.nanoTime() + FOLLOW_TIMEOUT.toNanos();
         applied.forEach(each -> each.awaitUninterruptibly(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
+    }
+
+    /** Returns the last argument of {@link #followWriters}. */
+    public Map<String, String> recordedWriters() {
+        return recordedWriters;
     }
 
     /** Sends a request to a pool, on the next event loop in turn. Never blocks; any thread may call this. */

@@ -1,5 +1,6 @@
 package io.headgate.configuration.explain;
 
+import io.headgate.balance.WriterTie;
 import io.headgate.configuration.explain.RequestExplanation.Candidate;
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.CidrBlock;
@@ -9,6 +10,7 @@ import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.MatchConfig.FieldMatch;
 import io.headgate.configuration.model.MatchConfig.PathMatch;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.ties.WriterTies;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestPath;
@@ -21,11 +23,18 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the listener, host and route of a request, and the reason why each other route does not get it. */
-public record RequestExplainer(Configuration configuration, ProxySnapshot snapshot) {
+/**
+ * Finds the listener, host and route of a request, and the reason why each other route does not get it.
+ *
+ * @param recordedWriters the writer's site of each data store that has a record
+ */
+public record RequestExplainer(
+        Configuration configuration, ProxySnapshot snapshot, Map<String, String> recordedWriters) {
     private static final int MAX_CANDIDATES = 25;
     private static final String OTHER_PATH = "The path does not match.";
 
@@ -146,7 +155,7 @@ public record RequestExplainer(Configuration configuration, ProxySnapshot snapsh
                 : "404 no-route: no route of the host matches.";
     }
 
-    private static String outcome(RouteConfig route) {
+    private String outcome(RouteConfig route) {
         if (route.visibility() != RouteConfig.Visibility.PUBLIC) {
             return "404: the route is internal.";
         }
@@ -158,7 +167,22 @@ public record RequestExplainer(Configuration configuration, ProxySnapshot snapsh
             case ActionConfig.ByFilter(var key) -> "has the action " + key;
         };
         boolean isFiltered = !route.filters().isEmpty() || !route.limits().isEmpty();
-        return "The route " + action + "." + (isFiltered ? " Its filters and limits are not evaluated here." : "");
+        String ties = new WriterTies(configuration)
+                .ties(route).stream().map(this::describe).collect(Collectors.joining());
+        return "The route " + action + "." + ties
+                + (isFiltered ? " Its filters and limits are not evaluated here." : "");
+    }
+
+    private String describe(WriterTie tie) {
+        String initial = snapshot.ties().initialWriters().getOrDefault(tie.dataStore(), WriterTie.NO_WRITER);
+        String writer = recordedWriters.getOrDefault(tie.dataStore(), initial);
+        String ownSite = snapshot.pools().getFirst().plan().config().ownSite();
+        String effect = switch (tie.decide(writer, ownSite)) {
+            case SEND -> "so it uses only endpoints at " + writer;
+            case NO_WRITER -> "which has no writer: 503 no-writer";
+            case WRITER_ELSEWHERE -> "whose writer is at " + writer + ": 503 writer-elsewhere";
+        };
+        return " It follows the data store " + tie.dataStore() + ", " + effect + ".";
     }
 
     private static String reason(

@@ -23,7 +23,7 @@ public record ConfigObjectId(String kind, String name) implements Comparable<Con
             .toList();
 
     private static final List<String> ORDER = Stream.of(
-                    List.of("sites", "dns", "listeners", "hosts", "pools"),
+                    List.of("sites", "data-stores", "dns", "listeners", "hosts", "pools"),
                     REGISTERED,
                     List.of("delivery", "admin", "sql", "access-log", "announce", "drain", "tunnel-drain"))
             .flatMap(List::stream)

@@ -222,6 +222,10 @@ final class PoolReader {
                     "proxy-protocol",
                     kernel + " uses this pool and forwards in the kernel, which cannot add a PROXY header."
                             + " Remove proxy-protocol.");
+            section.conflict(
+                    "follows",
+                    kernel + " uses this pool and forwards in the kernel, so Headgate cannot close its connections to"
+                            + " a former writer. Use data-plane: proxy.");
             if (policy instanceof BalancingPolicyConfig.LeastRequest
                     || policy instanceof BalancingPolicyConfig.PeakEwma) {
                 section.conflict(

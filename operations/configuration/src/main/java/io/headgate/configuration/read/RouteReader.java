@@ -70,7 +70,7 @@ final class RouteReader {
         ActionReader.ACTION_KEYS.forEach(section::has);
         section.has("limits");
         section.has("cost");
-        var follows = DataStoreReader.follows(section, dataStores);
+        var follows = follows(section);
         ActionReader.FORWARDING_KEYS.forEach(section::has);
         section.notHere("unknown key. To serve a directory, write files: DIRECTORY", "root", "alias");
         section.notHere("unknown key. Use try and fallback under files", "try_files", "try-files", "try");
@@ -108,7 +108,25 @@ final class RouteReader {
                 own.inherited(),
                 own.references(),
                 host.headers().then(headers),
-                follows == null ? host.follows() : follows);
+                follows);
+    }
+
+    /** Returns the route's own tie, or else that of its host. */
+    private @Nullable WriterTie follows(YamlSection section) {
+        WriterTie own = DataStoreReader.follows(section, dataStores);
+        WriterTie inherited = host.follows();
+        if (own == null) {
+            return inherited;
+        }
+        if (!ActionReader.forwards(section)) {
+            section.conflict("follows", "applies only to a route with pool or split. Others work at every site.");
+        } else if (inherited != null && !inherited.dataStore().equals(own.dataStore())) {
+            section.conflict(
+                    "follows",
+                    own.dataStore() + ", but the host follows " + inherited.dataStore()
+                            + ". Move the host's follows to the routes that need it.");
+        }
+        return own;
     }
 
     private @Nullable String name(YamlValue value) {

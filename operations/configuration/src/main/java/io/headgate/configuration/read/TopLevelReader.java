@@ -19,6 +19,7 @@ import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.SqlConfig;
+import io.headgate.configuration.ties.TieValidator;
 import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.ClientAuthReader;
 import io.headgate.configuration.tls.HostTlsReader;
@@ -157,6 +158,10 @@ public final class TopLevelReader {
                 poolConfigs);
         if (delivery != null) {
             DeliveryValidator.validate(configuration, delivery, objects.entries(ObjectKind.SUBSCRIPTIONS), hostNames);
+        }
+        YamlValue declaredStores = top.find(ObjectKind.DATA_STORES.key());
+        if (declaredStores != null) {
+            new TieValidator(configuration, declaredStores.problems()).validate();
         }
         return configuration;
     }

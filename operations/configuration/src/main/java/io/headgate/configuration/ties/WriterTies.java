@@ -7,6 +7,7 @@ import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +49,7 @@ public final class WriterTies {
 
     /** Returns the data stores that the host or any of its traffic follows, in the order of the file. */
     public Set<String> dataStores(HostConfig host) {
-        return ordered(ties(host).map(WriterTie::dataStore));
+        return ordered(allTies(host).map(WriterTie::dataStore));
     }
 
     /** Returns the pools that some of the host's traffic reaches without a tie, in the order of the file. */
@@ -61,11 +62,19 @@ public final class WriterTies {
         return Optional.ofNullable(flow(route, pool).tie());
     }
 
-    Set<String> rejectingDataStores(HostConfig host) {
-        return ordered(ties(host).filter(WriterTie::rejects).map(WriterTie::dataStore));
+    /** Returns the different ties of a route's requests to its pools. */
+    public List<WriterTie> ties(RouteConfig route) {
+        return route.pools().stream()
+                .flatMap(pool -> tie(route, pool).stream())
+                .distinct()
+                .toList();
     }
 
-    private Stream<WriterTie> ties(HostConfig host) {
+    Set<String> rejectingDataStores(HostConfig host) {
+        return ordered(allTies(host).filter(WriterTie::rejects).map(WriterTie::dataStore));
+    }
+
+    private Stream<WriterTie> allTies(HostConfig host) {
         return Stream.concat(
                 Stream.ofNullable(host.follows()), flows(host).flatMap(flow -> Stream.ofNullable(flow.tie())));
     }

@@ -92,6 +92,31 @@ public final class RouteTestbed implements AutoCloseable {
 
     /** Serves the host {@code localhost} with this YAML as its keys. */
     public Configuration serve(String host) throws Exception {
+        return serve(host, /* morePools= */ "", /* topLevel= */ "", /* ownSite= */ "");
+    }
+
+    /**
+     * Serves a host at the site east, which is the initial writer of {@code orders}. The pools {@code both} and {@code
+     * tied} have {@code app} there, and {@code slow} has {@code stuck}. All have {@code shadow} at the drained site west.
+     */
+    public void serveAtEast(String host) throws Exception {
+        String endpoints = "endpoints: { east: ['127.0.0.1:%d'], west: ['127.0.0.1:" + portOf(shadow) + "'] }";
+        String pools = """
+            both: { persistence: { cookie: hg }, %1$s }
+            tied: { follows: orders, policy: maglev, hash: path, %1$s }
+            slow: { %2$s }
+            """.formatted(endpoints.formatted(portOf(app)), endpoints.formatted(portOf(stuck)));
+        serve(host, pools.indent(2), """
+            sites: { east: {}, west: { drain: true } }
+            data-stores: { orders: { initial-writer: east } }
+            """, "east");
+    }
+
+    public Proxy proxy() {
+        return proxy;
+    }
+
+    private Configuration serve(String host, String morePools, String topLevel, String ownSite) throws Exception {
         String text = """
                 listeners:
                   web:
@@ -103,14 +128,13 @@ public final class RouteTestbed implements AutoCloseable {
                   shadow: { endpoints: ["127.0.0.1:%d"] }
                   stuck: { limits: { connections: 2000, requests: 2000 }, endpoints: ["127.0.0.1:%d"] }
                   down: { endpoints: ["127.0.0.1:%d"] }
-                hosts:
-                  localhost:
                 """.formatted(port, portOf(app), portOf(shadow), portOf(stuck), FreePorts.next());
+        text += morePools + topLevel + "hosts:\n  localhost:\n";
         ConfigResult result = ConfigReader.read("front.yaml", text + host.indent(4));
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
-        var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
+        var compiler = new SnapshotCompiler(ownSite, PersistenceSecretSource.lasting(new byte[32]));
         proxy.swap(compiler.compile(valid.frontDoor(), ++revision));
         return valid.frontDoor();
     }

@@ -31,6 +31,7 @@ final class MisspeltKeyTest {
             "pools",
             "issuers",
             "topics",
+            "data-stores",
             "subscriptions",
             "authenticators",
             "claims",

@@ -12,6 +12,7 @@ import io.headgate.configuration.model.AdminRole;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.read.AddressReader;
 import io.headgate.node.component.NodeComponent;
+import io.headgate.proxy.Proxy;
 import io.headgate.proxy.route.ProxySnapshot;
 import java.net.InetAddress;
 import java.util.List;
@@ -26,6 +27,12 @@ public final class RoutingApi implements NodeComponent {
 
     /** Written by the thread that applies configurations, read by the admin server's. Null before the first. */
     private volatile @Nullable Active active;
+
+    private final Proxy proxy;
+
+    public RoutingApi(Proxy proxy) {
+        this.proxy = proxy;
+    }
 
     @Override
     public Change prepare(Configuration next, ProxySnapshot snapshot) {
@@ -72,7 +79,8 @@ public final class RoutingApi implements NodeComponent {
                 client,
                 request.parameter("listener"));
         try {
-            return Answer.json(200, new RequestExplainer(now.configuration, now.snapshot).explain(query));
+            return Answer.json(
+                    200, new RequestExplainer(now.configuration, now.snapshot, proxy.recordedWriters()).explain(query));
         } catch (IllegalArgumentException e) {
             throw new Refused(400, String.valueOf(e.getMessage()), List.of());
         }

@@ -9,12 +9,16 @@ import static io.headgate.telemetry.StatusColumn.distribution;
 import static io.headgate.telemetry.StatusColumn.millis;
 import static io.headgate.telemetry.StatusColumn.number;
 import static io.headgate.telemetry.StatusColumn.part;
+import static io.headgate.telemetry.StatusColumn.sparseCounts;
 import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.HostConfig;
+import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.ties.WriterTies;
+import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.telemetry.Histogram;
@@ -30,7 +34,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The status row of one route of a host, with its counters. */
-record RouteRow(String host, RouteConfig config, RouteStats counted) {
+record RouteRow(String host, RouteConfig config, boolean isTied, RouteStats counted) {
     private static final RouteStats NOTHING = new RouteStats();
     private static final double[] BOUNDS_SECONDS = RouteStats.bucketBoundsSeconds();
     private static final double MILLIS_PER_SECOND = 1e3;
@@ -76,6 +80,11 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
                             "Requests that the client cancelled before the response was complete.",
                             row -> row.counted.cancelledByClient(),
                             counter("headgate_route_cancelled_total")),
+                    sparseCounts(
+                            "writerRejections",
+                            "Requests rejected or aborted because they follow the writer of a data store, by reason.",
+                            RouteRow::writerRejections,
+                            counter("headgate_route_writer_rejections_total").by("reason")),
                     part(
                             "latency",
                             "Quantiles of the time from the request headers to the end of the response; null"
@@ -88,11 +97,14 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
     /** Those of all hosts, in the order of the file. */
     static List<RouteRow> of(Configuration frontDoor, ProxyStats stats) {
         List<RouteRow> rows = new ArrayList<>();
+        WriterTies ties = frontDoor.all(ObjectKind.DATA_STORES).isEmpty() ? null : new WriterTies(frontDoor);
         for (HostConfig host : frontDoor.hosts()) {
             String name = host.id();
             Map<String, RouteStats> counted = stats.routes().getOrDefault(name, Map.of());
-            host.routes()
-                    .forEach(route -> rows.add(new RouteRow(name, route, counted.getOrDefault(route.name(), NOTHING))));
+            for (RouteConfig route : host.routes()) {
+                boolean isTied = ties != null && !ties.ties(route).isEmpty();
+                rows.add(new RouteRow(name, route, isTied, counted.getOrDefault(route.name(), NOTHING)));
+            }
         }
         return rows;
     }
@@ -124,6 +136,14 @@ record RouteRow(String host, RouteConfig config, RouteStats counted) {
         }
         byClass.put("other", other);
         return byClass;
+    }
+
+    private Map<String, Long> writerRejections() {
+        Map<String, Long> byReason = new LinkedHashMap<>();
+        if (isTied) {
+            DisconnectReason.OF_TIES.forEach(reason -> byReason.put(reason.code(), counted.count(reason)));
+        }
+        return byReason;
     }
 
     private Histogram durations() {
