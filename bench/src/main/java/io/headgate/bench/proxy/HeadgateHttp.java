@@ -8,7 +8,7 @@ import java.nio.file.Files;
 /**
  * Starts Headgate as an HTTP proxy under test.
  *
- * @param isPlain whether to omit the routes for limits and files, so that every version gets the same configuration
+ * @param isPlain whether to omit the routes for limits, ties and files, so that all versions get one configuration
  */
 public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements ProxySubject {
     public HeadgateHttp(HeadgateBuild headgate) {
@@ -38,7 +38,9 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements P
     @Override
     public ServerLaunch configure(ProxyEnvironment site) throws IOException {
         var file = site.folder().resolve("front.yaml");
-        Files.writeString(file, """
+        Files.writeString(
+                file,
+                """
                 listeners:
                   web: { bind: "127.0.0.1:%d", protocol: http }
                   tls: { bind: "127.0.0.1:%d", protocol: https, certificates: [{ cert: %s, key: %s }] }
@@ -47,13 +49,18 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements P
                   b: { policy: round-robin, endpoints: ["127.0.0.1:%d"] }
                   b2: { policy: round-robin, protocol: http2, endpoints: ["127.0.0.1:%d"] }
                 """.formatted(
-                        site.httpPort(),
-                        site.tlsPort(),
-                        site.certificate().chain(),
-                        site.certificate().key(),
-                        mutualTlsListener(site) + routes() + fileRoutes(site) + protectedHost(site),
-                        site.backendPort(),
-                        site.backendHttp2Port()));
+                                        site.httpPort(),
+                                        site.tlsPort(),
+                                        site.certificate().chain(),
+                                        site.certificate().key(),
+                                        mutualTlsListener(site)
+                                                + routes()
+                                                + tiedRoute()
+                                                + fileRoutes(site)
+                                                + protectedHost(site),
+                                        site.backendPort(),
+                                        site.backendHttp2Port())
+                        + tiedPool(site));
         return headgate.launch(file);
     }
 
@@ -90,6 +97,29 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements P
                         NginxBackend.Body.LIMITED.path(),
                         knowsLimits() ? ", limits: [clients]" : "",
                         NginxBackend.Body.BY_HTTP2.path());
+    }
+
+    private String tiedRoute() {
+        return knowsTies()
+                ? "\n      - { match: { path: { exact: %s } }, follows: orders, pool: tied }"
+                        .formatted(NginxBackend.Body.TIED.path())
+                : "";
+    }
+
+    /** The standby's endpoint speaks another protocol, so a request to it would fail. */
+    private String tiedPool(ProxyEnvironment site) {
+        if (!knowsTies()) {
+            return "";
+        }
+        return """
+              tied: { policy: round-robin, endpoints: { east: ["127.0.0.1:%d"], west: ["127.0.0.1:%d"] } }
+            sites: { east: {}, west: {} }
+            data-stores: { orders: { initial-writer: east } }
+            """.formatted(site.backendPort(), site.backendHttp2Port());
+    }
+
+    private boolean knowsTies() {
+        return !isPlain && headgate.documents("reference/configuration/data-stores.md");
     }
 
     private String fileRoutes(ProxyEnvironment site) throws IOException {
@@ -143,6 +173,9 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements P
     public boolean serves(ProxyScenario row) {
         if (row.transport() == ProxyScenario.Transport.MUTUAL_TLS) {
             return knowsMutualTls();
+        }
+        if (row.body() == NginxBackend.Body.TIED) {
+            return knowsTies();
         }
         if (row.body() instanceof ProtectedBody) {
             return knowsAuthentication();

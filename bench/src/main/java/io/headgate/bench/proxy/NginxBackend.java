@@ -110,6 +110,8 @@ public record NginxBackend(ServerProcess server, int port, int http2Port) implem
         MEBIBYTE(1024 * 1024, "1048576"),
         /** As small, where a subject counts the requests of each client. */
         LIMITED(128, "limited"),
+        /** As small, where Headgate follows the writer of a data store. */
+        TIED(128, "tied"),
         /** As small, where a subject asks the backend by HTTP/2. */
         BY_HTTP2(128, "by-http2");
 

@@ -27,6 +27,7 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
             new ProxyScenario("h2-endpoints", NginxBackend.Body.BY_HTTP2, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario(
                     "http1-128-limited", NginxBackend.Body.LIMITED, Transport.PLAIN, new ClosedLoopRequests(64)),
+            new ProxyScenario("http1-128-tied", NginxBackend.Body.TIED, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario("http1-128-serial", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(1)),
             new ProxyScenario("tls-handshake", NginxBackend.Body.SMALL, Transport.TLS, new TlsHandshakeLoad(200)),
             serialHandshakes("tls-x25519", Transport.TLS, "X25519"),
