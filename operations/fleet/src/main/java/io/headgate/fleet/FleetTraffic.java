@@ -81,7 +81,7 @@ public final class FleetTraffic implements AutoCloseable {
     }
 
     public SiteEvidence evidence() {
-        return new SiteEvidence(availability(), failingSites.get());
+        return SiteEvidence.of(claim.state(), availability(), failingSites.get());
     }
 
     /** Returns the drains that the node applies. */

@@ -6,6 +6,7 @@ import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.membership.LocalConfigCopy;
+import io.headgate.pki.AddressText;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -57,7 +58,7 @@ record OwnAddresses(List<InetAddress> ofSite, List<InetAddress> bound) {
         boolean isWildcard = bound.isEmpty() || bound.stream().anyMatch(InetAddress::isAnyLocalAddress);
         return ofSite.stream()
                 .filter(address -> bound.contains(address) || (isWildcard && isLocal(address, gossip)))
-                .map(address -> IpAddress.parse(address.getHostAddress()).toString())
+                .map(address -> IpAddress.parse(AddressText.of(address)).toString())
                 .toList();
     }
 

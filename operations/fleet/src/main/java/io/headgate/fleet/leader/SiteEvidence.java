@@ -1,5 +1,6 @@
 package io.headgate.fleet.leader;
 
+import io.headgate.fleet.membership.ServingState;
 import io.headgate.fleet.membership.SiteAvailability;
 import java.util.Set;
 
@@ -10,4 +11,10 @@ import java.util.Set;
  */
 public record SiteEvidence(SiteAvailability nodes, Set<String> failing) {
     public static final SiteEvidence NONE = new SiteEvidence(SiteAvailability.UNKNOWN, Set.of());
+
+    /** Returns a node's evidence. One that does not serve checks no endpoints, so it can vouch for no site. */
+    public static SiteEvidence of(ServingState own, SiteAvailability nodes, Set<String> failing) {
+        return new SiteEvidence(
+                nodes, own == ServingState.SERVING ? failing : nodes.serving().keySet());
+    }
 }

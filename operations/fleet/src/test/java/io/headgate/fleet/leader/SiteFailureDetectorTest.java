@@ -17,6 +17,7 @@ import io.headgate.fleet.leader.SiteFailoverController.Decision;
 import io.headgate.fleet.leader.SiteFailureDetector.Site;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.membership.ServingState;
 import io.headgate.fleet.membership.SiteAvailability;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.property.HegelTest;
@@ -163,6 +164,13 @@ class SiteFailureDetectorTest {
     void noSiteIsDrainedInFavourOfOneWithoutLiveEndpoints() {
         assertThat(whileOnlyWestReports(UNDRAINED, BOTH, evidence(WEST, "west")))
                 .isEmpty();
+    }
+
+    @Test
+    void aNodeWithoutHealthChecksDrainsNoSite() {
+        SiteEvidence blind =
+                SiteEvidence.of(ServingState.NOT_SERVING, evidence(WEST).nodes(), Set.of());
+        assertThat(whileOnlyWestReports(UNDRAINED, BOTH, blind)).isEmpty();
     }
 
     @Test
