@@ -152,8 +152,8 @@ public final class TieValidator {
                     Kind.CONFLICT,
                     pool.source(),
                     key,
-                    "requests wait only while the whole pool is scaled to zero, so tied requests get 503 if only another"
-                            + " site than the writer's has a replica. Set min-replicas to 1 or more.");
+                    "requests wait only while the whole pool is scaled to zero, so tied requests get 503 if only"
+                            + " another site than the writer's has a replica. Set min-replicas to 1 or more.");
         }
     }
 

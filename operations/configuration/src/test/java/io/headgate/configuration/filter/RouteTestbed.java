@@ -97,7 +97,8 @@ public final class RouteTestbed implements AutoCloseable {
 
     /**
      * Serves a host at the site east, which is the initial writer of {@code orders}. The pools {@code both} and {@code
-     * tied} have {@code app} there, and {@code slow} has {@code stuck}. All have {@code shadow} at the drained site west.
+     * tied} have {@code app} there, and {@code slow} has {@code stuck}. All have {@code shadow} at west, which is
+     * drained.
      */
     public void serveAtEast(String host) throws Exception {
         String endpoints = "endpoints: { east: ['127.0.0.1:%d'], west: ['127.0.0.1:" + portOf(shadow) + "'] }";
