@@ -5,8 +5,7 @@ ca: root.pem # of the local CA
 name-servers: ["10.0.1.5:53", "10.1.1.5:53"]
 
 services:
-  shop: { hosts: [shop.example.com], journeys: [order], rto: 5m, rpo: 1m, canary: "https://shop.example.com/orders" }
-  events: { hosts: [events.example.com] }
+  shop: { hosts: [shop.example.com, events.example.com], journeys: [order], rto: 5m, rpo: 1m }
 journeys:
   order: [{ put: "https://shop.example.com/orders/drill", body: test, expect: { status: 200 } }]
 

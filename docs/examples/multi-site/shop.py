@@ -3,14 +3,28 @@
 PUT /orders/ID stores the body, and GET /orders/ID returns it. The header X-Site names the site that responded.
 """
 import sys
-from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from threading import Lock
 
 import psycopg2
 
 SITE, ADDRESS = sys.argv[1:]
 DATABASE = dict(host=ADDRESS, user="shop", password=Path("shop.password").read_text().strip(), connect_timeout=5)
+lock = Lock()
+connection = None
+
+
+def query(statement, values):
+    """Commits a statement and returns its first row."""
+    global connection
+    with lock:
+        if connection is None or connection.closed:
+            connection = psycopg2.connect(**DATABASE)
+            connection.autocommit = True
+        with connection.cursor() as cursor:
+            cursor.execute(statement, values)
+            return cursor.fetchone()
 
 
 class Shop(BaseHTTPRequestHandler):
@@ -31,10 +45,7 @@ class Shop(BaseHTTPRequestHandler):
 
     def execute(self, statement, *values):
         try:
-            with closing(psycopg2.connect(**DATABASE)) as database, database.cursor() as cursor:
-                cursor.execute(statement, values)
-                row = cursor.fetchone()
-                database.commit()
+            row = query(statement, values)
             status, text = (200, row[0]) if row else (404, "no such order\n")
         except psycopg2.Error as error:
             status, text = 500, str(error)

@@ -173,7 +173,7 @@ public final class ReferenceCommand implements Callable<Integer> {
         Path options = Files.writeString(
                 directory.resolve("java-options"),
                 Files.readString(ROOT.resolve("release/java-options"))
-                        + "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xmn32m\n"
+                        + "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:-BytecodeVerificationRemote\n"
                         + "\"-Djava.io.tmpdir=%s\" -cp \"%s\"\n"
                                 .formatted(directory, System.getProperty("java.class.path")));
         script(directory.resolve("bin/headgate"), quoted(QuickJava.headgate(List.of("@" + options))) + " \"$@\"");

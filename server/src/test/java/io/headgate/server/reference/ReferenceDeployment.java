@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The processes of the reference deployment, started with the guide's commands. This class runs at the office, in the
@@ -28,7 +29,9 @@ final class ReferenceDeployment {
     static final List<String> SITES = List.of("east", "west");
 
     /** The limit of every wait. It only catches hangs. */
-    static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
 
     private final Path logs;
     private final boolean hasAgents;
@@ -76,7 +79,8 @@ final class ReferenceDeployment {
         serve("unbound", "office", "unbound -d -c unbound.conf");
         serve("billing", "office", "/usr/bin/python3 billing.py 10.3.1.10");
         progress("applying the configuration");
-        await("the store to accept the configuration", () -> succeeds("headgate apply shop.yaml --wait 0"));
+        await("both nodes", () -> Stream.of("east-1", "west-1").allMatch(admin("east", "/v1/nodes")::contains));
+        run("office", "headgate apply shop.yaml --wait 0 --timeout 1m");
         await("the local CA", () -> admin("east", "/v1/certs/root").contains("BEGIN CERTIFICATE"));
         run(
                 "office",
@@ -217,7 +221,7 @@ final class ReferenceDeployment {
     }
 
     private int exitCode(String command, Process process) throws InterruptedException {
-        if (!process.waitFor(TIMEOUT)) {
+        if (!process.waitFor(COMMAND_TIMEOUT)) {
             throw new AssertionError(command + " did not finish; see " + log("commands"));
         }
         return process.exitValue();
