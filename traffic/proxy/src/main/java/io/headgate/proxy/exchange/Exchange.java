@@ -23,8 +23,8 @@ import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.TieTable;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HttpWorkerListener;
@@ -542,7 +542,7 @@ public final class Exchange {
         return filtered == null ? null : filtered.listener();
     }
 
-    public WriterFollower follower() {
+    public TiedTraffic follower() {
         return forwarding;
     }
 

@@ -18,10 +18,10 @@ import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.FilterChain;
 import io.headgate.proxy.worker.HeldQueue;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A request that a filter holds or suspends is HELD between IDLE and WAITING, and can end as WAITING can.
  */
 public final class RequestForwarder extends TimerWheel.Timer
-        implements UpstreamCallback, HeldRequests.Request, WriterFollower {
+        implements UpstreamCallback, HeldRequests.Request, TiedTraffic {
     /**
      * How much of a held request's body is buffered before reading pauses: HTTP/2's default flow-control window.
      * Reading continues until then because that is the only way to notice that the client has left.

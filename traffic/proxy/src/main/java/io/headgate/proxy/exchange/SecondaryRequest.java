@@ -8,9 +8,9 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.WebSocketHandshake;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.UpstreamStream;
-import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A request that Headgate sends besides a client's, and whose response is not relayed. Runs one attempt at a time:
  * gets a connection, enforces the timeouts and reports the outcome to the balancer. Confined to one event loop.
  */
-abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCallback, WriterFollower {
+abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCallback, TiedTraffic {
     final ProxyWorker worker;
     final EndpointSelector choice;
 

@@ -16,7 +16,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.WebSocketHandshake;
-import io.headgate.proxy.upstream.WriterFollower;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -987,7 +987,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     }
 
     @Override
-    public void addFollowersTo(List<WriterFollower> all) {
+    public void addFollowersTo(List<TiedTraffic> all) {
         if (exchange != null && exchange.active()) {
             all.add(exchange.follower());
         }

@@ -8,7 +8,7 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.exchange.Downstream;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.LocalResponse;
-import io.headgate.proxy.upstream.WriterFollower;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -342,7 +342,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     }
 
     @Override
-    public void addFollowersTo(List<WriterFollower> all) {
+    public void addFollowersTo(List<TiedTraffic> all) {
         for (Http2Stream stream : connection.streams()) {
             all.add(((Http2DownstreamStream) stream).follower());
         }

@@ -11,7 +11,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.RequestHeaderLookup;
-import io.headgate.proxy.upstream.WriterFollower;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -54,7 +54,7 @@ public final class Http2DownstreamStream extends Http2Stream implements Downstre
         exchange = new Exchange(front.worker(), this);
     }
 
-    WriterFollower follower() {
+    TiedTraffic follower() {
         return exchange.follower();
     }
 

@@ -17,8 +17,8 @@ import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ConnectErrors;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.FullBacklog;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * came before it.
  */
 public final class TcpRelay extends TimerWheel.Timer
-        implements ProxyWorker.Drainable, ConnectionPool.Relay, WriterFollower {
+        implements ProxyWorker.Drainable, ConnectionPool.Relay, TiedTraffic {
     /** After so many bytes in a row the others have their turn. */
     private static final int BYTES_PER_TURN = 1 << 20;
 
@@ -578,7 +578,7 @@ public final class TcpRelay extends TimerWheel.Timer
     }
 
     @Override
-    public void addFollowersTo(List<WriterFollower> all) {
+    public void addFollowersTo(List<TiedTraffic> all) {
         all.add(this);
     }
 

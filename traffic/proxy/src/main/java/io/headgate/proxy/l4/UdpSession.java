@@ -11,9 +11,9 @@ import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.IoEvent;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Relays datagrams between one client of a {@link UdpListener} and its endpoint. Each session has its own upstream
  * socket, so the kernel matches replies to clients. Confined to one event loop.
  */
-final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, ConnectionPool.Relay, WriterFollower {
+final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, ConnectionPool.Relay, TiedTraffic {
     /**
      * The key of a session.
      *

@@ -13,9 +13,9 @@ import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
-import io.headgate.proxy.upstream.WriterFollower;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -348,7 +348,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     public void drain() {}
 
     @Override
-    public void addFollowersTo(List<WriterFollower> all) {
+    public void addFollowersTo(List<TiedTraffic> all) {
         all.addAll(sessions.all());
     }
 

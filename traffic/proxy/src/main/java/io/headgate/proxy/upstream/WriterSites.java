@@ -25,7 +25,7 @@ public final class WriterSites {
     private Map<String, String> sites = Map.of();
 
     /** The tied requests that no client connection leads to. */
-    private final Set<WriterFollower> detached = new LinkedHashSet<>();
+    private final Set<TiedTraffic> detached = new LinkedHashSet<>();
 
     /** Switches to the ties of a new configuration, and returns whether they differ. */
     public boolean adopt(TieTable next) {
@@ -62,11 +62,11 @@ public final class WriterSites {
     }
 
     /** Includes a request in {@link #enforce} until it is removed. */
-    public void add(WriterFollower request) {
+    public void add(TiedTraffic request) {
         detached.add(request);
     }
 
-    public void remove(WriterFollower request) {
+    public void remove(TiedTraffic request) {
         if (!detached.isEmpty()) {
             detached.remove(request);
         }
@@ -77,12 +77,12 @@ public final class WriterSites {
      *
      * @param errors receives the exception of one follower, which must not leave the others at a former writer
      */
-    public void enforce(List<WriterFollower> ofClients, Consumer<RuntimeException> errors) {
-        List<WriterFollower> all = new ArrayList<>(ofClients);
+    public void enforce(List<TiedTraffic> ofClients, Consumer<RuntimeException> errors) {
+        List<TiedTraffic> all = new ArrayList<>(ofClients);
         all.addAll(detached);
         // Waiting requests go first. Otherwise a cancelled stream would make room for one at the former writer.
-        all.sort(Comparator.comparing(WriterFollower::awaitsConnection).reversed());
-        for (WriterFollower follower : all) {
+        all.sort(Comparator.comparing(TiedTraffic::awaitsConnection).reversed());
+        for (TiedTraffic follower : all) {
             try {
                 follower.followWriter();
             } catch (RuntimeException e) {

@@ -32,10 +32,10 @@ import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.tls.ManagedCertificates;
 import io.headgate.proxy.upstream.ConnectionFactory;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.upstream.WorkerPools;
-import io.headgate.proxy.upstream.WriterFollower;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -173,7 +173,7 @@ public final class ProxyWorker {
         }
 
         /** Adds its requests, relays or sessions to {@code all}. */
-        default void addFollowersTo(List<WriterFollower> all) {}
+        default void addFollowersTo(List<TiedTraffic> all) {}
 
         /** Ends now. */
         void disconnect();
@@ -323,7 +323,7 @@ public final class ProxyWorker {
     }
 
     private void enforceTies() {
-        List<WriterFollower> followers = new ArrayList<>();
+        List<TiedTraffic> followers = new ArrayList<>();
         connections.forEach(connection -> connection.addFollowersTo(followers));
         pools.writers().enforce(followers, this::connectionError);
         pools.writersChanged();

@@ -1,7 +1,7 @@
 package io.headgate.proxy.upstream;
 
 /** A request, connection or session that may be tied to a data store. Confined to one event loop. */
-public interface WriterFollower {
+public interface TiedTraffic {
     /** Leaves its endpoint if its tie no longer allows it. Does nothing if it is untied or has ended. */
     void followWriter();
 
