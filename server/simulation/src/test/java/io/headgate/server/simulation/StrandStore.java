@@ -3,7 +3,6 @@ package io.headgate.server.simulation;
 import io.headgate.replica.ClusterMessage.Ask;
 import io.headgate.replica.ClusterMessage.Result;
 import io.headgate.simulation.Environment;
-import io.headgate.simulation.Timer;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.CommitOutcome;
@@ -15,6 +14,7 @@ import io.headgate.store.Operation;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Response;
 import io.headgate.store.Retries;
+import io.headgate.store.SimulatedLease;
 import io.headgate.store.Store;
 import io.headgate.store.Subscription;
 import io.headgate.store.Transaction;
@@ -25,13 +25,12 @@ import io.headgate.store.WatchRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A node's view of the store, through the member on the same simulated machine. For use by one {@link Strand}. */
 final class StrandStore implements Store {
-    private static final int RENEWALS = 3;
-
     private final Strand strand;
     private final Environment<?> environment;
     private final Member member;
@@ -132,7 +131,24 @@ final class StrandStore implements Store {
         long sentNanos = environment.nanoTime();
         long id = environment.random().nextLong(1, Long.MAX_VALUE);
         var granted = (Response.LeaseGranted) answer(new Ask.Submit(new Command.GrantLease(id, ttl.toSeconds())));
-        return new Hold(granted, sentNanos);
+        return new SimulatedLease(environment, granted, sentNanos, then -> keepAlive(id, then), () -> revoke(id));
+    }
+
+    private void keepAlive(long lease, Consumer<OptionalLong> then) {
+        member.ask(
+                new Ask.KeepAlive(lease),
+                result -> then.accept(
+                        result instanceof Result.TimeToLive(var seconds)
+                                ? OptionalLong.of(seconds)
+                                : OptionalLong.empty()));
+    }
+
+    private void revoke(long lease) {
+        try {
+            answer(new Ask.Submit(new Command.RevokeLease(lease)));
+        } catch (Unavailable | RefusedException _) {
+            // It expires by itself, or has already.
+        }
     }
 
     @Override
@@ -157,70 +173,6 @@ final class StrandStore implements Store {
         @Override
         public CommitOutcome commit(Command.Commit commit) {
             return ((Response.Ended) answer(new Ask.Submit(commit))).outcome();
-        }
-    }
-
-    /** Renewed by timers, whatever the strand does. */
-    private final class Hold implements LeaseHold {
-        private final Response.LeaseGranted granted;
-        private final long ttlNanos;
-        private long renewedNanos;
-        private boolean isLost;
-        private Timer next = () -> {};
-
-        Hold(Response.LeaseGranted granted, long sentNanos) {
-            this.granted = granted;
-            ttlNanos = Duration.ofSeconds(granted.ttlSeconds()).toNanos();
-            renewedNanos = sentNanos;
-            renewLater();
-        }
-
-        private void renewLater() {
-            next = environment.after(ttlNanos / RENEWALS, "renew", () -> {
-                if (isHeld()) {
-                    long sentNanos = environment.nanoTime();
-                    member.ask(new Ask.KeepAlive(granted.id()), result -> renewed(result, sentNanos));
-                }
-            });
-        }
-
-        private void renewed(Result result, long sentNanos) {
-            if (result instanceof Result.TimeToLive(var seconds)) {
-                isLost |= seconds <= 0;
-                renewedNanos = sentNanos;
-            }
-            renewLater();
-        }
-
-        @Override
-        public long id() {
-            return granted.id();
-        }
-
-        @Override
-        public long fencingToken() {
-            return granted.fencingToken();
-        }
-
-        @Override
-        public boolean isHeld() {
-            return leftNanos() > 0;
-        }
-
-        @Override
-        public long leftNanos() {
-            return isLost ? 0 : Math.max(0, ttlNanos - (environment.nanoTime() - renewedNanos));
-        }
-
-        @Override
-        public void close() {
-            isLost = true;
-            next.cancel();
-            try {
-                answer(new Ask.Submit(new Command.RevokeLease(granted.id())));
-            } catch (Unavailable | RefusedException _) {
-                // It expires by itself, or has already.
-            }
         }
     }
 }
