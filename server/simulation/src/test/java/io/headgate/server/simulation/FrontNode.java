@@ -221,6 +221,14 @@ final class FrontNode implements Node<ClusterMessage> {
         world.keep(environment.self(), copy);
     }
 
+    static ConfigResult parse(LocalConfigCopy copy, Consumer<Path> opening, ConfigCache accepted) {
+        SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
+        copy.objects().forEach((id, text) -> objects.put(ConfigObjectId.parse(id), ConfigObjects.member(id, text)));
+        return ConfigReader.read(
+                ConfigObjects.join(io.headgate.configuration.yaml.SourcePosition.wholeFile("shared"), objects),
+                new ReferencedFiles(Path.of("/"), Instant.EPOCH, opening, accepted));
+    }
+
     private final class Source implements ConfigSource {
         private LocalConfigCopy copy() {
             LocalConfigCopy copy = newest;
@@ -232,12 +240,7 @@ final class FrontNode implements Node<ClusterMessage> {
 
         @Override
         public ConfigResult read(Consumer<Path> opening, ConfigCache accepted) {
-            SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
-            copy().objects()
-                    .forEach((id, text) -> objects.put(ConfigObjectId.parse(id), ConfigObjects.member(id, text)));
-            return ConfigReader.read(
-                    ConfigObjects.join(io.headgate.configuration.yaml.SourcePosition.wholeFile("shared"), objects),
-                    new ReferencedFiles(Path.of("/"), Instant.EPOCH, opening, accepted));
+            return parse(copy(), opening, accepted);
         }
 
         @Override

@@ -1,5 +1,7 @@
 package io.headgate.server.simulation;
 
+import io.headgate.simulation.Environment;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,11 @@ final class Strand {
             case Error failed -> throw failed;
             case Throwable other -> throw new IllegalStateException(other);
         }
+    }
+
+    /** Waits for simulated time. Called on the strand's own thread. */
+    void sleep(Environment<?> environment, Duration time) {
+        boolean _ = await(done -> environment.after(time.toNanos(), "sleep", () -> done.accept(true)));
     }
 
     /** What is waited for. */
