@@ -174,7 +174,7 @@ public final class ReferenceCommand implements Callable<Integer> {
                 directory.resolve("java-options"),
                 Files.readString(ROOT.resolve("release/java-options"))
                         + "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -XX:-BytecodeVerificationRemote\n"
-                        + "\"-Djava.io.tmpdir=%s\" -cp \"%s\"\n"
+                        + "\"-Djava.io.tmpdir=%1$s\" \"-Duser.home=%1$s\" -cp \"%2$s\"\n"
                                 .formatted(directory, System.getProperty("java.class.path")));
         script(directory.resolve("bin/headgate"), quoted(QuickJava.headgate(List.of("@" + options))) + " \"$@\"");
     }

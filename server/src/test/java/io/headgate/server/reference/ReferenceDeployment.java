@@ -220,6 +220,16 @@ final class ReferenceDeployment {
         }
     }
 
+    /** Waits for a command that must exit with 1, and print the given text. */
+    void expectFailure(String command, Process process, String text) throws IOException, InterruptedException {
+        int exitCode = exitCode(command, process);
+        String output = Files.readString(log("commands"));
+        if (exitCode != 1
+                || !output.substring(output.lastIndexOf("$ " + command)).contains(text)) {
+            throw new AssertionError(command + " did not fail with \"" + text + "\"; see " + log("commands"));
+        }
+    }
+
     private int exitCode(String command, Process process) throws InterruptedException {
         if (!process.waitFor(COMMAND_TIMEOUT)) {
             throw new AssertionError(command + " did not finish; see " + log("commands"));

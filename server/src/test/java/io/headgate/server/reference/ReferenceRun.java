@@ -199,13 +199,21 @@ final class ReferenceRun {
         deployment.await("the promotion", () -> !drill.isAlive() || isPrimary(survivor));
         disasters.add(new ClientLogOracle.Disaster(lost, replicatedMillis, received, clients.nowMillis()));
         writer = survivor;
-        deployment.finish(command, drill);
+        if (how.equals("split")) {
+            // Clients still reach a name server that missed the move. The report must tell the operator to stop it.
+            deployment.expectFailure(command, drill, "finished, but " + lost + "-1 may still send clients");
+            deployment.killNode(lost);
+        } else {
+            deployment.finish(command, drill);
+        }
         awaitService(List.of(RESOLVING), "without " + lost);
 
         progress("  " + lost + " returns, and rejoins in " + secondsUntilRejoin + " s");
         deployment.run("office", "network heal");
         if (losesPower) {
             deployment.powerOn(lost);
+        } else if (how.equals("split")) {
+            deployment.startNode(lost);
         }
         TimeUnit.SECONDS.sleep(secondsUntilRejoin);
         awaitService(clientNames, "after the return of " + lost);
