@@ -133,12 +133,27 @@ final class FailoverOperator {
                     run(RunKind.REJOIN, strand, store);
                 }
                 RunKind planned = writer.equals(plan.from()) ? RunKind.FAILOVER : RunKind.FAILBACK;
-                if (hasStandby() && run(command == Kind.DISASTER_RUN ? RunKind.DISASTER : planned, strand, store)) {
+                RunKind kind = command == Kind.DISASTER_RUN ? RunKind.DISASTER : planned;
+                if (isReady(kind, store) && run(kind, strand, store)) {
                     writer = FailoverWorld.other(writer);
                 }
             }
             isInRun = false;
         });
+    }
+
+    /** Stands for the readiness checks, whose critical finding {@code site-drained} rejects a failover. */
+    private boolean isReady(RunKind kind, Store store) {
+        var shared = new ConfigRepository(store);
+        try {
+            return hasStandby()
+                    && (kind != RunKind.FAILOVER
+                            || shared.drains(shared.newest(), plan.to())
+                                    .byOwner()
+                                    .isEmpty());
+        } catch (Unavailable | AbortedException | RefusedException _) {
+            return false;
+        }
     }
 
     private boolean hasStandby() {
