@@ -137,6 +137,9 @@ public final class DrillCoordinator {
         if (kind == RunKind.FAILBACK && !isForced) {
             rejoinBeforeFailback(plan, file);
         }
+        if (Set.of(RunKind.FAILOVER, RunKind.FAILBACK, RunKind.PRACTICE).contains(kind)) {
+            around.told().accept("checking that " + to + " is ready");
+        }
         List<ReadinessFinding> found = switch (kind) {
             case REHEARSAL, REJOIN -> List.of();
             case DISASTER -> FailoverReadiness.writerConflicts(its, around.store());
