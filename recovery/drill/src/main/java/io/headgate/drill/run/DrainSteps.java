@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
  * @param folder of the plan's file
  */
 record DrainSteps(DrillPlan plan, Store store, Path folder) {
-    /** The journal's key for the share of the drill's drain before a step that the runbook has added. */
-    private static final String SHARE_BEFORE = "drain.share-before";
+    /** The drains that a step which the runbook has added may replace or end. Stored as JSON. */
+    record EarlierDrains(
+            @Nullable SiteDrain own,
+            @Nullable SiteDrain targetByDrill,
+            @Nullable SiteDrain targetByOperator) {}
 
     /** Moves a share of the clients, gradually unless {@code over} is zero. */
     StepOutcome move(StepTask order, int percent, Duration over) throws InterruptedException {
@@ -65,12 +68,10 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
     StepOutcome undo(StepTask order, int before) {
         DrillRun run = order.run();
         if (isAdded(order)) {
-            String share = order.facts().get(SHARE_BEFORE);
-            return share == null
-                    ? new StepOutcome.Done("nothing to roll back")
-                    : shift(
-                            order,
-                            run.kind() == RunKind.FAILBACK ? 100 - Integer.parseInt(share) : Integer.parseInt(share));
+            return new DrillStore(store)
+                    .earlierDrains(run.id())
+                    .map(earlier -> restore(order, earlier))
+                    .orElse(new StepOutcome.Done("nothing to roll back"));
         }
         return run.kind() == RunKind.DISASTER
                 ? new StepOutcome.Done(run.from() + " stays drained until the other steps are rolled back")
@@ -94,8 +95,30 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
         if (before == null && order.run().kind() == RunKind.FAILBACK) {
             return new StepOutcome.Done("no drill has drained " + site);
         }
-        int share = before == null || before.lasting() != null ? 0 : before.percent();
-        return new StepOutcome.Done(shift(order, 100).words(), Map.of(SHARE_BEFORE, Integer.toString(share)));
+        // Saved first, because the change may commit without its outcome reaching the journal.
+        Map<DrainOwner, SiteDrain> target = order.run().kind() == RunKind.DISASTER
+                ? shared.drains(newest, order.run().to()).byOwner()
+                : Map.of();
+        DrillStore.keepFirst(
+                order.turn(),
+                order.run().id(),
+                new EarlierDrains(before, target.get(DrainOwner.DRILL), target.get(DrainOwner.OPERATOR)));
+        return new StepOutcome.Done(shift(order, 100).words());
+    }
+
+    private StepOutcome restore(StepTask order, EarlierDrains earlier) {
+        DrillRun run = order.run();
+        List<ConfigChange> changes =
+                new ArrayList<>(List.of(new ConfigChange.Drain(run.drainedSite(), earlier.own(), DrainOwner.DRILL)));
+        if (earlier.targetByDrill() != null) {
+            changes.add(new ConfigChange.Drain(run.to(), earlier.targetByDrill(), DrainOwner.DRILL));
+        }
+        if (earlier.targetByOperator() != null) {
+            changes.add(new ConfigChange.Drain(run.to(), earlier.targetByOperator(), DrainOwner.OPERATOR));
+        }
+        String words = "restored the drains from before the run";
+        commit(order, changes, words);
+        return new StepOutcome.Done(words);
     }
 
     /** Drains a share of the source site. A failback reduces the drain of its target instead. */
@@ -129,6 +152,11 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
             changes.add(new ConfigChange.Drain(run.to(), /* how= */ null, DrainOwner.DRILL));
             changes.add(new ConfigChange.Drain(run.to(), /* how= */ null, DrainOwner.OPERATOR));
         }
+        commit(order, changes, words);
+    }
+
+    private void commit(StepTask order, List<ConfigChange> changes, String words) {
+        DrillRun run = order.run();
         String why = "drill " + run.id() + ", " + order.step().name() + ": " + words;
         if (run.kind() == RunKind.DISASTER || (order.part() == StepPhase.UNDO && drainOf(run.from()) == null)) {
             // A host that has only the lost site must not block the recovery of the others, or a return to that state.

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code runs/ID}: a {@link RunRecord}; {@code texts/ID}: its plan as it was.
  *   <li>{@code journal/ID/NUMBER}: a {@link RunJournalEntry}.
  *   <li>{@code said/ID/STEP}: an {@link OperatorSignal}.
+ *   <li>{@code drains/ID}: the drains that its rollback restores.
  *   <li>{@code reports/ID}: a {@link DrillReport}.
  *   <li>{@code ready/PLAN}: a {@link ReadinessStatus}.
  *   <li>{@code practice/PLAN}: a plan that nodes practise by themselves; {@code practised/PLAN}: when they last did.
@@ -42,6 +43,7 @@ public final class DrillStore {
     private static final String TEXTS = ROOT + "texts/";
     private static final String JOURNAL = ROOT + "journal/";
     private static final String SAID = ROOT + "said/";
+    private static final String DRAINS = ROOT + "drains/";
     private static final String REPORTS = ROOT + "reports/";
     private static final String SCHEDULED = ROOT + "practice/";
     private static final String PRACTISED = ROOT + "practised/";
@@ -187,7 +189,7 @@ public final class DrillStore {
     }
 
     private void forget(long last) {
-        for (String kind : List.of(RUNS, TEXTS, JOURNAL, SAID, REPORTS)) {
+        for (String kind : List.of(RUNS, TEXTS, JOURNAL, SAID, DRAINS, REPORTS)) {
             store.delete(new KeyRange(Bytes.of(kind), key(kind, last + 1)));
         }
     }
@@ -265,6 +267,19 @@ public final class DrillStore {
         store.range(KeyRange.prefix(said(id, "")), 0)
                 .forEach(found -> all.put(found.modRevision(), read(found, OperatorSignal.class)));
         return all;
+    }
+
+    /** Saves the drains from before a run, unless an earlier attempt has. */
+    static void keepFirst(LeaderLease turn, long id, DrainSteps.EarlierDrains drains) {
+        turn.write(transaction -> {
+            if (transaction.get(key(DRAINS, id)).isEmpty()) {
+                transaction.put(key(DRAINS, id), json(drains));
+            }
+        });
+    }
+
+    Optional<DrainSteps.EarlierDrains> earlierDrains(long id) {
+        return store.get(key(DRAINS, id)).map(found -> read(found, DrainSteps.EarlierDrains.class));
     }
 
     /** Keeps a report, in place of the one before. */

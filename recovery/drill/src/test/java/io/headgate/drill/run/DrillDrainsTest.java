@@ -153,4 +153,15 @@ class DrillDrainsTest {
         assertThat(run(RunKind.DISASTER, failing).run().ending()).isEqualTo("put back");
         assertThat(owners("east")).containsExactly(DrainOwner.DRILL);
     }
+
+    @Test
+    void theRollbackOfADisasterDrainsItsTargetAgain() throws Exception {
+        drain("west", DrainOwner.OPERATOR, SiteDrain.AT_ONCE);
+        drain("west", DrainOwner.DRILL, SiteDrain.AT_ONCE);
+
+        run(RunKind.DISASTER, "{ a: { command: [/nonexistent], undo: nothing } }");
+
+        assertThat(owners("east")).isEmpty();
+        assertThat(owners("west")).containsExactly(DrainOwner.OPERATOR, DrainOwner.DRILL);
+    }
 }
