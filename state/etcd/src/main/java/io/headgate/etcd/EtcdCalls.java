@@ -164,7 +164,7 @@ final class EtcdCalls implements RenewedLease.Grantor {
                 return action.get();
             } catch (Unavailable failed) {
                 if (!channel.failsOver()
-                        || !MemberSelector.isMemberFault(failed)
+                        || !MemberFailover.isMemberFault(failed)
                         || !isRepeatable.test(failed)
                         || deadlineNanos - System.nanoTime() <= READ_PAUSE_NANOS
                         || !pause()) {

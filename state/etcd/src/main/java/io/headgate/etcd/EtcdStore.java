@@ -84,7 +84,7 @@ import org.jspecify.annotations.Nullable;
  * <h2>Connections</h2>
  *
  * <p>Given a list of several members, the client uses one at a time. When that one is silent or loses its quorum,
- * requests and watches move to another, after about a second: see {@link MemberSelector}.
+ * requests and watches move to another, after about a second: see {@link MemberFailover}.
  *
  * <p>Given one member or a {@link ClientBuilder}, jetcd connects and balances, and only pings detect silence. The calls
  * are etcd's own messages over its channel, for three reasons: jetcd's compares have no ranges; it repeats requests
@@ -263,7 +263,7 @@ public final class EtcdStore implements Store {
         }
     }
 
-    private EtcdStore selectAndLogIn(MemberSelector selector, ClientBuilder settings, Duration timeout) {
+    private EtcdStore selectAndLogIn(MemberFailover selector, ClientBuilder settings, Duration timeout) {
         try {
             if (!selector.selectFastest(timeout)) {
                 throw noResponse(settings, timeout, selector.lastFailure());

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel that sends each call to the member that a {@link MemberSelector} has selected. A call fails with {@code
+ * A channel that sends each call to the member that a {@link MemberFailover} has selected. A call fails with {@code
  * UNAVAILABLE} when that member is replaced. Thread-safe.
  */
 final class FailoverChannel extends Channel implements AutoCloseable {
@@ -21,23 +21,23 @@ final class FailoverChannel extends Channel implements AutoCloseable {
     static final CallOptions.Key<Boolean> AT_MOST_ONCE = CallOptions.Key.createWithDefault("at-most-once", false);
 
     private final List<EtcdConnection> members;
-    private final MemberSelector selector;
+    private final MemberFailover selector;
 
     /** Takes ownership of the connections. */
     FailoverChannel(List<EtcdConnection> members) {
         this.members = members;
         this.selector =
-                new MemberSelector(members.size(), member -> members.get(member).probe());
+                new MemberFailover(members.size(), member -> members.get(member).probe());
     }
 
-    MemberSelector selector() {
+    MemberFailover selector() {
         return selector;
     }
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         var departure = new CallDeparture();
-        MemberSelector.TrackedCall tracked = selector.track(
+        MemberFailover.TrackedCall tracked = selector.track(
                 /* isLongLived= */ !method.getType().serverSendsOneMessage(),
                 () -> !options.getOption(AT_MOST_ONCE) || !departure.hasLeft());
         Context previous = tracked.context().attach();
@@ -49,7 +49,7 @@ final class FailoverChannel extends Channel implements AutoCloseable {
         }
     }
 
-    private static <Q, R> ClientCall<Q, R> reportingEnd(ClientCall<Q, R> call, MemberSelector.TrackedCall tracked) {
+    private static <Q, R> ClientCall<Q, R> reportingEnd(ClientCall<Q, R> call, MemberFailover.TrackedCall tracked) {
         return new SimpleForwardingClientCall<>(call) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {

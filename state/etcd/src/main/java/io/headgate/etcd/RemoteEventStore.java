@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The event store of a cluster, over gRPC. It uses the member that a {@link MemberSelector} selects. It repeats a
+ * The event store of a cluster, over gRPC. It uses the member that a {@link MemberFailover} selects. It repeats a
  * command only if that has definitely had no effect. Each request runs on a virtual thread. Not a stable API.
  */
 public final class RemoteEventStore implements EventStore, AutoCloseable {
@@ -46,7 +46,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
 
     private final List<Endpoint> endpoints;
     private final Duration timeout;
-    private final MemberSelector selector;
+    private final MemberFailover selector;
 
     /** By index. Guarded by this. */
     private final Map<Integer, EtcdConnection> connections = new HashMap<>();
@@ -62,7 +62,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.selector =
-                new MemberSelector(endpoints.size(), index -> connection(index).probe());
+                new MemberFailover(endpoints.size(), index -> connection(index).probe());
     }
 
     @Override
@@ -85,7 +85,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         for (int attempts = 1; ; attempts++) {
             var departure = new CallDeparture();
-            MemberSelector.TrackedCall tracked =
+            MemberFailover.TrackedCall tracked =
                     selector.track(/* isLongLived= */ call.isQuery(), () -> call.isQuery() || !departure.hasLeft());
             try {
                 return attempt(tracked, call, departure, Math.min(ATTEMPT_NANOS, deadlineNanos - System.nanoTime()));
@@ -94,7 +94,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
                 if (failure.reason() == Unavailable.Reason.OVERLOADED) {
                     throw failure;
                 }
-                if (!MemberSelector.isMemberFault(failure)) {
+                if (!MemberFailover.isMemberFault(failure)) {
                     selector.skip(tracked.member());
                 }
                 boolean hasTriedAll = attempts % endpoints.size() == 0;
@@ -119,13 +119,13 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
     }
 
     private <R> R attempt(
-            MemberSelector.TrackedCall tracked, EventCall<R> call, CallDeparture departure, long timeoutNanos) {
+            MemberFailover.TrackedCall tracked, EventCall<R> call, CallDeparture departure, long timeoutNanos) {
         boolean hasFailed = false;
         Context previous = tracked.context().attach();
         try {
             return call.result(send(tracked.member(), call, departure, timeoutNanos));
         } catch (Unavailable failure) {
-            hasFailed = MemberSelector.isMemberFault(failure);
+            hasFailed = MemberFailover.isMemberFault(failure);
             throw failure;
         } finally {
             tracked.context().detach(previous);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A short timeout per attempt would instead fail every request to a store that is only slow. gRPC's pings are at
  * least ten seconds apart, which is a whole lease, and a member without a quorum responds to them.
  */
-final class MemberSelector implements AutoCloseable {
+final class MemberFailover implements AutoCloseable {
     /** A request without a response for this long starts a search, which costs one read if the member is healthy. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -114,7 +114,7 @@ final class MemberSelector implements AutoCloseable {
         }
 
         void end(boolean hasFailed) {
-            synchronized (MemberSelector.this) {
+            synchronized (MemberFailover.this) {
                 calls.remove(this);
                 if (hasFailed && member == selected) {
                     startSearch();
@@ -125,7 +125,7 @@ final class MemberSelector implements AutoCloseable {
     }
 
     /** @param prober probes the member with this index, and throws {@link Unavailable} if that fails; it may block */
-    MemberSelector(int members, IntConsumer prober) {
+    MemberFailover(int members, IntConsumer prober) {
         this.members = members;
         this.prober = prober;
     }
