@@ -17,6 +17,7 @@ import io.headgate.member.StoreConnectionSettings;
 import io.headgate.member.StoreEndpoint;
 import io.headgate.member.StoreText;
 import io.headgate.store.AbortedException;
+import io.headgate.store.Bytes;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -127,6 +129,27 @@ public final class StoreClientOptions {
     /** Does it with whichever members answer, if one does; says on the error stream what went wrong. */
     public int withStore(StoreWork work) throws InterruptedException {
         return run(_ -> inStore(work));
+    }
+
+    /** Like {@link #withStore}, but first waits until the store has a quorum: a service may start before it. */
+    public int withStoreOnceAvailable(StoreWork work) throws InterruptedException {
+        for (boolean hasWarned = false; ; hasWarned = true) {
+            try (Store store = access().connect(timeout())) {
+                var _ = store.get(Bytes.of("/headgate/"));
+                break;
+            } catch (Unavailable unavailable) {
+                if (unavailable.reason() == Unavailable.Reason.DENIED) {
+                    break; // The work reports a denial of its own requests.
+                }
+                if (!hasWarned) {
+                    warn("waiting for the store: " + unavailable.getMessage());
+                }
+            } catch (IOException e) {
+                throw wrongFiles(e);
+            }
+            TimeUnit.SECONDS.sleep(1);
+        }
+        return inStore(work);
     }
 
     private int inStore(StoreWork work) throws InterruptedException {

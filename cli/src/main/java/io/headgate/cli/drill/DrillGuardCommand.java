@@ -59,7 +59,7 @@ final class DrillGuardCommand implements Callable<Integer> {
             return guarded == null
                     ? client.failed("The plan has no guarded PostgreSQL server for " + name + " at " + site
                             + ". Check both names, and set guard (such as guard: 10s) in the data store.")
-                    : client.withStore(store -> guard(guarded, store));
+                    : client.withStoreOnceAvailable(store -> guard(guarded, store));
         });
     }
 
