@@ -11,7 +11,6 @@ import io.headgate.node.component.NodeComponent;
 import io.headgate.node.component.StatusRows;
 import io.headgate.node.kubernetes.KubernetesRow;
 import io.headgate.node.sites.SiteStatusRow;
-import io.headgate.node.sites.WriterRow;
 import io.headgate.node.sql.SqlRow;
 import io.headgate.node.status.ConsoleRow;
 import io.headgate.node.status.NodeStatus;
@@ -91,12 +90,13 @@ final class MetricsTest {
                 accel-redirect: true
                 error-pages: [{ status: 404, internal-redirect: /hello }]
               - { name: moved, match: { path: /moved }, internal-redirect: /hello }
-              - { name: private, match: { path: /private }, pool: api, auth: sso }
+              - { name: private, match: { path: /private }, pool: api, auth: sso, follows: orders }
               - { name: orders, match: { path: /orders }, publish: orders }
               - { name: dropped, match: { path: /dropped }, drop: true }
               - { name: php, match: { path: /php }, pool: php, cgi: { root: /nonexistent } }
               - { name: all, pool: api, limits: [all, live, monthly] }
         topics: { orders: {} }
+        data-stores: { orders: { initial-writer: east } }
         subscriptions: { billing: { topic: orders, pool: api } }
         authenticators: { sso: { forward: { pool: api, path: /auth } } }
         limits:
@@ -164,9 +164,7 @@ final class MetricsTest {
             public void report(StatusRows status) {
                 status.put(SharedConfigRow.RELATION, shared);
                 status.put(SiteStatusRow.RELATION, new SiteStatusRow("east", 1, /* drainedBy= */ null));
-                status.put(
-                        WriterRow.RELATION,
-                        new WriterRow("orders", "east", /* isLocal= */ true, /* record= */ null, /* problem= */ null));
+
                 status.put(QuotaSyncRow.RELATION, new QuotaSyncRow("edge-1", 9.5, 2L, 0L));
                 status.putAll(
                         ReadinessStatus.RELATION,
