@@ -390,8 +390,8 @@ public final class Proxy implements AutoCloseable {
 
     /**
      * Sets the sites that tied traffic goes to, and closes tied connections to other sites. Any thread except an event
-     * loop may call this, also before the first snapshot and during a drain. It waits up to five seconds for the workers;
-     * one that is stalled for longer applies the change when it continues.
+     * loop may call this, also before the first snapshot and during a drain. It waits up to five seconds for the
+     * workers; one that is stalled for longer applies the change when it continues.
      *
      * @param siteByDataStore the empty string for no writer; an absent data store has its initial writer
      */

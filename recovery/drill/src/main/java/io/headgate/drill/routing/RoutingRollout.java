@@ -55,7 +55,7 @@ public record RoutingRollout(Store store) {
                 && (traffic == null || !traffic.nameServers().isEmpty());
     }
 
-    /** Returns, by serving node, how its record of a data store differs; nothing unless the data store is configured. */
+    /** Returns, by serving node, how its record of a data store differs; nothing unless that is configured. */
     public SortedMap<String, String> withoutWriter(String dataStore, Predicate<NodeReport> isIncluded) {
         SortedMap<String, String> behind = new TreeMap<>();
         WriterRecord stored = new WriterRepository(store).all().get(dataStore);

@@ -102,7 +102,8 @@ public record SiteStates(
      *   <li>the writer's site, or else the sites that are up and not drained;
      *   <li>the sites that are up and only drained automatically;
      *   <li>none, if {@link SteeredHost#whenAllDown} demands an error;
-     *   <li>all sites, preferring those that no operator or drill has drained, then those with nodes, then undrained ones.
+     *   <li>all sites, preferring those that no operator or drill has drained, then those with nodes, then undrained
+     *       ones.
      * </ol>
      */
     public List<String> usable(SteeredHost host, DnsRecordType type) {

@@ -160,7 +160,7 @@ public final class WorkerPool {
         return combined.decide(site, pool.plan().config().ownSite());
     }
 
-    /** Returns whether traffic is tied and {@code endpoint}, which may have been removed, is not at the writer's site. */
+    /** Returns whether traffic is tied and {@code endpoint}, even a removed one, is not at the writer's site. */
     public boolean mustLeave(Pool.Endpoint endpoint, @Nullable WriterTie ofRoute) {
         String site = pools.writers().site(WriterTie.combine(ofRoute, tie));
         return site != null
