@@ -116,7 +116,7 @@ final class MetricsTest {
     private static final String MANAGED_HOST = "  dev.test: { tls: local, routes: [{ pool: api }] }\n";
     private static final Pattern HELP = Pattern.compile("# HELP (\\S+) (.*)");
     private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
-    private static final Pattern LABEL = Pattern.compile("([a-z]+)=\"");
+    private static final Pattern LABEL = Pattern.compile("([a-z_]+)=\"");
 
     private final RunningNode node = new RunningNode();
 
