@@ -54,6 +54,7 @@
     <module>traffic/proxy</module>
     <module>operations/configuration</module>
     <module>operations/ratelimit</module>
+    <module>operations/writer</module>
     <module>operations/fleet</module>
     <module>operations/autoscale</module>
     <module>operations/systables</module>
@@ -194,6 +195,7 @@
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-ratelimit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-delivery</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.headgate</groupId><artifactId>headgate-writer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-fleet</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-autoscale</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId><version>${project.version}</version></dependency>

@@ -17,6 +17,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-pki</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-subprocess</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-store</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-writer</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-etcd</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>

@@ -247,7 +247,7 @@ Fence(kind) ==
     /\ primaries' = IF ~ Guarded /\ Online(record.site) THEN primaries \ {record.site} ELSE primaries
     /\ UNCHANGED <<drainVars, node, faultVars, keys, agent, operatorVars>>
 
-\* Promoting the source again is the rollback.
+\* Promoting the source again is the rollback. Real nodes see this record only once the server accepts writes.
 Promote(s) ==
     /\ At("promote", IF s = run.from THEN "done" ELSE "shift") /\ Online(s)
     /\ Write([record EXCEPT !.site = s])

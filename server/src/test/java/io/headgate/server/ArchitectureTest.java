@@ -79,6 +79,7 @@ class ArchitectureTest {
             pages             | disk                            | ''
             store             | pages                           | ''
             events            | pages store                     | ''
+            writer            | store                           | ''
             replica           | pki consensus log store events pages disk libc | com.sun.management \
                                                                   io.netty javax.net org.slf4j
             grpcjson          | ''                              | com.google io.grpc io.netty org.slf4j tools.jackson

@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -38,14 +40,15 @@ import org.jspecify.annotations.Nullable;
  * {@link StoreFollower} those with a {@link ConfigSync}, and any thread the accessors.
  */
 public final class FleetTraffic implements AutoCloseable {
-    /** A site that restarts may have missed a promotion. In this time its peers push their records several times. */
-    private static final Duration FIRST_RECORDS_TIMEOUT = Duration.ofSeconds(3);
+    /** Long enough for the store's first response, and for peers to push their writer records several times. */
+    private static final Duration FIRST_READ_TIMEOUT = Duration.ofSeconds(3);
 
     private final NodeIdentity node;
     private final Supplier<? extends NodeOverrides> own;
     private final EventLog events;
     private final PresenceFollower presence;
     private final WriterFollower writers;
+    private final CountDownLatch firstRead = new CountDownLatch(1);
 
     private volatile @Nullable HealthGossipNode gossip;
     private volatile Supplier<Set<String>> failingSites = Set::of;
@@ -56,7 +59,9 @@ public final class FleetTraffic implements AutoCloseable {
 
     private OwnAddresses addresses = OwnAddresses.NONE;
     private boolean hasServed;
-    private boolean hasWaited;
+
+    /** Whether the node's first configuration has to wait for a failover that it may have missed. */
+    private boolean awaitsFirstRead;
 
     public FleetTraffic(NodeIdentity node, Supplier<? extends NodeOverrides> own, Path dataDirectory, EventLog events) {
         this.node = node;
@@ -109,6 +114,11 @@ public final class FleetTraffic implements AutoCloseable {
         }
     }
 
+    /** Records that the store's newest revision and writer records have been passed to the node. */
+    void storeRead() {
+        firstRead.countDown();
+    }
+
     /** Takes the reports that the store has now. */
     void meet(ConfigSync sync, List<NodeReport> reports, @Nullable LocalConfigCopy newest) {
         presence.update(nodes -> nodes.reported(reports, System.nanoTime()));
@@ -130,8 +140,8 @@ public final class FleetTraffic implements AutoCloseable {
     }
 
     /**
-     * Starts gossip, if the node has an address for it. Before the first configuration, also waits briefly for writer
-     * records that are newer than the saved ones.
+     * Starts gossip, if the node has an address for it. Before a saved configuration with several sites is served,
+     * also waits briefly for newer drains and writer records.
      *
      * @throws IOException if the address cannot be bound
      */
@@ -144,10 +154,17 @@ public final class FleetTraffic implements AutoCloseable {
             joined.updatePeers();
             proxy.shareHealth(joined);
         }
-        if (writers.followsAny() && !hasServed && !hasWaited) {
-            hasWaited = true;
-            writers.awaitFirstRead(FIRST_RECORDS_TIMEOUT);
+        if (awaitsFirstRead && !hasServed) {
+            awaitsFirstRead = false;
+            boolean _ = firstRead.await(FIRST_READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         }
+    }
+
+    /** Records the copy in the data directory. */
+    void restored(LocalConfigCopy saved) {
+        writers.follow(saved.names(ObjectKind.DATA_STORES));
+        awaitsFirstRead = writers.followsAny() || saved.names(ObjectKind.SITES).size() > 1;
+        starting(saved);
     }
 
     /** Records the newest copy of a node that has not activated one yet. */

@@ -6,7 +6,6 @@ import io.headgate.configuration.ConfigSource;
 import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.file.AllowedDirectories;
 import io.headgate.configuration.model.Configuration;
-import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.read.TopLevelReader.Scope;
@@ -117,8 +116,7 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
         keeper = new LocalCopyWriter(data, kept, KEPT_AFTER, events);
         if (kept != null) {
             secrets.take(kept.secrets());
-            traffic.writers().follow(kept.names(ObjectKind.DATA_STORES));
-            traffic.starting(kept);
+            traffic.restored(kept);
         }
         saved = kept;
         follower = new StoreFollower(

@@ -6,7 +6,6 @@ import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SecretRepository;
-import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.store.AbortedException;
 import io.headgate.store.KeyRange;
 import io.headgate.store.RefusedException;
@@ -17,6 +16,7 @@ import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.writer.WriterRepository;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -274,6 +274,7 @@ public final class StoreFollower implements AutoCloseable {
                     traffic.readWriters(visit, found);
                 }
                 take(found);
+                traffic.storeRead();
                 Link last = link;
                 // A node that may read but not write gets this far on every attempt, so a denial ends further down.
                 if (last == null || !last.isDenied()) {

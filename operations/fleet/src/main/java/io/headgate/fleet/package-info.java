@@ -11,7 +11,6 @@
  *   <li>{@code fleet.config}: the revisions of the shared configuration, and how to change it.
  *   <li>{@code fleet.secrets}: the secret by which nodes authenticate one another and sign cookies.
  *   <li>{@code fleet.membership}: which nodes exist, what each serves, and health gossip.
- *   <li>{@code fleet.writer}: the site that accepts each data store's writes.
  *   <li>{@code fleet.leader}: controllers that one elected node runs for the whole fleet.
  *   <li>{@code fleet.quota}: the division of global rate limits among nodes.
  * </ul>

@@ -1,13 +1,12 @@
 package io.headgate.systables;
 
-import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetCipher;
+import io.headgate.pki.AddressText;
 import io.headgate.sql.error.SqlException;
 import io.headgate.sql.error.SqlState;
 import io.headgate.sql.spi.SystemTable.Request;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +97,7 @@ public final class PeerQueryClient {
                                 + " TLS to the store, and a release that supports queries between nodes."));
             } else {
                 begun.add(PeerQueryCall.begin(
-                        node.node(), socketAddress(address), question, seal, context, patience, room));
+                        node.node(), AddressText.parse(address), question, seal, context, patience, room));
             }
         }
         try {
@@ -118,12 +117,5 @@ public final class PeerQueryClient {
                     .withHint("Narrow the query, for example to one metric of history.");
         }
         return replies;
-    }
-
-    private static InetSocketAddress socketAddress(String shown) {
-        int colon = shown.lastIndexOf(':');
-        var address = new EndpointAddress(
-                shown.substring(0, colon).replaceAll("[\\[\\]]", ""), Integer.parseInt(shown.substring(colon + 1)));
-        return new InetSocketAddress(address.host(), address.port());
     }
 }

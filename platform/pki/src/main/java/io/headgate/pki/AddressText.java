@@ -30,6 +30,19 @@ public final class AddressText {
         return withPort(address.isUnresolved() ? address.getHostString() : of(address.getAddress()), address.getPort());
     }
 
+    /**
+     * Parses the text of {@link #of(InetSocketAddress)}. A host name is looked up, and stays unresolved if that fails.
+     *
+     * @throws IllegalArgumentException if the text does not end with a port
+     */
+    public static InetSocketAddress parse(String text) {
+        int colon = text.lastIndexOf(':');
+        if (colon <= 0) {
+            throw new IllegalArgumentException("address: " + text + " (expected: HOST:PORT)");
+        }
+        return new InetSocketAddress(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+    }
+
     /** Returns {@code host:port} for a name or an address. An IPv6 address is canonical and in brackets. */
     public static String withPort(String host, int port) {
         return canonical(host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]") + ":" + port;

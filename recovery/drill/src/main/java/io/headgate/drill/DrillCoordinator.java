@@ -44,7 +44,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -142,9 +141,12 @@ public final class DrillCoordinator {
         }
         List<ReadinessFinding> found = switch (kind) {
             case REHEARSAL, REJOIN -> List.of();
-            case DISASTER -> FailoverReadiness.writerConflicts(its, around.store());
+            case DISASTER -> FailoverReadiness.ofDisaster(its, from, to, around.store());
             case FAILOVER, FAILBACK, PRACTICE -> FailoverReadiness.of(its, from, to, around.store(), folder(file));
         };
+        if (kind == RunKind.DISASTER) {
+            rejectWrongDirection(its, from, to);
+        }
         refuse(kind, its, found, isForced);
         var record = new RunRecord(
                 0,
@@ -158,9 +160,10 @@ public final class DrillCoordinator {
                 null,
                 null,
                 "",
-                isForced);
+                isForced,
+                /* drainsFirst= */ true);
         if (kind == RunKind.DISASTER) {
-            makeWayForDisaster(its, from, to, isForced);
+            makeWayForDisaster(isForced);
         }
         long id = DrillRunner.inTurn(around.store(), runner(), clock, turn -> {
             sweep(turn);
@@ -175,8 +178,8 @@ public final class DrillCoordinator {
         return kind == RunKind.REHEARSAL ? rehearse(begun, its, file) : carryOut(begun, its, file, found);
     }
 
-    /** Rejects a disaster that gives up the only surviving site, and ends a run that stands in its way. */
-    private void makeWayForDisaster(DrillPlan plan, String from, String to, boolean isForced) {
+    /** Rejects a disaster that gives up the only surviving site. */
+    private void rejectWrongDirection(DrillPlan plan, String from, String to) {
         for (String store : Runbook.promotedStores(plan)) {
             if (!Set.of(Role.PRIMARY, Role.STANDBY).contains(role(plan, store, to))
                     && role(plan, store, from) == Role.STANDBY) {
@@ -185,6 +188,10 @@ public final class DrillCoordinator {
                                 + to + " is the lost site, add --lost " + to + "."));
             }
         }
+    }
+
+    /** Ends a run that stands in the way of a disaster. */
+    private void makeWayForDisaster(boolean isForced) {
         drills.supersede(clock.instant(), "superseded by a disaster run that was started by " + around.user(), isForced)
                 .ifPresent(ended -> around.told()
                         .accept("drill " + ended.id() + ", a " + ended.kind() + " by " + ended.by()
@@ -290,7 +297,7 @@ public final class DrillCoordinator {
 
     private DrillReport carryOut(RunRecord record, DrillPlan plan, Path file, List<ReadinessFinding> found)
             throws IOException, InterruptedException {
-        DrillRun run = run(record, plan);
+        DrillRun run = DrillRun.of(record, plan);
         List<ServiceReport> services;
         List<DataStoreCheck> checks;
         List<RoutingCheck> routing;
@@ -355,23 +362,12 @@ public final class DrillCoordinator {
         };
     }
 
-    private static DrillRun run(RunRecord record, DrillPlan plan) {
-        return new DrillRun(
-                record.id(),
-                RunKind.of(record.kind()),
-                plan,
-                record.from(),
-                record.to(),
-                Instant.parse(record.begun()),
-                record.by());
-    }
-
     /** Names what a disaster leaves out. */
     private List<String> notes(DrillRun run, Path file) {
         if (run.kind() != RunKind.DISASTER) {
             return List.of();
         }
-        List<String> notes = new ArrayList<>(List.of("Not checked in a disaster: the readiness of " + run.to()
+        List<String> notes = new ArrayList<>(List.of("Not checked in a disaster: the applications at " + run.to()
                 + ", the replication lag unless the primary answered, and whether a rollback could work."));
         run.plan().steps().stream()
                 .filter(step -> !step.scope().includes(RunKind.DISASTER))
@@ -430,7 +426,7 @@ public final class DrillCoordinator {
             var eviction = new LeaseLossInterrupter(turn);
             try (eviction) {
                 rehearsal = new Rehearsal(
-                        run(record, plan),
+                        DrillRun.of(record, plan),
                         ProxyConfigSnapshot.read(plan, around.store(), folder(file)),
                         around.store(),
                         around.folder(),

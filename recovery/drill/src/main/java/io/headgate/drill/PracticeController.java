@@ -1,6 +1,7 @@
 package io.headgate.drill;
 
 import io.headgate.configuration.error.Attempt;
+import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.configuration.objects.ConfigObjects;
@@ -10,6 +11,7 @@ import io.headgate.drill.plan.JourneyRunner;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
 import io.headgate.drill.plan.PracticeSchedule;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.drill.readiness.ServingReadiness;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.drill.run.PracticeRecord;
@@ -19,6 +21,7 @@ import io.headgate.fleet.config.DrainOwner;
 import io.headgate.fleet.leader.ControllerContext;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.leader.SingletonController;
+import io.headgate.fleet.membership.NodeTraffic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,12 +179,24 @@ public final class PracticeController implements SingletonController<PracticeCon
                         plan.name(), due.toString(), now.toString(), node, "was skipped: " + problem));
     }
 
-    /** Returns why the target cannot serve; null if it can. A drain moves every host, so all of its pools count. */
-    private static @Nullable String targetProblem(DrillPlan plan, ControllerContext sight) {
-        return ServingReadiness.of(_ -> true, plan.to(), sight.nodes()).stream()
+    /** Returns why the target cannot serve; null if it can. A pool that is dead at the source too loses nothing. */
+    private @Nullable String targetProblem(DrillPlan plan, ControllerContext sight) {
+        List<String> deadAtSource = NodeTraffic.deadPools(plan.from(), sight.nodes());
+        Predicate<String> isNeeded = pool -> !deadAtSource.contains(pool) && isNeeded(pool, plan, sight);
+        return ServingReadiness.of(isNeeded, _ -> false, plan.to(), sight.nodes()).stream()
                 .map(finding -> finding.subject() + ": " + finding.message())
                 .findFirst()
                 .orElse(null);
+    }
+
+    private boolean isNeeded(String pool, DrillPlan plan, ControllerContext sight) {
+        try {
+            return ProxyConfigSnapshot.read(plan, sight.store(), folder)
+                    .pools(plan)
+                    .contains(pool);
+        } catch (ConfigRejectedException _) {
+            return true; // For example, a revision with keys of a later release.
+        }
     }
 
     /** Whether anybody has decided anything about the site: that is no time to practise. */

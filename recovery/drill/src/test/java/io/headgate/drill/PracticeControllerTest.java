@@ -37,7 +37,8 @@ final class PracticeControllerTest {
     private static final String FRONT = """
             sites: { east: { addresses: ["192.0.2.1"] }, west: { addresses: ["192.0.2.2"] } }
             listeners: { web: { bind: "127.0.0.1:80" } }
-            hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
+            hosts: { "*": { routes: [{ pool: shop }] } }
+            pools: { shop: { endpoints: ["127.0.0.1:9000"] }, jobs: { endpoints: ["127.0.0.1:9001"] } }
             """;
     private static final String PLAN = """
             from: east
@@ -55,8 +56,12 @@ final class PracticeControllerTest {
     private List<NodeReport> nodes = west(ServingState.SERVING);
 
     private static List<NodeReport> west(ServingState state, String... deadPools) {
-        return List.of(NodeReport.starting("west-1", "west", "id", null)
-                .withTraffic(new NodeTraffic(state, List.of(), List.of(), List.of(deadPools), 1, new TreeMap<>())));
+        return List.of(node("west", state, deadPools));
+    }
+
+    private static NodeReport node(String site, ServingState state, String... deadPools) {
+        return NodeReport.starting(site + "-1", site, site, null)
+                .withTraffic(new NodeTraffic(state, List.of(), List.of(), List.of(deadPools), 1, new TreeMap<>()));
     }
 
     @BeforeEach
@@ -134,6 +139,15 @@ final class PracticeControllerTest {
             assertThat(east()).doesNotContain("drain");
             assertThat(new DrillStore(store).practised().getFirst().ending()).startsWith("was skipped: ");
         }
+    }
+
+    @Test
+    void aDeadPoolThatTheMovedClientsWouldNotMissDoesNotSkipThePractice() {
+        nodes = List.of(node("east", ServingState.SERVING, "shop"), node("west", ServingState.SERVING, "shop", "jobs"));
+
+        lookAndAct(TUESDAY.plusSeconds(5));
+
+        assertThat(east()).contains("drain");
     }
 
     @Test

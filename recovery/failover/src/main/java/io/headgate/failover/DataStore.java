@@ -70,6 +70,14 @@ public interface DataStore extends AutoCloseable {
     }
 
     /**
+     * Returns why a promotion of a site would fail now; every finding is critical. Does not contact any other site, so
+     * a disaster run has time for it. Changes nothing.
+     */
+    default List<ReadinessFinding> promotionFindings(String site) {
+        return List.of();
+    }
+
+    /**
      * Ends writes at a site and makes sure that none come back, not even when the site's machine starts anew.
      *
      * @return its position is that of the last write which the site has; null if the site did not stop cleanly or could

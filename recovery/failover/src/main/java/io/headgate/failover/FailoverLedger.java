@@ -11,54 +11,72 @@ import io.headgate.store.RefusedException;
 import io.headgate.store.Store;
 import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
+import io.headgate.writer.StoredWriter;
+import io.headgate.writer.WriterRepository;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the failover state of one data store in Headgate's store, below {@code /headgate/datastore/NAME/}: the writing
- * site, its epoch and the fencing agents' leases. Thread-safe.
+ * Keeps the failover state of one data store in Headgate's store: the writing site, its epoch and the fencing agents'
+ * leases. Thread-safe. Beside the keys of {@link WriterRepository}, it has these:
  *
  * <ul>
- *   <li>{@code writer}: a {@link WriterAssignment}.
- *   <li>{@code generation}: that of its {@link WriterVersion}, which drills and agents only read.
- *   <li>{@code guard/SITE}: that the site's server may be taking writes; under the lease of its guard. There is one at
- *       most.
- *   <li>{@code guarded/SITE}: that a guard has been started beside the site's server, and stands there since.
+ *   <li>{@code guard/SITE}: the site's server may be accepting writes. Under its agent's write lease; at most one.
+ *   <li>{@code guarded/SITE}: an agent has been started at the site. The value is {@code leased} if that agent also
+ *       keeps the next key, which those of release 0.3.0 do not.
+ *   <li>{@code agent/SITE}: the site's agent is running. Under a lease of its own, because a standby has no other.
  *   <li>{@code copy}: the bytes and the milliseconds of the last copy, from which the next one's time is estimated.
  * </ul>
  */
 public final class FailoverLedger {
-    private static final String ROOT = "/headgate/datastore/";
+    private static final Bytes LEASED = Bytes.of("leased");
 
     private final Store store;
+    private final String name;
     private final String root;
-    private final Bytes writer;
     private final KeyRange guards;
     private final KeyRange guarded;
 
     public FailoverLedger(Store store, String name) {
         this.store = store;
-        root = ROOT + name + "/";
-        writer = Bytes.of(root + "writer");
+        this.name = name;
+        root = WriterRepository.prefix(name);
         guards = KeyRange.prefix(Bytes.of(root + "guard/"));
         guarded = KeyRange.prefix(Bytes.of(root + "guarded/"));
     }
 
-    /** What the store says at one moment. */
-    public record Snapshot(WriterAssignment writer, SortedSet<String> guards, long generation) {
+    /**
+     * The state at one moment.
+     *
+     * @param guards the sites that hold a write lease
+     * @param isPromoting as in {@link StoredWriter}
+     */
+    public record Snapshot(WriterAssignment writer, SortedSet<String> guards, long generation, boolean isPromoting) {
         /** A snapshot of a data store whose writer no operator has set. */
         public Snapshot(WriterAssignment writer, SortedSet<String> guards) {
-            this(writer, guards, /* generation= */ 0);
+            this(writer, guards, /* generation= */ 0, /* isPromoting= */ false);
         }
 
         public WriterVersion version() {
             return new WriterVersion(generation, writer.epoch());
         }
+    }
+
+    /** The state of a site's fencing agent. */
+    public enum AgentStatus {
+        NEVER_STARTED,
+        /** It has exited, or has not reached the store for the time of a lease. */
+        STOPPED,
+        RUNNING,
+        /** It is of release 0.3.0, which does not report that it runs. */
+        UNKNOWN
     }
 
     /**
@@ -73,24 +91,29 @@ public final class FailoverLedger {
     private Snapshot known(Transaction transaction) {
         var sites = new TreeSet<String>();
         transaction.range(guards).forEach(pair -> sites.add(site(pair, guards)));
-        long generation = transaction
-                .get(Bytes.of(root + "generation"))
-                .map(pair -> pair.value().text())
-                .filter(text -> text.matches("[0-9]{1,18}"))
-                .map(Long::parseLong)
-                .orElse(0L);
-        return new Snapshot(writer(transaction.get(writer)), sites, generation);
+        StoredWriter stored = read(transaction);
+        return new Snapshot(assignment(stored), sites, stored.generation(), stored.isPromoting());
     }
 
     private static String site(KeyValue pair, KeyRange within) {
         return pair.key().text().substring(within.from().size());
     }
 
-    private static WriterAssignment writer(Optional<KeyValue> kept) {
-        return kept.map(pair -> WriterAssignment.parse(pair.value().text())).orElse(WriterAssignment.UNDECIDED);
+    private StoredWriter read(Transaction transaction) {
+        return WriterRepository.read(transaction, name)
+                .orElseThrow(() -> new DataStoreException(
+                        Kind.SETUP,
+                        root + "writer in Headgate's store is invalid (expected: EPOCH SITE POSITION). Run headgate"
+                                + " drill writer " + name + " --set SITE with the site of the primary."));
     }
 
-    /** Sites whose servers have had a guard. */
+    private static WriterAssignment assignment(StoredWriter stored) {
+        String position = stored.position();
+        return new WriterAssignment(
+                stored.epoch(), stored.site(), position == null ? null : new ReplicationPosition(position));
+    }
+
+    /** Returns the sites at which a fencing agent has ever been started. */
     public SortedSet<String> guarded() {
         return asked(() -> {
             var sites = new TreeSet<String>();
@@ -99,21 +122,71 @@ public final class FailoverLedger {
         });
     }
 
-    /** A guard stands beside a site's server from now on. */
-    public void keepGuarded(String site) {
-        asked(() -> store.put(Bytes.of(root + "guarded/" + site), Bytes.of("since")));
+    public AgentStatus agent(String site) {
+        return asked(() -> store.run(IsolationLevel.STRICT, transaction -> {
+            Optional<KeyValue> started = transaction.get(Bytes.of(root + "guarded/" + site));
+            if (started.isEmpty()) {
+                return AgentStatus.NEVER_STARTED;
+            }
+            if (!started.get().value().equals(LEASED)) {
+                return AgentStatus.UNKNOWN;
+            }
+            return transaction.get(Bytes.of(root + "agent/" + site)).isPresent()
+                    ? AgentStatus.RUNNING
+                    : AgentStatus.STOPPED;
+        }));
     }
 
-    /** Changes who writes, if that is allowed. Returns what is decided then. */
+    /** Records that a site's agent is running, until the returned lease is closed or expires. */
+    public LeaseHold registerAgent(String site, Duration lease) {
+        return Objects.requireNonNull(underLease(lease, (transaction, hold) -> {
+            transaction.put(Bytes.of(root + "guarded/" + site), LEASED);
+            transaction.put(Bytes.of(root + "agent/" + site), Bytes.of("running"), hold.id());
+            return true;
+        }));
+    }
+
+    /**
+     * Changes the writer, if that is allowed, and returns the result. Traffic follows a new site at once, so a site
+     * that does not accept writes yet needs {@link #beginPromotion}.
+     */
     public WriterAssignment decide(UnaryOperator<WriterAssignment> change) {
-        return asked(() -> store.run(IsolationLevel.SERIALIZABLE, transaction -> {
-            WriterAssignment before = writer(transaction.get(writer));
-            WriterAssignment after = change.apply(before);
-            if (!after.equals(before)) {
-                transaction.put(writer, Bytes.of(after.text()));
+        return decide(change, /* holdsTraffic= */ false);
+    }
+
+    /** Chooses the writer, which its fencing agent acts on. Traffic follows only after {@link #endPromotion}. */
+    public WriterAssignment beginPromotion(String site, long epoch, @Nullable ReplicationPosition since) {
+        return decide(writer -> writer.promoted(site, epoch, since), /* holdsTraffic= */ true);
+    }
+
+    /** Records that a site accepts writes, unless it has been fenced meanwhile. */
+    public void endPromotion(String site) {
+        asked(() -> store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            StoredWriter stored = read(transaction);
+            if (site.equals(stored.site())) {
+                replace(transaction, stored, assignment(stored), /* isPromoting= */ false);
             }
+            return stored;
+        }));
+    }
+
+    private WriterAssignment decide(UnaryOperator<WriterAssignment> change, boolean holdsTraffic) {
+        return asked(() -> store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            StoredWriter before = read(transaction);
+            WriterAssignment after = change.apply(assignment(before));
+            boolean isSameSite = Objects.equals(before.site(), after.site());
+            replace(transaction, before, after, isSameSite ? before.isPromoting() : holdsTraffic);
             return after;
         }));
+    }
+
+    private void replace(Transaction transaction, StoredWriter before, WriterAssignment next, boolean isPromoting) {
+        ReplicationPosition since = next.since();
+        var after = new StoredWriter(
+                before.generation(), next.epoch(), next.site(), since == null ? null : since.text(), isPromoting);
+        if (!after.equals(before)) {
+            WriterRepository.write(transaction, name, after);
+        }
     }
 
     /**
@@ -123,24 +196,30 @@ public final class FailoverLedger {
      * @return null if it is refused
      */
     public @Nullable LeaseHold claim(String site, Duration lease, boolean mustBeHeld) {
+        return underLease(lease, (transaction, hold) -> {
+            Snapshot known = known(transaction);
+            if (!FencingPolicy.mayClaim(site, known, mustBeHeld)) {
+                return false;
+            }
+            if (known.writer().site() == null) {
+                var first = new WriterAssignment(0, site, /* since= */ null);
+                replace(transaction, StoredWriter.NONE, first, /* isPromoting= */ false);
+            }
+            transaction.put(Bytes.of(root + "guard/" + site), Bytes.of("held"), hold.id());
+            return true;
+        });
+    }
+
+    /** Runs a transaction with a new lease. Returns that lease if the transaction returns true, and otherwise null. */
+    private @Nullable LeaseHold underLease(Duration lease, BiPredicate<Transaction, LeaseHold> work) {
         return asked(() -> {
             LeaseHold hold = store.lease(lease);
-            boolean isOurs = false;
+            boolean isKept = false;
             try {
-                isOurs = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
-                    Snapshot known = known(transaction);
-                    if (!FencingPolicy.mayClaim(site, known, mustBeHeld)) {
-                        return false;
-                    }
-                    if (known.writer().site() == null) {
-                        transaction.put(writer, Bytes.of(new WriterAssignment(0, site, /* since= */ null).text()));
-                    }
-                    transaction.put(Bytes.of(root + "guard/" + site), Bytes.of("held"), hold.id());
-                    return true;
-                });
-                return isOurs ? hold : null;
+                isKept = store.run(IsolationLevel.SERIALIZABLE, transaction -> work.test(transaction, hold));
+                return isKept ? hold : null;
             } finally {
-                if (!isOurs) {
+                if (!isKept) {
                     hold.close();
                 }
             }

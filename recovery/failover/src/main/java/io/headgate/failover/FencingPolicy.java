@@ -120,6 +120,16 @@ public final class FencingPolicy {
         return isChosen && mayClaim(sight.site(), known, /* mustBeHeld= */ false) ? Step.CLAIM : Step.WAIT;
     }
 
+    /** Returns whether the ledger still shows a promotion of this site, although its server accepts writes. */
+    public static boolean hasFinishedPromotion(Observation sight) {
+        FailoverLedger.Snapshot known = sight.known();
+        return known != null
+                && known.isPromoting()
+                && sight.site().equals(known.writer().site())
+                && sight.server() == Server.PRIMARY
+                && sight.right() != null;
+    }
+
     /** Whether a site may take the right to write, by what the store says. */
     static boolean mayClaim(String site, FailoverLedger.Snapshot known, boolean mustBeHeld) {
         boolean isChosen = known.writer().equals(WriterAssignment.UNDECIDED)

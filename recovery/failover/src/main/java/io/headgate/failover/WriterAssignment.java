@@ -53,23 +53,4 @@ public record WriterAssignment(
                             + " or newer)");
         }
     }
-
-    /** As it stands in the store. */
-    String text() {
-        return epoch + " " + (site == null ? "-" : site) + " " + (since == null ? "-" : since);
-    }
-
-    static WriterAssignment parse(String text) {
-        String[] parts = text.split(" ", 3);
-        if (parts.length < 3) {
-            throw new DataStoreException(
-                    Kind.SETUP,
-                    "the failover state in Headgate's store is invalid: '" + text
-                            + "' (expected: EPOCH SITE POSITION)");
-        }
-        return new WriterAssignment(
-                Long.parseLong(parts[0]),
-                parts[1].equals("-") ? null : parts[1],
-                parts[2].equals("-") ? null : new ReplicationPosition(parts[2]));
-    }
 }

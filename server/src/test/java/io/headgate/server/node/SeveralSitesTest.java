@@ -179,6 +179,18 @@ class SeveralSitesTest {
     }
 
     @Test
+    void aNodeThatReturnsNeverServesItsSavedRevisionIfTheStoreHasANewerOne() throws Exception {
+        start(EAST_1, store.endpoint).await("ready: ");
+        stop(EAST_1);
+        run("drain", "site", "east");
+
+        start(EAST_1, store.endpoint).await("ready: ");
+
+        assertThat(resolve(EAST_1, "www")).containsExactly(WEST_1);
+        assertThat(nodes.get(EAST_1).said()).contains("revision 2 is active").doesNotContain("revision 1 is active");
+    }
+
+    @Test
     void aNodeThatRejectsARevisionAppliesItsDrainsAlsoAfterARestart() throws Exception {
         start(EAST_1, store.endpoint).await("ready: ");
         apply("access-log: { path: missing/access.log }");

@@ -269,7 +269,7 @@ class StoreLoginTest {
         }
         ok("node", "store get /headgate/secret/ --prefix");
         var ledger = new FailoverLedger(connect("guard"), "orders");
-        ledger.keepGuarded("east");
+        ledger.registerAgent("east", Duration.ofSeconds(10)).close();
         assertThat(ledger.known()).isNotNull();
 
         assertThat(run("read-only", "apply " + configuration("b")).err())

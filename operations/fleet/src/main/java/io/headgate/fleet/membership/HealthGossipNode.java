@@ -8,8 +8,6 @@ import io.headgate.configuration.error.BackgroundSteps;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.fleet.secrets.GossipCipher;
 import io.headgate.fleet.secrets.NodeKeyring;
-import io.headgate.fleet.writer.WriterGossip;
-import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.gossip.CheckerAssignment;
 import io.headgate.gossip.Gossip;
 import io.headgate.gossip.Gossip.Effect;
@@ -17,10 +15,13 @@ import io.headgate.gossip.Gossip.Input;
 import io.headgate.gossip.GossipCodec;
 import io.headgate.gossip.HealthVotes;
 import io.headgate.gossip.Message;
+import io.headgate.pki.AddressText;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthPeers;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.writer.WriterGossip;
+import io.headgate.writer.WriterRecord;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -120,7 +121,8 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     /** Gossips with the nodes that {@link #presence} knows now. */
     public void updatePeers() {
         Map<String, InetSocketAddress> found = new HashMap<>();
-        presence.read(SitePresence::gossipAddresses).forEach((node, address) -> found.put(node, parse(address)));
+        presence.read(SitePresence::gossipAddresses)
+                .forEach((node, address) -> found.put(node, AddressText.parse(address)));
         synchronized (lock) {
             addresses = found;
             step(new Input.Nodes(found.keySet()));
@@ -320,12 +322,6 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             step(new Input.Received(message));
         }
         errands.run();
-    }
-
-    private static InetSocketAddress parse(String address) {
-        int colon = address.lastIndexOf(':');
-        return new InetSocketAddress(
-                address.substring(0, colon).replaceAll("[\\[\\]]", ""), Integer.parseInt(address.substring(colon + 1)));
     }
 
     @Override

@@ -1,8 +1,9 @@
 package io.headgate.fleet.membership;
 
-import io.headgate.fleet.writer.WriterRecord;
+import io.headgate.writer.WriterRecord;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,5 +28,19 @@ public record NodeTraffic(
         nameServers = List.copyOf(nameServers);
         deadPools = List.copyOf(deadPools);
         writers = Collections.unmodifiableSortedMap(new TreeMap<>(writers));
+    }
+
+    /** Returns the pools that every serving node of a site reports as dead. Nodes of release 0.3.0 report none. */
+    public static List<String> deadPools(String site, List<NodeReport> nodes) {
+        List<NodeTraffic> views = nodes.stream()
+                .filter(node -> site.equals(node.site()) && node.servingState() == ServingState.SERVING)
+                .map(NodeReport::traffic)
+                .filter(Objects::nonNull)
+                .toList();
+        return views.isEmpty()
+                ? List.of()
+                : views.getFirst().deadPools.stream()
+                        .filter(pool -> views.stream().allMatch(view -> view.deadPools.contains(pool)))
+                        .toList();
     }
 }

@@ -1,11 +1,10 @@
 package io.headgate.fleet.membership;
 
-import io.headgate.fleet.writer.KnownWriters;
-import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.writer.KnownWriters;
+import io.headgate.writer.WriterRecord;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -13,8 +12,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class WriterFollower {
     private final StateFile<KnownWriters> file;
     private final EventLog events;
-    private final CountDownLatch firstRead = new CountDownLatch(1);
 
     /** Only grows, because a revision that removes a data store may be rejected. */
     private final Set<String> followed = ConcurrentHashMap.newKeySet();
@@ -87,7 +83,6 @@ public final class WriterFollower {
             });
             problems = found;
         }
-        firstRead.countDown();
     }
 
     private static String mismatch(String name, WriterRecord followed, @Nullable WriterRecord stored) {
@@ -100,11 +95,6 @@ public final class WriterFollower {
     /** Merges a peer's records. */
     synchronized void heard(Map<String, WriterRecord> records) {
         apply(known.fromPeer(onlyFollowed(records)));
-    }
-
-    /** Waits until the store's records have been read once, or for the timeout. */
-    public void awaitFirstRead(Duration timeout) throws InterruptedException {
-        boolean _ = firstRead.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void apply(KnownWriters next) {

@@ -2,9 +2,9 @@ package io.headgate.fleet.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
+import io.headgate.writer.WriterRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,8 +17,8 @@ import io.headgate.dns.wire.IpAddress;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
-import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.store.Store;
+import io.headgate.writer.WriterRecord;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -122,6 +122,13 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
                 .filter(host -> names.isEmpty()
                         || host.names().stream().map(Object::toString).anyMatch(names::contains))
                 .toList();
+    }
+
+    /** Returns the names of the pools that the {@link #hosts} of a plan use. */
+    public Set<String> pools(DrillPlan plan) {
+        return hosts(plan).stream()
+                .flatMap(host -> host.reachablePools().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Returns the site to which a data store's tied traffic goes; empty between a fence and a promotion. */

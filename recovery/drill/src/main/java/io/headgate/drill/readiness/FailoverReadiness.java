@@ -11,6 +11,7 @@ import io.headgate.drill.plan.StepRollback;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.drill.run.ReadinessStatus;
 import io.headgate.drill.run.Runbook;
+import io.headgate.drill.run.TargetPreparation;
 import io.headgate.failover.CommandHost;
 import io.headgate.failover.DataStore;
 import io.headgate.failover.DataStoreException;
@@ -21,11 +22,11 @@ import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.DrainOwner;
 import io.headgate.fleet.config.SiteDrains;
 import io.headgate.fleet.membership.NodeReport;
-import io.headgate.fleet.writer.WriterRecord;
-import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.store.Store;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
+import io.headgate.writer.WriterRecord;
+import io.headgate.writer.WriterRepository;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,8 +35,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /**
  * Checks whether a site could take over now: the proxy configuration, the site as clients see it, and the data stores.
@@ -84,18 +84,41 @@ public final class FailoverReadiness {
                             "check the data store's address and credentials in the plan"));
             }
         }
-        undoCommands(plan, from.equals(plan.from()) ? RunKind.FAILOVER : RunKind.FAILBACK, from, found);
+        undoCommands(plan, kind(plan, from), from, found);
         history(plan, store, found);
         return sorted(found);
     }
 
-    /** Finds the nodes that might ignore a promotion. It reads only the store, so a disaster has time for it. */
-    public static List<ReadinessFinding> writerConflicts(DrillPlan plan, Store store) {
+    private static RunKind kind(DrillPlan plan, String from) {
+        return from.equals(plan.from()) ? RunKind.FAILOVER : RunKind.FAILBACK;
+    }
+
+    /**
+     * Finds what would make a disaster run prolong the outage: a target that cannot be promoted, or nodes that would
+     * ignore the promotion. The lost site is not contacted.
+     */
+    public static List<ReadinessFinding> ofDisaster(DrillPlan plan, String from, String to, Store store) {
         List<NodeReport> nodes = NodeReport.all(store);
         Map<String, WriterRecord> records = new WriterRepository(store).all();
-        return Runbook.promotedStores(plan).stream()
-                .flatMap(name -> WriterReadiness.conflicts(name, records.get(name), nodes).stream())
-                .toList();
+        List<RunbookStep> steps = Runbook.of(plan, RunKind.DISASTER, from);
+        List<ReadinessFinding> found = new ArrayList<>();
+        for (String name : Runbook.promotedStores(plan)) {
+            found.addAll(WriterReadiness.conflicts(name, records.get(name), nodes));
+            if (steps.stream().anyMatch(step -> step.action().equals(new StepAction.Promote(name)))
+                    && !new TargetPreparation(steps).mayStartStandby(name)) {
+                found.addAll(promotionFindings(plan, name, to, store));
+            }
+        }
+        return found;
+    }
+
+    private static List<ReadinessFinding> promotionFindings(DrillPlan plan, String name, String site, Store store) {
+        try (DataStore data =
+                DataStores.open(name, Objects.requireNonNull(plan.stores().get(name)), store)) {
+            return data.promotionFindings(site);
+        } catch (DataStoreException _) {
+            return List.of(); // The fence step checks again, and reports the error.
+        }
     }
 
     /** Finds steps whose rollback cannot even start. */
@@ -147,10 +170,15 @@ public final class FailoverReadiness {
         List<NodeReport> nodes = plan.configuration() == null ? NodeReport.all(store) : null;
         found.addAll(ProxyReadiness.of(plan, from, to, doors.frontDoor(), nodes, doors.revision()));
         if (nodes != null) {
-            Set<String> pools = doors.hosts(plan).stream()
-                    .flatMap(host -> host.reachablePools().stream())
-                    .collect(Collectors.toSet());
-            found.addAll(ServingReadiness.of(pools::contains, to, nodes));
+            var steps = new TargetPreparation(Runbook.of(plan, kind(plan, from), from));
+            // A health check may fail for as long as the endpoint's database is a standby.
+            Predicate<String> mayRecover = name -> steps.mayStartEndpoints()
+                    || (steps.promotesFirst()
+                            && doors.frontDoor()
+                                    .pool(name)
+                                    .filter(pool -> SiteCheck.isListening(to, pool))
+                                    .isPresent());
+            found.addAll(ServingReadiness.of(doors.pools(plan)::contains, mayRecover, to, nodes));
         }
         found.addAll(new WriterReadiness(plan, to, doors, new WriterRepository(store).all())
                 .check(nodes == null ? List.of() : nodes, name -> primaries(plan, name, store)));

@@ -6,21 +6,22 @@ import io.headgate.fleet.membership.ServingState;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Predicate;
 
 /** Checks from the reports of a site's nodes whether it can serve clients now. Stateless and sans-I/O. */
 public final class ServingReadiness {
     private ServingReadiness() {}
 
-    /** Returns the reasons why the site cannot serve, all of them critical. */
-    public static List<ReadinessFinding> of(Predicate<String> isNeededPool, String site, List<NodeReport> nodes) {
+    /**
+     * Returns the reasons why the site cannot serve.
+     *
+     * @param mayRecover whether the run itself may make a pool healthy, which makes its finding a warning
+     */
+    public static List<ReadinessFinding> of(
+            Predicate<String> isNeededPool, Predicate<String> mayRecover, String site, List<NodeReport> nodes) {
         List<NodeReport> there =
                 nodes.stream().filter(node -> site.equals(node.site())).toList();
-        List<NodeReport> serving = there.stream()
-                .filter(node -> node.servingState() == ServingState.SERVING)
-                .toList();
-        if (serving.isEmpty()) {
+        if (there.stream().noneMatch(node -> node.servingState() == ServingState.SERVING)) {
             return List.of(ProxyReadiness.finding(
                     "no-node",
                     Severity.CRITICAL,
@@ -34,22 +35,21 @@ public final class ServingReadiness {
                     "nodes",
                     nodes.stream().map(NodeReport::node).toList()));
         }
-        // Nodes of release 0.3.0 do not report their pools.
-        List<NodeTraffic> views = serving.stream()
-                .map(NodeReport::traffic)
-                .filter(Objects::nonNull)
-                .toList();
-        return views.stream()
-                .flatMap(view -> view.deadPools().stream())
-                .distinct()
+        return NodeTraffic.deadPools(site, there).stream()
                 .filter(isNeededPool)
-                .filter(pool -> views.stream().allMatch(view -> view.deadPools().contains(pool)))
-                .map(pool -> ProxyReadiness.finding(
-                        "no-live-endpoint",
-                        Severity.CRITICAL,
-                        "pools." + pool,
-                        "the pool has no healthy endpoint at " + site,
-                        "start or repair its endpoints; headgate status at a node of " + site + " shows their health"))
+                .map(pool -> deadPool(pool, site, mayRecover.test(pool)))
                 .toList();
+    }
+
+    private static ReadinessFinding deadPool(String pool, String site, boolean mayRecover) {
+        return ProxyReadiness.finding(
+                "no-live-endpoint",
+                mayRecover ? Severity.WARNING : Severity.CRITICAL,
+                "pools." + pool,
+                "the pool has no healthy endpoint at " + site
+                        + (mayRecover ? ", so a shift or drain step will wait until it has one" : ""),
+                (mayRecover ? "unless an earlier step makes them healthy, " : "")
+                        + "start or repair its endpoints; headgate status at a node of " + site
+                        + " shows their health");
     }
 }

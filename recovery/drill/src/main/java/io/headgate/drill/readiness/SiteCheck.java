@@ -1,6 +1,9 @@
 package io.headgate.drill.readiness;
 
+import io.headgate.configuration.model.EndpointAddress;
+import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.PoolConfig;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.pki.AddressText;
 import io.headgate.pki.CertificateHostMatcher;
@@ -40,6 +43,9 @@ final class SiteCheck {
     private static final int TIMEOUT_MILLIS = 3_000;
     private static final int MOST_HEAD_BYTES = 16 << 10;
 
+    /** Each one that is silent takes a timeout. */
+    private static final int MAX_ENDPOINTS = 3;
+
     /** Signatures and tokens stop working at minutes. */
     private static final Duration WRONG_CLOCK = Duration.ofSeconds(60);
 
@@ -68,6 +74,25 @@ final class SiteCheck {
             }
         }
         return look.found;
+    }
+
+    /** Returns whether one of a pool's endpoints at a site accepts a connection from this machine. */
+    static boolean isListening(String site, PoolConfig pool) {
+        return pool.endpoints().stream()
+                .filter(endpoint -> site.equals(endpoint.site()) && !endpoint.drain())
+                .map(EndpointConfig::address)
+                .filter(address -> !address.isSocket())
+                .limit(MAX_ENDPOINTS)
+                .anyMatch(SiteCheck::accepts);
+    }
+
+    private static boolean accepts(EndpointAddress address) {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private void listener(InetSocketAddress at, boolean isTls, List<String> hosts) {

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     {@code ended}
  * @param why it has ended so; empty if there is nothing to say
  * @param forced whether it was begun with {@code --force}; null in records of earlier releases
+ * @param drainsFirst whether a disaster run begins by draining the lost site; null in records of release 0.3.0 and
+ *     earlier, whose journals have no such step
  */
 public record RunRecord(
         long id,
@@ -29,7 +31,8 @@ public record RunRecord(
         @Nullable String ended,
         @Nullable String ending,
         String why,
-        @Nullable Boolean forced) {
+        @Nullable Boolean forced,
+        @Nullable Boolean drainsFirst) {
     /** A run that was not forced. */
     public RunRecord(
             long id,
@@ -43,11 +46,24 @@ public record RunRecord(
             @Nullable String ended,
             @Nullable String ending,
             String why) {
-        this(id, kind, plan, file, from, to, begun, by, ended, ending, why, /* forced= */ false);
+        this(
+                id,
+                kind,
+                plan,
+                file,
+                from,
+                to,
+                begun,
+                by,
+                ended,
+                ending,
+                why,
+                /* forced= */ false,
+                /* drainsFirst= */ true);
     }
 
     /** The same, ended. */
     public RunRecord ended(String when, String how, String reason) {
-        return new RunRecord(id, kind, plan, file, from, to, begun, by, when, how, reason, forced);
+        return new RunRecord(id, kind, plan, file, from, to, begun, by, when, how, reason, forced, drainsFirst);
     }
 }

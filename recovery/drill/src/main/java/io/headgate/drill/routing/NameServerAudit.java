@@ -12,10 +12,10 @@ import io.headgate.drill.routing.NameServerProbe.Origin;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeTraffic;
-import io.headgate.fleet.writer.WriterRecord;
-import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.pki.AddressText;
 import io.headgate.store.Store;
+import io.headgate.writer.WriterRecord;
+import io.headgate.writer.WriterRepository;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -172,14 +172,8 @@ public final class NameServerAudit {
                 node, origin, addresses, "it listens on " + String.join(", ", binds) + " of its own machine");
     }
 
+    /** An address stays unresolved if it has the name of another machine's interface. */
     private static Optional<InetSocketAddress> parse(String bind) {
-        int colon = bind.lastIndexOf(':');
-        try {
-            return Optional.of(new InetSocketAddress(
-                    InetAddress.ofLiteral(bind.substring(0, Math.max(0, colon))),
-                    Integer.parseInt(bind.substring(colon + 1))));
-        } catch (IllegalArgumentException _) {
-            return Optional.empty(); // For example, an address with the name of another machine's interface.
-        }
+        return Optional.of(AddressText.parse(bind)).filter(address -> !address.isUnresolved());
     }
 }

@@ -7,18 +7,19 @@ import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeTraffic;
 import io.headgate.fleet.membership.RolloutStatus;
 import io.headgate.fleet.membership.ServingState;
-import io.headgate.fleet.writer.WriterRecord;
-import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.store.Store;
+import io.headgate.writer.WriterRecord;
+import io.headgate.writer.WriterRepository;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Finds the reporting nodes that lack a drain or a writer record. Thread-safe; blocks. */
+/** Finds, in the nodes' reports, missing drains, writer records and healthy endpoints. Thread-safe; blocks. */
 public record RoutingRollout(Store store) {
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -75,7 +76,16 @@ public record RoutingRollout(Store store) {
         return behind;
     }
 
-    /** Polls until no node is behind. Returns a description of those that still are at the timeout, if any. */
+    /** Returns, by pool, a description of those needed pools that have no healthy endpoint at a site. */
+    public SortedMap<String, String> deadPools(String site, Set<String> needed) {
+        SortedMap<String, String> dead = new TreeMap<>();
+        NodeTraffic.deadPools(site, NodeReport.all(store)).stream()
+                .filter(needed::contains)
+                .forEach(pool -> dead.put("pool " + pool, "has no healthy endpoint at " + site));
+        return dead;
+    }
+
+    /** Polls until one of these searches finds nothing. Returns a description of its result at the timeout, if any. */
     public static Optional<String> await(Duration timeout, Supplier<SortedMap<String, String>> behind)
             throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();

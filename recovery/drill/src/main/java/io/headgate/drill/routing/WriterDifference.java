@@ -2,7 +2,7 @@ package io.headgate.drill.routing;
 
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeTraffic;
-import io.headgate.fleet.writer.WriterRecord;
+import io.headgate.writer.WriterRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -57,6 +57,19 @@ public record DataStoreFailover(DataStore store, String old, String next) {
                         + ". --force skips this check.";
     }
 
+    /** Returns why the promotion would fail, so that the fence would only cause an outage; null if it would not. */
+    @Nullable
+    String promotionProblem(Map<String, String> facts) {
+        if (facts.containsKey(taken())) {
+            return null; // A rollback has stopped the target, and the promotion restarts it.
+        }
+        return store.promotionFindings(next).stream()
+                .map(finding -> old + " was not fenced, because " + next + " cannot take over: " + finding.message()
+                        + ". Fix: " + finding.expected())
+                .findFirst()
+                .orElse(null);
+    }
+
     /**
      * Ends the writes at the source site.
      *

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,24 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
         return over.isZero() || run.kind() == RunKind.FAILBACK ? shift(order, percent) : drain(order, over);
     }
 
+    /**
+     * Waits until the services have healthy endpoints at the target, which earlier steps may have started. A disaster
+     * has no better site, and does not wait.
+     *
+     * @return null, or the pools that have none at the step's timeout
+     */
+    @Nullable
+    String awaitTarget(StepTask order) throws InterruptedException {
+        DrillRun run = order.run();
+        if (run.kind() == RunKind.DISASTER || isAdded(order)) {
+            return null;
+        }
+        Set<String> needed = ProxyConfigSnapshot.read(plan, store, folder).pools(plan);
+        return RoutingRollout.await(order.step().timeout(), () -> new RoutingRollout(store).deadPools(run.to(), needed))
+                .map(pools -> "no clients were moved: " + pools)
+                .orElse(null);
+    }
+
     /** Like {@link #move}, and then waits until every reporting name server applies the drain, except in a disaster. */
     StepOutcome moveAndWait(StepTask order, int percent, Duration over) throws InterruptedException {
         DrillRun run = order.run();
@@ -73,7 +92,7 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
                     .map(earlier -> restore(order, earlier))
                     .orElse(new StepOutcome.Done("nothing to roll back"));
         }
-        return run.kind() == RunKind.DISASTER
+        return run.kind() == RunKind.DISASTER && run.drainsFirst()
                 ? new StepOutcome.Done(run.from() + " stays drained until the other steps are rolled back")
                 : shift(order, before);
     }

@@ -173,7 +173,8 @@ public final class DrillStore {
                             null,
                             null,
                             "",
-                            run.forced())));
+                            run.forced(),
+                            run.drainsFirst())));
             transaction.put(key(TEXTS, next), Bytes.of(text));
             return next;
         });

@@ -108,20 +108,30 @@ public final class PlanExecutor implements StepExecutor, AutoCloseable {
         }
     }
 
-    /** The readiness checks may be hours old by now, so the rollback is checked again while the primary is still up. */
+    /** The readiness checks may be hours old by now, so the promotion and the rollback are checked again. */
     private StepOutcome fence(StepTask order, String store) {
         DrillRun run = order.run();
         DataStoreFailover moves = moves(run, store);
-        boolean isDisaster = run.kind() == RunKind.DISASTER;
-        String problem = isForced || isDisaster || !moves.isSourceWriting() ? null : moves.undoProblem();
+        // Even with --force: a fence without a promotion would also keep a lost site from writing when it returns.
+        String problem = new TargetPreparation(Runbook.of(run)).needsStandbyAtFence(store)
+                ? moves.promotionProblem(order.facts())
+                : null;
+        if (problem == null && !isForced && run.kind() != RunKind.DISASTER && moves.isSourceWriting()) {
+            problem = moves.undoProblem();
+        }
         return problem == null ? writers.fence(order, moves) : new StepOutcome.Failed(problem);
+    }
+
+    private StepOutcome move(StepTask order, int percent, Duration over) throws InterruptedException {
+        String problem = isForced || percent == 0 ? null : drains.awaitTarget(order);
+        return problem == null ? drains.moveAndWait(order, percent, over) : new StepOutcome.Failed(problem);
     }
 
     private StepOutcome act(StepTask order) throws IOException, InterruptedException {
         DrillRun run = order.run();
         return switch (order.step().action()) {
-            case StepAction.Drain(var over) -> drains.moveAndWait(order, 100, over);
-            case StepAction.Shift(var percent, var _) -> drains.moveAndWait(order, percent, Duration.ZERO);
+            case StepAction.Drain(var over) -> move(order, 100, over);
+            case StepAction.Shift(var percent, var _) -> move(order, percent, Duration.ZERO);
             case StepAction.Wait(var time) -> {
                 TimeUnit.MILLISECONDS.sleep(time.toMillis());
                 yield new StepOutcome.Done("waited " + DurationBounds.format(time));

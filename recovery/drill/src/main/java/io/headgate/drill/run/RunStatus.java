@@ -8,7 +8,6 @@ import io.headgate.drill.report.RunRecord;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.store.Store;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,14 +77,7 @@ public record RunStatus(
         if (run.kind().equals(RunKind.REHEARSAL.word()) || !(read instanceof PlanResult.Valid valid)) {
             return null;
         }
-        return Runbook.of(new DrillRun(
-                run.id(),
-                RunKind.of(run.kind()),
-                valid.plan(),
-                run.from(),
-                run.to(),
-                Instant.parse(run.begun()),
-                run.by()));
+        return Runbook.of(DrillRun.of(run, valid.plan()));
     }
 
     private static RunStatus of(RunRecord run, DrillStore drills, @Nullable String runner) {

@@ -33,6 +33,8 @@ public final class Runbook {
 
     static final String UNDRAIN_TARGET = "undrain target site";
 
+    static final String PRESUMED_GONE = "presumed-gone";
+
     private static final Duration CONFIRM_TIMEOUT = Duration.ofHours(4);
     private static final Duration MAX_LAG = Duration.ofSeconds(5);
     private static final Duration SHIFT_TIMEOUT = Duration.ofMinutes(1);
@@ -41,7 +43,7 @@ public final class Runbook {
 
     /** Returns the steps in an order in which each follows those that it depends on. */
     public static List<RunbookStep> of(DrillRun run) {
-        return of(run.plan(), run.kind(), run.from());
+        return of(run.plan(), run.kind(), run.from(), run.drainsFirst());
     }
 
     /**
@@ -50,10 +52,17 @@ public final class Runbook {
      * @param from the source site of the run
      */
     public static List<RunbookStep> of(DrillPlan plan, RunKind kind, String from) {
+        return of(plan, kind, from, /* drainsFirst= */ true);
+    }
+
+    private static List<RunbookStep> of(DrillPlan plan, RunKind kind, String from, boolean drainsFirst) {
         List<RunbookStep> steps = included(from.equals(plan.from()) ? plan.steps() : plan.failbackSteps(), kind);
         return switch (kind) {
             case FAILOVER, REHEARSAL -> steps;
-            case DISASTER -> withDrain(plan, behind(confirmation(plan, from), steps));
+            case DISASTER -> {
+                List<RunbookStep> confirmed = behind(confirmation(plan, from), steps);
+                yield drainsFirst ? withDrain(plan, confirmed) : confirmed;
+            }
             case FAILBACK -> behind(rejoins(plan, /* attempts= */ 3, /* awaitsLag= */ true), withUndrain(plan, steps));
             case REJOIN -> rejoins(plan, /* attempts= */ 1, /* awaitsLag= */ false);
             case PRACTICE -> practice(plan);
@@ -143,8 +152,7 @@ public final class Runbook {
                 + " that it has not replicated are lost, and so are any later ones there.";
         return stores.isEmpty()
                 ? List.of()
-                : List.of(
-                        RunbookStep.of("presumed-gone", List.of(), new StepAction.Confirm(question), CONFIRM_TIMEOUT));
+                : List.of(RunbookStep.of(PRESUMED_GONE, List.of(), new StepAction.Confirm(question), CONFIRM_TIMEOUT));
     }
 
     /** Returns whether a data store stops accepting writes by itself at a site that is cut off. */

@@ -16,28 +16,21 @@ import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.readiness.FailoverReadiness;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.report.DrillVerdict;
-import io.headgate.drill.run.DrillRun;
-import io.headgate.drill.run.DrillRunner;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.drill.run.OperatorPrompt;
 import io.headgate.drill.run.OperatorSignal;
-import io.headgate.drill.run.PlanExecutor;
 import io.headgate.drill.run.StepOutcome;
-import io.headgate.drill.run.StepPhase;
-import io.headgate.drill.run.StepTask;
 import io.headgate.failover.FailoverLedger;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeTraffic;
 import io.headgate.fleet.membership.ServingState;
-import io.headgate.fleet.writer.WriterRecord;
-import io.headgate.fleet.writer.WriterRepository;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
+import io.headgate.writer.WriterRecord;
+import io.headgate.writer.WriterRepository;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -160,24 +153,15 @@ class TiedDrillTest {
         fleet.apply(UNTIED);
         fleet.report("east", null);
         PlanResult.Valid plan = plan("steps: { move: { shift: 5%, timeout: 1s } }");
-        var run = new DrillRun(1, RunKind.FAILOVER, plan.plan(), "east", "west", Instant.EPOCH, "tester");
 
-        assertThat(firstStep(run))
+        assertThat(firstStep(RunKind.FAILOVER, plan.plan()))
                 .isInstanceOf(StepOutcome.Failed.class)
                 .asString()
                 .contains("east-1 has not applied");
     }
 
-    private StepOutcome firstStep(DrillRun run) throws InterruptedException {
-        try (var executor =
-                new PlanExecutor(run.plan(), directory, fleet.store, (_, _, _) -> {}, /* isForced= */ false)) {
-            return DrillRunner.inTurn(
-                    fleet.store,
-                    "tester",
-                    InstantSource.system(),
-                    lease -> executor.carryOut(
-                            new StepTask(run, lease, 2, run.plan().steps().getFirst(), StepPhase.ACT, 1, Map.of())));
-        }
+    private StepOutcome firstStep(RunKind kind, DrillPlan plan) throws InterruptedException {
+        return fleet.act(kind, plan, plan.steps().getFirst(), directory);
     }
 
     /** The port accepts connections and never responds. The PostgreSQL server also fails its verification. */
@@ -196,8 +180,7 @@ class TiedDrillTest {
             DrillPlan plan = plan("stores: { orders: { " + spec + " } }\nsteps: { fence: { fence: orders } }")
                     .plan();
 
-            assertThat(firstStep(new DrillRun(1, RunKind.DISASTER, plan, "east", "west", Instant.EPOCH, "tester")))
-                    .isInstanceOf(StepOutcome.Done.class);
+            assertThat(firstStep(RunKind.DISASTER, plan)).isInstanceOf(StepOutcome.Done.class);
             assertThat(record()).isEqualTo(new WriterRecord(0, 2, null));
         }
     }

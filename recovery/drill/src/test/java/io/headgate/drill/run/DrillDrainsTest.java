@@ -14,11 +14,13 @@ import io.headgate.fleet.config.ConfigChange;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.DrainOwner;
+import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.telemetry.ReadinessFinding;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -81,9 +83,12 @@ class DrillDrainsTest {
     }
 
     private DrillReport run(RunKind kind, PlanResult.Valid plan) throws Exception {
-        return new DrillCoordinator(new DrillCoordinator.Environment(
-                        store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}))
-                .run(kind, plan, directory.resolve("plan.yaml"), /* isForced= */ true);
+        return coordinator().run(kind, plan, directory.resolve("plan.yaml"), /* isForced= */ true);
+    }
+
+    private DrillCoordinator coordinator() {
+        return new DrillCoordinator(
+                new DrillCoordinator.Environment(store, directory, "tester", List.of(), (_, _, _) -> {}, _ -> {}));
     }
 
     private List<String> failbackFindings() {
@@ -163,5 +168,28 @@ class DrillDrainsTest {
 
         assertThat(owners("east")).isEmpty();
         assertThat(owners("west")).containsExactly(DrainOwner.OPERATOR, DrainOwner.DRILL);
+    }
+
+    /** The entries are those of release 0.3.0, whose runner died after the first step. */
+    @Test
+    void aDisasterOfAnEarlierReleaseContinuesWhereItStopped() throws Exception {
+        store.put(Bytes.of("/headgate/drill/active"), Bytes.of("1"));
+        store.put(Bytes.of("/headgate/drill/runs/0000000001"), Bytes.of("""
+                {"id":1,"kind":"disaster","plan":"plan","file":"/plan.yaml","from":"east","to":"west",\
+                "begun":"2026-01-01T00:00:00Z","by":"me","ended":null,"ending":null,"why":"","forced":false}"""));
+        store.put(Bytes.of("/headgate/drill/texts/0000000001"), Bytes.of("""
+                from: east
+                to: west
+                steps: { once: { command: [/nonexistent], undo: nothing }, move: { shift: 100% } }
+                """));
+        var done = new RunStateMachine.Input.Ended("once", StepPhase.ACT, 1, new StepOutcome.Done(""));
+        DrillRunner.inTurn(store, "old", InstantSource.system(), lease -> {
+            DrillStore.append(lease, 1, RunJournalEntry.of(1, 0, new RunStateMachine.Input.Taken("old", 1)), null);
+            DrillStore.append(lease, 1, RunJournalEntry.of(2, 0, done), null);
+            return lease;
+        });
+
+        assertThat(coordinator().resume().run().ending()).isEqualTo("done");
+        assertThat(owners("east")).containsExactly(DrainOwner.DRILL);
     }
 }

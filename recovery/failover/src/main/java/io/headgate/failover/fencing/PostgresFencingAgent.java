@@ -52,9 +52,12 @@ public final class PostgresFencingAgent {
     private final long partNanos;
 
     private @Nullable LeaseHold hold;
+
+    /** The lease that shows drills that this agent is running. */
+    private @Nullable LeaseHold registration;
+
     private long epoch;
     private boolean isPromoted;
-    private boolean isKept;
     private String lastSaid = "";
 
     private PostgresFencingAgent(
@@ -126,7 +129,12 @@ public final class PostgresFencingAgent {
         var sight = new Observation(site, control.server(), right, known, isPromoted);
         Step step = FencingPolicy.next(sight, seen.newest(), System.nanoTime(), partNanos);
         switch (step) {
-            case WAIT -> {}
+            case WAIT -> {
+                // The drill's runner does the same, but may have died since it chose this site.
+                if (FencingPolicy.hasFinishedPromotion(sight)) {
+                    epochs.endPromotion(site);
+                }
+            }
             case CLAIM -> claim(sight);
             case LEAD -> lead(control);
             case STOP -> {
@@ -173,15 +181,28 @@ public final class PostgresFencingAgent {
     }
 
     private FailoverLedger.@Nullable Snapshot known() {
+        FailoverLedger.Snapshot known = null;
         try {
-            if (!isKept) {
-                epochs.keepGuarded(site);
-                isKept = true;
-            }
-            return epochs.known();
+            known = epochs.known();
+            register();
         } catch (DataStoreException e) {
             say(String.valueOf(e.getMessage()));
-            return null;
+        }
+        return known;
+    }
+
+    /** The registration is gone after an outage of the store, or after a restore from a backup. */
+    private void register() {
+        if (registration == null || epochs.agent(site) != FailoverLedger.AgentStatus.RUNNING) {
+            closeLater(registration);
+            registration = epochs.registerAgent(site, lease);
+        }
+    }
+
+    /** The store may be unreachable, in which case closing waits for a timeout. */
+    private static void closeLater(@Nullable LeaseHold held) {
+        if (held != null) {
+            Thread.ofVirtual().name("headgate-guard-release").start(held::close);
         }
     }
 
@@ -237,10 +258,7 @@ public final class PostgresFencingAgent {
             deadline.clear();
         } finally {
             // A disk that takes no more changes is a reason to fail over: it must not hold the right back.
-            if (held != null) {
-                // The store may be away, and takes its time to say so.
-                Thread.ofVirtual().name("headgate-guard-release").start(held::close);
-            }
+            closeLater(held);
         }
     }
 
@@ -256,6 +274,7 @@ public final class PostgresFencingAgent {
             say(String.valueOf(e.getMessage()));
             node.kill();
         } finally {
+            closeLater(registration);
             release();
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();

@@ -17,6 +17,7 @@ import io.headgate.failover.ReplicationStatus;
 import io.headgate.failover.ReplicationStatus.Role;
 import io.headgate.failover.Waits;
 import io.headgate.failover.WriterAssignment;
+import io.headgate.failover.postgres.FindingList;
 import io.headgate.failover.postgres.PostgresAudit;
 import io.headgate.failover.postgres.PostgresBackedStore;
 import io.headgate.failover.postgres.PostgresCluster;
@@ -127,6 +128,17 @@ public final class PatroniDataStore implements PostgresBackedStore {
     }
 
     @Override
+    public List<ReadinessFinding> promotionFindings(String site) {
+        var findings = new FindingList("stores." + name);
+        try {
+            findings.requireRunning(sites.sql().status(node(site)).standing(site, /* primary= */ null));
+        } catch (DataStoreException e) {
+            findings.requireRunning(ReplicationStatus.unreachable(site, String.valueOf(e.getMessage())));
+        }
+        return findings.toList();
+    }
+
+    @Override
     public ActionResult fence(String site, long epoch) {
         sites.verify();
         epochs.decide(writer -> writer.fenced(site, epoch));
@@ -162,13 +174,14 @@ public final class PatroniDataStore implements PostgresBackedStore {
             sites.verify();
             rejectOtherPrimary(site);
         }
-        epochs.decide(writer -> writer.promoted(site, epoch, /* from= */ null));
+        epochs.beginPromotion(site, epoch, /* since= */ null);
         if (!wasPrimary) {
             if (spec.hasStandbyCluster()) {
                 sites.others(site).forEach(other -> catchUpWithLaterTimeline(site, other));
             }
             topology.promote(site);
         }
+        epochs.endPromotion(site);
         return new ActionResult(
                 wasPrimary,
                 sites.sql().status(node(site)).position().position(),
@@ -209,8 +222,9 @@ public final class PatroniDataStore implements PostgresBackedStore {
         rejectOtherPrimary(site);
         boolean wasPrimary = sites.isPrimary(site);
         ReplicationPosition start = sites.sql().query(node(site), PromotionEvidence::start);
-        WriterAssignment decided = epochs.decide(writer -> writer.promoted(site, epoch, start));
+        WriterAssignment decided = epochs.beginPromotion(site, epoch, start);
         topology.promote(site);
+        epochs.endPromotion(site);
         return sites.sql()
                 .query(node(site), session -> PromotionEvidence.describe(session, site, decided.since(), wasPrimary));
     }

@@ -57,6 +57,11 @@ public record PgBouncerDataStore(PostgresBackedStore store, List<PgBouncerConsol
         return findings;
     }
 
+    @Override
+    public List<ReadinessFinding> promotionFindings(String site) {
+        return store.promotionFindings(site);
+    }
+
     private ReadinessFinding finding(String id, String message) {
         return new ReadinessFinding(
                 id,

@@ -1,5 +1,7 @@
 package io.headgate.failover.postgres;
 
+import io.headgate.failover.ReplicationStatus;
+import io.headgate.failover.ReplicationStatus.Role;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.ArrayList;
@@ -32,6 +34,17 @@ public final class FindingList {
             String shown = String.join(", ", items.subList(0, Math.min(items.size(), MOST_SHOWN)));
             String more = items.size() > MOST_SHOWN ? " and " + (items.size() - MOST_SHOWN) + " more" : "";
             add(id, severity, heading + ": " + shown + more, expected, "count", String.valueOf(items.size()));
+        }
+    }
+
+    /** Adds a critical finding unless a server is a standby that can be promoted, or the primary already. */
+    public void requireRunning(ReplicationStatus target) {
+        if (target.role() != Role.STANDBY && target.role() != Role.PRIMARY) {
+            add(
+                    "cannot-promote",
+                    Severity.CRITICAL,
+                    "only a running standby can be promoted: " + target.said(),
+                    "start the standby at " + target.site() + ", and check that this machine can reach it");
         }
     }
 

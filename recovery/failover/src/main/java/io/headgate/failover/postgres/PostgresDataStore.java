@@ -106,6 +106,11 @@ public final class PostgresDataStore implements PostgresBackedStore {
     }
 
     @Override
+    public List<ReadinessFinding> promotionFindings(String site) {
+        return new PostgresReadiness(name, spec, epochs).promotion(site);
+    }
+
+    @Override
     public List<String> undoProblems(String site) {
         PostgresNode node = node(site);
         try {
@@ -196,10 +201,9 @@ public final class PostgresDataStore implements PostgresBackedStore {
     public ActionResult unfence(String site, long epoch) {
         PostgresNode node = node(site);
         rejectOtherPrimary(node);
-        requireOwnGuard(site);
         if (cluster.isPrimary(node)) {
             // The fence failed before it stopped the server, possibly because the plan names the wrong directory.
-            epochs.decide(writer -> writer.promoted(site, epoch, /* from= */ null));
+            epochs.beginPromotion(site, epoch, /* since= */ null);
             removeTemporarySettings(node);
             return new ActionResult(
                     /* wasDone= */ true,
@@ -209,6 +213,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
         }
         WriterAssignment _ = epochs.known().writer().promoted(site, epoch, /* from= */ null); // Rejects an old epoch.
         var timeline = new PostgresTimeline(cluster, node, safety.verifyCluster(node));
+        requireOwnGuard(site);
         PostgresControl control = new PostgresShutdown(cluster, node).awaitEnd();
         if (control.isStandby() && !control.isFenced()) {
             throw new DataStoreException(
@@ -219,7 +224,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
         if (needsPromotion) {
             timeline.startAsStandby(control);
         }
-        epochs.decide(writer -> writer.promoted(site, epoch, /* from= */ null));
+        epochs.beginPromotion(site, epoch, /* since= */ null);
         if (needsPromotion) {
             promoteUnlessGuarded(node);
         } else if (!hasGuards() && !control.isRunning()) {
@@ -270,6 +275,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
         }
     }
 
+    /** Waits until a server accepts writes, and then lets tied traffic go there. */
     private WalPosition awaitPrimary(PostgresNode node) {
         Waits.require(
                 PROMOTION_TIMEOUT,
@@ -277,6 +283,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
                 () -> node.name() + " does not accept writes: "
                         + cluster.standingAlone(node).said()
                         + (hasGuards() ? ". Check that its fencing agent is running." : ""));
+        epochs.endPromotion(node.name());
         return cluster.status(node).position();
     }
 
@@ -304,7 +311,7 @@ public final class PostgresDataStore implements PostgresBackedStore {
             standbys.catchUp(node).ifPresent(remarks::add);
         }
         ReplicationPosition start = cluster.query(node, PromotionEvidence::start);
-        WriterAssignment decided = epochs.decide(writer -> writer.promoted(site, epoch, start));
+        WriterAssignment decided = epochs.beginPromotion(site, epoch, start);
         promoteUnlessGuarded(node);
         awaitPrimary(node);
         try (PostgresConnection session = cluster.open(node)) {

@@ -8,7 +8,6 @@ import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -174,6 +173,15 @@ final class PostgresReadiness {
         }
     }
 
+    /** Checks only what a promotion needs of its own site. */
+    List<ReadinessFinding> promotion(String site) {
+        findings.requireRunning(cluster.standingAlone(cluster.node(site)));
+        if (spec.guardLease() != null) {
+            agent(site);
+        }
+        return findings.toList();
+    }
+
     private void guards(String from, String to) {
         if (spec.guardLease() == null) {
             findings.add(
@@ -186,15 +194,10 @@ final class PostgresReadiness {
             return;
         }
         try {
-            SortedSet<String> guarded = epochs.guarded();
-            for (String site : List.of(from, to)) {
-                if (!guarded.contains(site)) {
-                    missing("no fencing agent was ever started at " + site);
-                }
-            }
-            if (guarded.contains(from) && !epochs.known().guards().contains(from)) {
+            if (agent(from) && !epochs.known().guards().contains(from)) {
                 missing("the fencing agent at " + from + " does not hold the write lease");
             }
+            agent(to);
         } catch (DataStoreException e) {
             findings.add(
                     "guard-unknown",
@@ -202,6 +205,19 @@ final class PostgresReadiness {
                     String.valueOf(e.getMessage()),
                     "restore access to Headgate's store");
         }
+    }
+
+    /** Reports a site's missing agent. Returns whether one may be running. */
+    private boolean agent(String site) {
+        String problem = switch (epochs.agent(site)) {
+            case NEVER_STARTED -> "no fencing agent was ever started at " + site;
+            case STOPPED -> "the fencing agent at " + site + " is not running, or cannot reach Headgate's store";
+            case RUNNING, UNKNOWN -> null;
+        };
+        if (problem != null) {
+            missing(problem);
+        }
+        return problem == null;
     }
 
     private void missing(String message) {

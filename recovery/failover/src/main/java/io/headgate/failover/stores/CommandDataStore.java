@@ -209,8 +209,7 @@ final class CommandDataStore implements DataStore {
 
     @Override
     public ActionResult unfence(String site, long epoch) {
-        epochs.decide(writer -> writer.promoted(site, epoch, /* from= */ null));
-        return act(StoreCommandAction.UNFENCE, site, epoch(epoch));
+        return makeWriter(StoreCommandAction.UNFENCE, site, epoch);
     }
 
     @Override
@@ -223,8 +222,23 @@ final class CommandDataStore implements DataStore {
 
     @Override
     public ActionResult promote(String site, long epoch) {
-        epochs.decide(writer -> writer.promoted(site, epoch, /* from= */ null));
-        return act(StoreCommandAction.PROMOTE, site, epoch(epoch));
+        return makeWriter(StoreCommandAction.PROMOTE, site, epoch);
+    }
+
+    private ActionResult makeWriter(StoreCommandAction action, String site, long epoch) {
+        epochs.beginPromotion(site, epoch, /* since= */ null);
+        ActionResult result;
+        try {
+            result = act(action, site, epoch(epoch));
+        } catch (DataStoreException e) {
+            // After a fence that failed, the site may never have stopped accepting writes.
+            if (standing(site).role() == ReplicationStatus.Role.PRIMARY) {
+                epochs.endPromotion(site);
+            }
+            throw e;
+        }
+        epochs.endPromotion(site);
+        return result;
     }
 
     @Override

@@ -16,6 +16,8 @@ import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
+import io.headgate.writer.WriterRecord;
+import io.headgate.writer.WriterRepository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +150,42 @@ class PostgresFencingAgentTest {
                 for (Thread guard : guards) {
                     guard.join();
                 }
+            }
+        }
+    }
+
+    @Test
+    void aDrillMissesAStoppedAgentAndTrafficWaitsForThePrimary() throws Exception {
+        try (PostgresPair pair = PostgresPair.start();
+                var member = new EphemeralMember()) {
+            var everybody = new MemberStore(member, PATIENCE);
+            var ledger = new FailoverLedger(everybody, "orders");
+            var records = new WriterRepository(everybody);
+            DataStore store = DataStores.open("orders", pair.spec(LEASE), everybody);
+            BooleanSupplier isPromotable = () -> store.promotionFindings("west").isEmpty();
+            Thread west = guard(pair, "west", everybody);
+            try {
+                Waits.require(PATIENCE, isPromotable, said::toString);
+                everybody.delete(WriterRepository.KEYS); // As after restoring a backup from before the agent's start.
+                Waits.require(PATIENCE, isPromotable, said::toString);
+
+                west.interrupt();
+                west.join();
+                Waits.require(PATIENCE, () -> !isPromotable.getAsBoolean(), said::toString);
+                assertThat(store.findings("east", "west"))
+                        .anyMatch(finding -> finding.message().contains("the fencing agent at west is not running"));
+
+                // The runner dies once it has chosen west.
+                store.fence("east", 2);
+                ledger.beginPromotion("west", 2, /* since= */ null);
+                assertThat(records.all()).containsValue(new WriterRecord(0, 2, null));
+                west = guard(pair, "west", everybody);
+                Waits.require(
+                        PATIENCE, () -> records.all().containsValue(new WriterRecord(0, 2, "west")), said::toString);
+                pair.run("west", WritingClient.TABLE);
+            } finally {
+                west.interrupt();
+                west.join();
             }
         }
     }

@@ -18,7 +18,8 @@ class WriterVersionFileTest {
     private Path directory;
 
     private FencingPolicy.Step stepAfterRestart(long generation, long epoch) {
-        var known = new FailoverLedger.Snapshot(new WriterAssignment(epoch, "east", null), new TreeSet<>(), generation);
+        var known = new FailoverLedger.Snapshot(
+                new WriterAssignment(epoch, "east", null), new TreeSet<>(), generation, /* isPromoting= */ false);
         var seen = new WriterVersionFile(directory.resolve("data"));
         seen.observe(known.version());
         return FencingPolicy.next(

@@ -15,6 +15,8 @@ import io.headgate.failover.StoreCommandAction;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.writer.WriterRecord;
+import io.headgate.writer.WriterRepository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +90,22 @@ class CommandDataStoreTest {
         assertThatThrownBy(() -> store.promote("east", 3))
                 .hasMessageContaining("epoch 3 has been superseded by a later run (expected: 4 or newer)");
         assertThat(store.standing("east").role()).isEqualTo(Role.FENCED);
+    }
+
+    @Test
+    void trafficFollowsOnlyASiteThatAcceptsWrites() throws IOException {
+        var records = new WriterRepository(new MemberStore(member, PATIENCE));
+        List<String> failing = List.of("false");
+        DataStore broken = open(Map.of(StoreCommandAction.PROMOTE, failing, StoreCommandAction.UNFENCE, failing));
+
+        assertThatThrownBy(() -> broken.promote("west", 2)).hasMessageContaining("exit code 1");
+        assertThat(records.all()).containsValue(new WriterRecord(0, 2, null));
+
+        assertThatThrownBy(() -> broken.unfence("east", 4)).hasMessageContaining("exit code 1");
+        assertThat(records.all()).as("east was never fenced").containsValue(new WriterRecord(0, 4, "east"));
+
+        open(Map.of()).promote("west", 6);
+        assertThat(records.all()).containsValue(new WriterRecord(0, 6, "west"));
     }
 
     @Test

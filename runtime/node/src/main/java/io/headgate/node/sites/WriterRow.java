@@ -7,8 +7,8 @@ import static io.headgate.telemetry.StatusColumn.flag;
 import static io.headgate.telemetry.StatusColumn.optionalText;
 import static io.headgate.telemetry.StatusColumn.text;
 
-import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.telemetry.Relation;
+import io.headgate.writer.WriterRecord;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,8 +2,8 @@ package io.headgate.server.simulation;
 
 import io.headgate.fleet.config.DrainOwner;
 import io.headgate.fleet.leader.SiteFailoverController;
-import io.headgate.fleet.writer.WriterRecord;
 import io.headgate.server.simulation.FailoverWorld.Channel;
+import io.headgate.writer.WriterRecord;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

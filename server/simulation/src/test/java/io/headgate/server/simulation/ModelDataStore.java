@@ -145,12 +145,13 @@ record ModelDataStore(
 
     private ActionResult makePrimary(String site, long epoch, @Nullable ReplicationPosition since) {
         invariants.fencing(FailoverWorld.other(site));
-        WriterAssignment decided = ledger.decide(writer -> writer.promoted(site, epoch, since));
+        WriterAssignment decided = ledger.beginPromotion(site, epoch, since);
         invariants.recorded(site);
         if (!isGuarded()) {
             connect(site).promote();
         }
         poll("the promotion", () -> role(site) == Role.PRIMARY);
+        ledger.endPromotion(site);
         return result(site + " accepts writes", decided.since());
     }
 

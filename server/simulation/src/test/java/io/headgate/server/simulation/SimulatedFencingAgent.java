@@ -88,7 +88,11 @@ final class SimulatedFencingAgent {
         var observation = new FencingPolicy.Observation(
                 site, FencingPolicy.Server.valueOf(database.role().name()), permit, known, /* isPromoted= */ false);
         switch (FencingPolicy.next(observation, database.newestSeen, nowNanos, PART.toNanos())) {
-            case WAIT -> {}
+            case WAIT -> {
+                if (FencingPolicy.hasFinishedPromotion(observation)) {
+                    ledger.endPromotion(site);
+                }
+            }
             case CLAIM -> {
                 if (hold == null) {
                     hold = ledger.claim(site, LEASE, /* mustBeHeld= */ false);

@@ -1,4 +1,4 @@
-package io.headgate.fleet.writer;
+package io.headgate.writer;
 
 import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;

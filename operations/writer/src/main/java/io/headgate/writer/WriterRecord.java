@@ -1,4 +1,4 @@
-package io.headgate.fleet.writer;
+package io.headgate.writer;
 
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param generation raised when an operator sets the writer, which supersedes all epochs of earlier generations
  * @param epoch that of the drill step that made the decision
- * @param site null between a fence and the next promotion
+ * @param site null from a fence until the next promoted site accepts writes
  */
 public record WriterRecord(
         long generation, long epoch, @Nullable String site) {

@@ -1,4 +1,4 @@
-package io.headgate.fleet.writer;
+package io.headgate.writer;
 
 import java.util.Collections;
 import java.util.Map;
