@@ -61,6 +61,15 @@ record ClientLogOracle(List<ClientRequest> log) {
                 .toList();
     }
 
+    /** Describes the writes of a period that reached a site's application before its database accepted them. */
+    Optional<String> prematureWrites(String newWriter, long fromMillis) {
+        return describe(
+                "writes that failed at the new writer",
+                log.stream()
+                        .filter(request -> request.sentMillis() >= fromMillis)
+                        .filter(request -> request.site().equals(newWriter) && !request.isAcknowledged()));
+    }
+
     private static Optional<String> describe(String rule, Stream<ClientRequest> requests) {
         List<String> ids = requests.map(ClientRequest::id).toList();
         return ids.isEmpty()

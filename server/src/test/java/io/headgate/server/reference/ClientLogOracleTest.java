@@ -34,6 +34,18 @@ class ClientLogOracleTest {
     }
 
     @Test
+    void duringAMoveOnlyTheProxyAndTheOldWriterMayFailAWrite() {
+        var oracle = oracle(
+                write("earlier", 0, 500, "west"),
+                write("fenced", 10, 500, "east"),
+                write("rejected", 11, 503, ""),
+                write("read-only", 12, 500, "west"),
+                write("stored", 13, 200, "west"));
+
+        assertThat(oracle.prematureWrites("west", 10).orElseThrow()).endsWith(": 1, from read-only to read-only");
+    }
+
+    @Test
     void aDisasterMayLoseUnreplicatedWritesOfTheLostSiteUntilThePromotion() {
         var oracle = oracle(write("first", 990, 200, "east"), write("last", 1999, 200, "east"));
 

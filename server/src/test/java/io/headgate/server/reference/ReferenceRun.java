@@ -127,6 +127,9 @@ final class ReferenceRun {
                 && oracle.longestWithoutQuorumMillis(writer, fromMillis, toMillis) < TOLERATED_STORE_OUTAGE_MILLIS) {
             violations.add(fault + ": the primary was stopped although its site reached a quorum");
         }
+        if (!writer.equals(before)) {
+            oracle.prematureWrites(writer, fromMillis).ifPresent(violation -> violations.add(fault + ": " + violation));
+        }
         String writes = seconds(oracle.outageMillis(Kind.WRITE, fromMillis, toMillis));
         String events = seconds(oracle.outageMillis(Kind.EVENT, fromMillis, toMillis));
         progress("  recovered; writes failed for " + writes + ", events for " + events);

@@ -110,7 +110,8 @@ class UnreadyTargetTest {
         PlanResult.Valid plan = plan("""
                 stores:
                   orders:
-                    commands: { sites: [east, west], standing: [echo, role=standby], fence: ["true"], promote: ["true"] }
+                    commands:
+                      { sites: [east, west], standing: [echo, role=standby], fence: ["true"], promote: ["true"] }
                 steps: { fence: { fence: orders }, promote: { promote: orders }, move: { shift: 100% } }
                 """);
         try (var endpoint = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
