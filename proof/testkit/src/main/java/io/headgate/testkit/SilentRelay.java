@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,6 +24,11 @@ public final class SilentRelay implements AutoCloseable {
 
     /** Connections with a lower number are silent. */
     private volatile int firstRelayed;
+
+    private volatile Delay delay = new Delay(0, new CompletableFuture<>());
+
+    /** Connections with a number below {@code firstExempt} hold their data until {@code end} completes. */
+    private record Delay(int firstExempt, CompletableFuture<?> end) {}
 
     public SilentRelay(InetSocketAddress target) throws IOException {
         this(/* port= */ 0, target);
@@ -46,6 +52,16 @@ public final class SilentRelay implements AutoCloseable {
     /** Silences the connections so far and relays future ones, like a load balancer that has lost one server. */
     public void relayOnlyNewConnections() {
         firstRelayed = accepted.get();
+    }
+
+    /** Holds the data of the connections so far until {@code end} completes, and loses none of it. */
+    public void delayOldConnections(CompletableFuture<?> end) {
+        delay = new Delay(accepted.get(), end);
+    }
+
+    /** Returns the number of connections accepted so far. */
+    public int accepted() {
+        return accepted.get();
     }
 
     private void accept() {
@@ -76,6 +92,10 @@ public final class SilentRelay implements AutoCloseable {
         try {
             to.setTcpNoDelay(true);
             for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
+                Delay current = delay;
+                if (number < current.firstExempt()) {
+                    current.end().join();
+                }
                 if (number >= firstRelayed) {
                     to.getOutputStream().write(buffer, 0, length);
                 }

@@ -151,7 +151,7 @@ final class EtcdCalls implements RenewedLease.Grantor {
         }
     }
 
-    /** Runs an action that is safe to repeat, and repeats it within the timeout if there are other members. */
+    /** Runs an action that is safe to repeat, and repeats it within the timeout if the channel fails over. */
     <T> T withFailover(Supplier<T> action) {
         return withFailover(action, _ -> true);
     }

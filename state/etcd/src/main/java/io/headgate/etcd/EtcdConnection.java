@@ -19,9 +19,12 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +36,27 @@ public final class EtcdConnection implements AutoCloseable {
     private static final int MOST_ANSWER_BYTES = Integer.MAX_VALUE;
 
     /** A connection with a call in flight is pinged after this much silence. It is gRPC's minimum. */
-    static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
     /** A connection that leaves a ping or a probe unanswered for this long is replaced. */
-    static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The gRPC service config that tries a name's addresses in random order. */
+    private static final Map<String, ?> SHUFFLED =
+            Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
+
+    private final Supplier<NettyChannelBuilder> builder;
+    private final @Nullable EtcdClientTls tls;
+    private final @Nullable EtcdLogin login;
     private final ManagedChannel channel;
     private final AuthenticatedChannel authenticated;
 
-    private EtcdConnection(ManagedChannel channel, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login) {
-        this.channel = channel;
+    private EtcdConnection(
+            Supplier<NettyChannelBuilder> builder, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login) {
+        this.builder = builder;
+        this.tls = tls;
+        this.login = login;
+        this.channel = builder.get().build();
         this.authenticated = new AuthenticatedChannel(channel, login, tls);
     }
 
@@ -75,16 +89,23 @@ public final class EtcdConnection implements AutoCloseable {
             @Nullable SslContext context,
             @Nullable EtcdClientTls tls,
             @Nullable EtcdLogin login) {
+        return new EtcdConnection(() -> builder(host, port, context), tls, login);
+    }
+
+    private static NettyChannelBuilder builder(String host, int port, @Nullable SslContext context) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(host, port)
                 .maxInboundMessageSize(MOST_ANSWER_BYTES)
                 .keepAliveTime(PING_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(PING_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-        if (context == null) {
-            builder.usePlaintext();
-        } else {
-            builder.sslContext(context);
-        }
-        return new EtcdConnection(builder.build(), tls, login);
+        return context == null ? builder.usePlaintext() : builder.sslContext(context);
+    }
+
+    /**
+     * Creates another connection to the same endpoint. It tries a name's addresses in random order, because gRPC would
+     * wait for a silent first address every time.
+     */
+    EtcdConnection spare() {
+        return new EtcdConnection(() -> builder.get().defaultServiceConfig(SHUFFLED), tls, login);
     }
 
     /**
@@ -203,7 +224,7 @@ public final class EtcdConnection implements AutoCloseable {
         } catch (StatusRuntimeException failed) {
             if (failed.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
                 // After a partition, a new connection works at once, while this one waits for TCP's backoff.
-                channel.enterIdle();
+                disconnect();
             }
             if (AuthRejection.of(failed.getStatus().getDescription()) == null
                     && EtcdFailure.of(failed, request, /* hasLeft= */ false, /* newest= */ 0)
@@ -211,6 +232,11 @@ public final class EtcdConnection implements AutoCloseable {
                 throw unavailable;
             }
         }
+    }
+
+    /** Closes the socket once its calls have ended. The next call resolves the name again and opens a new socket. */
+    void disconnect() {
+        channel.enterIdle();
     }
 
     /** Lets a failed connection try again now. gRPC's own backoff grows to two minutes. */

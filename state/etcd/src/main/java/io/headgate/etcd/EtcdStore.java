@@ -83,12 +83,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Connections</h2>
  *
- * <p>Given a list of several members, the client uses one at a time. When that one is silent or loses its quorum,
- * requests and watches move to another, after about a second: see {@link MemberFailover}.
+ * <p>Given a list of members, the client uses one at a time. When that one is silent or loses its quorum, requests and
+ * watches move to another, after about a second: see {@link MemberFailover}. If the list has one entry, such as a load
+ * balancer, they move to a new connection to that address.
  *
- * <p>Given one member or a {@link ClientBuilder}, jetcd connects and balances, and only pings detect silence. The calls
- * are etcd's own messages over its channel, for three reasons: jetcd's compares have no ranges; it repeats requests
- * that may have arrived; and its watches push, where {@link Subscription} pulls.
+ * <p>Given a {@link ClientBuilder}, jetcd connects and balances, and only pings detect silence. The calls are etcd's
+ * own messages over its channel, for three reasons: jetcd's compares have no ranges; it repeats requests that may have
+ * arrived; and its watches push, where {@link Subscription} pulls.
  *
  * <p>May be used by any thread, and blocks.
  */
@@ -143,15 +144,6 @@ public final class EtcdStore implements Store {
      * @throws Unavailable if the cluster does not respond, or the login fails
      */
     public static EtcdStore connect(ClientBuilder settings, @Nullable EtcdLogin login, Duration timeout) {
-        return connect(settings, login, timeout, /* tlsFiles= */ null, /* tls= */ null);
-    }
-
-    private static EtcdStore connect(
-            ClientBuilder settings,
-            @Nullable EtcdLogin login,
-            Duration timeout,
-            @Nullable EtcdClientTls tlsFiles,
-            @Nullable FileReloader<SslContext> tls) {
         if (settings.user() != null || !settings.namespace().isEmpty()) {
             throw new IllegalArgumentException("jetcd's users and namespaces are not supported (user: "
                     + settings.user() + ", namespace: " + settings.namespace() + "). To log in, pass an EtcdLogin.");
@@ -164,8 +156,8 @@ public final class EtcdStore implements Store {
                 .build();
         try {
             awaitResponse(client, timeout);
-            var channel = new AuthenticatedChannel(captured.channel.join(), login, tlsFiles);
-            var store = new EtcdStore(client::close, channel, timeout, tls);
+            var channel = new AuthenticatedChannel(captured.channel.join(), login, /* tls= */ null);
+            var store = new EtcdStore(client::close, channel, timeout, /* tls= */ null);
             store.calls.logIn();
             return store;
         } catch (RuntimeException failed) {
@@ -235,16 +227,10 @@ public final class EtcdStore implements Store {
     public static EtcdStore connect(
             List<URI> members, @Nullable EtcdClientTls tls, @Nullable EtcdLogin login, Duration timeout)
             throws IOException {
-        ClientBuilder settings = Client.builder()
-                .endpoints(members)
-                .keepaliveTime(EtcdConnection.PING_INTERVAL)
-                .keepaliveTimeout(EtcdConnection.PING_TIMEOUT);
+        ClientBuilder settings = Client.builder().endpoints(members);
         FileReloader<SslContext> renewed = tls == null ? null : tls.renewed();
         SslContext context = renewed == null ? null : new ReloadingSslContext(renewed);
         try {
-            if (members.size() == 1) {
-                return connect(context == null ? settings : settings.sslContext(context), login, timeout, tls, renewed);
-            }
             var channel = new FailoverChannel(members.stream()
                     .map(member -> EtcdConnection.to(
                             member.getHost(),

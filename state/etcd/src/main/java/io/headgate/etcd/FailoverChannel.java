@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,13 @@ final class FailoverChannel extends Channel implements AutoCloseable {
     private final MemberFailover selector;
 
     /** Takes ownership of the connections. */
-    FailoverChannel(List<EtcdConnection> members) {
-        this.members = members;
-        this.selector =
-                new MemberFailover(members.size(), member -> members.get(member).probe());
+    FailoverChannel(List<EtcdConnection> endpoints) {
+        this.members = IntStream.range(0, MemberFailover.connectionCount(endpoints.size()))
+                .mapToObj(i -> i < endpoints.size()
+                        ? endpoints.get(i)
+                        : endpoints.getFirst().spare())
+                .toList();
+        this.selector = new MemberFailover(endpoints.size(), members::get);
     }
 
     MemberFailover selector() {

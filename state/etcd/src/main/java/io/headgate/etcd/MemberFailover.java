@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A short timeout per attempt would instead fail every request to a store that is only slow. gRPC's pings are at
  * least ten seconds apart, which is a whole lease, and a member without a quorum responds to them.
+ *
+ * <h2>One endpoint</h2>
+ *
+ * <p>A single endpoint may be a load balancer or a DNS name with several members behind it. The other members are then
+ * spare connections to that endpoint, each opened for a probe and closed unless it is selected. A spare may reach the
+ * same server, so its earlier response is no proof of a fault: watches move at once, but requests in flight are
+ * cancelled only if the probe of their own connection fails.
  */
 final class MemberFailover implements AutoCloseable {
     /** A request without a response for this long starts a search, which costs one read if the member is healthy. */
@@ -42,8 +49,15 @@ final class MemberFailover implements AutoCloseable {
     /** A new client waits this long for a member with a quorum before it accepts one without. */
     private static final long QUORUM_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The pause after opening a spare grows by this, up to {@link #ROUTINE_NANOS}: the store may be overloaded. */
+    private static final long SPARE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Enough to keep opening spares while the probes of earlier ones wait for their timeout. */
+    private static final int SPARES = 3;
+
     private final int members;
-    private final IntConsumer prober;
+    private final boolean hasSpares;
+    private final IntFunction<EtcdConnection> connections;
     private final Set<TrackedCall> calls = new HashSet<>();
 
     private int selected;
@@ -51,6 +65,11 @@ final class MemberFailover implements AutoCloseable {
     private long confirmedNanos = System.nanoTime();
     private long movedNanos = confirmedNanos;
     private int recentMoves;
+
+    /** The time at which the last spare was opened, and the pause before the next. */
+    private long spareNanos = confirmedNanos;
+
+    private long sparePauseNanos;
 
     /** Whether the thread that starts searches and probes is running, and when it wakes next. */
     private boolean isMonitoring;
@@ -62,7 +81,12 @@ final class MemberFailover implements AutoCloseable {
     private final class Search {
         private final boolean[] isProbing = new boolean[members];
         private final long[] dueNanos = new long[members];
+
+        /** True until a probe of the selected member fails. */
         private boolean hasHeadStart = true;
+
+        /** Requests on a connection that a spare has replaced, while the probe of that connection is in flight. */
+        private List<TrackedCall> undecided = List.of();
 
         /** A member that has responded without a leader, or -1. */
         private int leaderless = -1;
@@ -124,10 +148,19 @@ final class MemberFailover implements AutoCloseable {
         }
     }
 
-    /** @param prober probes the member with this index, and throws {@link Unavailable} if that fails; it may block */
-    MemberFailover(int members, IntConsumer prober) {
-        this.members = members;
-        this.prober = prober;
+    /**
+     * @param connections returns the connection for an index below {@link #connectionCount}, or throws {@link
+     *     Unavailable}. An index after the last endpoint is a {@link EtcdConnection#spare} of the first
+     */
+    MemberFailover(int endpoints, IntFunction<EtcdConnection> connections) {
+        this.members = connectionCount(endpoints);
+        this.hasSpares = members > endpoints;
+        this.connections = connections;
+    }
+
+    /** Returns the number of connections, including spares, of a client with this many endpoints. */
+    static int connectionCount(int endpoints) {
+        return endpoints == 1 ? 1 + SPARES : endpoints;
     }
 
     /** Returns whether a silent, stopped or isolated member causes this failure, so that a search may cure it. */
@@ -142,7 +175,9 @@ final class MemberFailover implements AutoCloseable {
     synchronized boolean selectFastest(Duration timeout) throws InterruptedException {
         long startNanos = System.nanoTime();
         var first = new Search(startNanos);
-        first.endHeadStart();
+        if (!hasSpares) {
+            first.endHeadStart();
+        }
         search = first;
         while (first.equals(search)) {
             long nowNanos = System.nanoTime();
@@ -185,7 +220,7 @@ final class MemberFailover implements AutoCloseable {
 
     /** Selects the next member, after a failure that probes do not detect. */
     synchronized void skip(int member) {
-        if (member == selected) {
+        if (member == selected && !hasSpares) {
             selected = (member + 1) % members;
             search = null;
         }
@@ -199,7 +234,7 @@ final class MemberFailover implements AutoCloseable {
     }
 
     private void wake() {
-        if (!isMonitoring && members > 1) {
+        if (!isMonitoring) {
             isMonitoring = true;
             Thread.ofVirtual().name("store-member-selector").start(this::monitor);
         }
@@ -239,25 +274,54 @@ final class MemberFailover implements AutoCloseable {
         long waitNanos = ROUTINE_NANOS;
         for (int i = 0; i < members; i++) {
             int member = i;
+            boolean isSpare = isSpare(member);
             long leftNanos = running.dueNanos[member] - nowNanos;
+            if (isSpare) {
+                leftNanos = Math.max(leftNanos, spareNanos + sparePauseNanos - nowNanos);
+            }
             if (leftNanos > 0) {
                 waitNanos = Math.min(waitNanos, leftNanos);
             } else if (!running.isProbing[member]) {
                 running.isProbing[member] = true;
+                if (isSpare) {
+                    long previousNanos = nowNanos - spareNanos > SETTLED_NANOS ? 0 : sparePauseNanos;
+                    sparePauseNanos = Math.min(previousNanos + SPARE_PAUSE_NANOS, ROUTINE_NANOS);
+                    spareNanos = nowNanos;
+                    waitNanos = Math.min(waitNanos, sparePauseNanos);
+                }
                 Thread.ofVirtual().name("store-member-probe").start(() -> probe(running, member));
             }
         }
         return waitNanos;
     }
 
+    private synchronized boolean isSpare(int member) {
+        return hasSpares && member != selected;
+    }
+
     private void probe(Search running, int member) {
         try {
-            prober.accept(member);
+            EtcdConnection connection = connections.apply(member);
+            disconnectIfSpare(connection, member);
+            try {
+                connection.probe();
+                cancel(select(running, member));
+            } finally {
+                disconnectIfSpare(connection, member);
+            }
         } catch (Unavailable failure) {
-            probeFailed(running, member, failure);
-            return;
+            cancel(probeFailed(running, member, failure));
         }
-        for (TrackedCall call : select(running, member)) {
+    }
+
+    private void disconnectIfSpare(EtcdConnection connection, int member) {
+        if (isSpare(member)) {
+            connection.disconnect();
+        }
+    }
+
+    private static void cancel(List<TrackedCall> stranded) {
+        for (TrackedCall call : stranded) {
             if (call.isRepeatable.getAsBoolean()) {
                 call.context.cancel(Status.UNAVAILABLE
                         .withDescription("the member is silent or has no quorum")
@@ -266,7 +330,8 @@ final class MemberFailover implements AutoCloseable {
         }
     }
 
-    private synchronized void probeFailed(Search running, int member, Unavailable failure) {
+    /** Schedules the member's next probe, and returns the undecided requests that wait for it. */
+    private synchronized List<TrackedCall> probeFailed(Search running, int member, Unavailable failure) {
         if (member == selected) {
             running.endHeadStart();
         }
@@ -278,9 +343,10 @@ final class MemberFailover implements AutoCloseable {
             running.failure = failure;
         }
         notifyAll();
+        return running.undecided.stream().filter(call -> call.member == member).toList();
     }
 
-    /** Ends a search, and returns the calls that wait for other members. */
+    /** Ends a search, and returns the calls to cancel because they wait for other members. */
     private synchronized List<TrackedCall> select(Search running, int member) {
         if (!running.equals(search)) {
             return List.of();
@@ -296,6 +362,11 @@ final class MemberFailover implements AutoCloseable {
         List<TrackedCall> stranded =
                 calls.stream().filter(call -> call.member != member).toList();
         stranded.forEach(calls::remove);
+        if (hasSpares && running.hasHeadStart) {
+            running.undecided =
+                    stranded.stream().filter(call -> !call.isLongLived).toList();
+            return stranded.stream().filter(call -> call.isLongLived).toList();
+        }
         return stranded;
     }
 

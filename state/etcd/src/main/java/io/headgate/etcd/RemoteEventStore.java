@@ -61,8 +61,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
     public RemoteEventStore(List<? extends Endpoint> endpoints, Duration timeout) {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
-        this.selector =
-                new MemberFailover(endpoints.size(), index -> connection(index).probe());
+        this.selector = new MemberFailover(endpoints.size(), this::connection);
     }
 
     @Override
@@ -150,7 +149,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
                     String.valueOf(denied.getStatus().getDescription()));
         } catch (StatusRuntimeException failed) {
             connection.resetBackoff();
-            throw failure(endpoints.get(index), failed, departure.hasLeft());
+            throw failure(endpoints.get(index % endpoints.size()), failed, departure.hasLeft());
         }
     }
 
@@ -204,7 +203,9 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
         EtcdConnection connection = connections.get(index);
         if (connection == null) {
             try {
-                connection = endpoints.get(index).connect();
+                connection = index < endpoints.size()
+                        ? endpoints.get(index).connect()
+                        : connection(0).spare();
             } catch (IOException e) {
                 throw new Unavailable(
                         Unavailable.Reason.STOPPED, /* definite= */ true, String.valueOf(e.getMessage()), e);
