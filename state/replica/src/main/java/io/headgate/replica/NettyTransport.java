@@ -1,6 +1,5 @@
 package io.headgate.replica;
 
-import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -11,7 +10,6 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import java.time.Duration;
 
 /** A Netty transport: an event loop's I/O handler and the matching socket channel classes. */
 public record NettyTransport(
@@ -25,19 +23,5 @@ public record NettyTransport(
                 ? new NettyTransport(
                         EpollIoHandler.newFactory(), EpollServerSocketChannel.class, EpollSocketChannel.class)
                 : new NettyTransport(NioIoHandler.newFactory(), NioServerSocketChannel.class, NioSocketChannel.class);
-    }
-
-    /**
-     * Has the kernel fail a connection whose peer acknowledges neither data nor keep-alive probes for this long, or
-     * stops reading. A slow peer is not affected. Does nothing on NIO, which lacks {@code TCP_USER_TIMEOUT}.
-     */
-    static void closeWhenSilent(Channel channel, Duration timeout) {
-        if (channel instanceof EpollSocketChannel socket) {
-            socket.config()
-                    .setKeepAlive(true)
-                    .setTcpKeepIdle(1)
-                    .setTcpKeepIntvl(1)
-                    .setTcpUserTimeout(Math.toIntExact(timeout.toMillis()));
-        }
     }
 }

@@ -16,6 +16,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -26,13 +27,13 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -45,6 +46,12 @@ import org.slf4j.LoggerFactory;
  * Maintains the connections between a member and its peers. Each member opens one connection to every peer for sending,
  * and receives on those that the peers open. A connection starts with a {@link PeerHandshake}. A message that cannot be
  * sent immediately is dropped; senders that need a response retry.
+ *
+ * <p>Every member sends {@link PeerMessage.Hears} to each peer twice a second, which reveals silence at both ends of a
+ * connection. The receiver closes it when nothing arrives. The sender replaces it when the peer's reports, which arrive
+ * on the opposite connection, stop listing the sender. So a fault in one direction replaces both connections.
+ * Acknowledgements on the same connection would avoid that, but release 0.3.0 closes a connection that carries them.
+ * {@code TCP_USER_TIMEOUT} needs epoll, and misses a proxy that acknowledges data without forwarding it.
  *
  * <p>Confined to one event loop, on which all channels are registered.
  */
@@ -60,14 +67,11 @@ final class PeerNetwork implements AutoCloseable {
     private static final int CONNECT_MILLIS = 1_000;
     private static final int RECONNECT_MILLIS = 100;
 
-    /** A connection on which nobody greets is closed. */
-    private static final int GREETING_SECONDS = 5;
-
     /**
-     * A connection is closed if the peer acknowledges nothing for this long. TCP alone would keep it for 15 minutes,
-     * with up to two minutes between retransmissions, so a partition would outlast its cause.
+     * A connection is closed after this much silence. TCP alone would keep it for 15 minutes, with up to two minutes
+     * between retransmissions, so a partition would outlast its cause.
      */
-    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(5);
+    private static final int SILENCE_SECONDS = 5;
 
     private final EventLoop loop;
     /** Set once, before anything is sent or taken. */
@@ -149,7 +153,6 @@ final class PeerNetwork implements AutoCloseable {
             channel.close();
             return;
         }
-        NettyTransport.closeWhenSilent(channel, SILENCE_TIMEOUT);
         accepted.add(channel);
         channel.closeFuture().addListener(done -> accepted.remove(channel));
         SslContext server = tls.get().server();
@@ -157,7 +160,7 @@ final class PeerNetwork implements AutoCloseable {
             channel.pipeline().addLast(server.newHandler(channel.alloc()));
         }
         channel.pipeline()
-                .addLast("greeting timeout", new ReadTimeoutHandler(GREETING_SECONDS))
+                .addLast(new ReadTimeoutHandler(SILENCE_SECONDS))
                 .addLast(new LengthFieldBasedFrameDecoder(
                         PeerCodec.MOST_FRAME_BYTES, 0, Integer.BYTES, 0, Integer.BYTES))
                 .addLast(new Listener());
@@ -267,6 +270,14 @@ final class PeerNetwork implements AutoCloseable {
         private boolean unflushed;
         private boolean ended;
 
+        /** The checks since the last sign of life. Counted, so that a pause of this process is not silence. */
+        private int silentSeconds;
+
+        /** The first buffer that the socket had not accepted at the last check, and its position. Only compared. */
+        private @Nullable Object backlogHead;
+
+        private long backlogPosition;
+
         Peer(long member, InetSocketAddress address) {
             this.member = member;
             this.address = address;
@@ -291,7 +302,6 @@ final class PeerNetwork implements AutoCloseable {
                     .handler(new ChannelInitializer<Channel>() {
                         @Override
                         protected void initChannel(Channel opened) {
-                            NettyTransport.closeWhenSilent(opened, SILENCE_TIMEOUT);
                             SslContext client = tls.get().client();
                             if (client != null) {
                                 opened.pipeline()
@@ -320,13 +330,37 @@ final class PeerNetwork implements AutoCloseable {
             }
             Channel opened = future.channel();
             channel = opened;
+            silentSeconds = 0;
+            backlogHead = null;
+            Future<?> checks = loop.scheduleWithFixedDelay(() -> checkSilence(opened), 1, 1, TimeUnit.SECONDS);
             opened.closeFuture().addListener(done -> {
+                checks.cancel(/* mayInterruptIfRunning= */ false);
                 channel = null;
                 later();
             });
             ByteBuf frame = opened.alloc().buffer();
             PeerCodec.encode(greeting.to(member), frame);
             opened.writeAndFlush(frame);
+        }
+
+        @SuppressWarnings("ReferenceEquality") // Equal buffers may be different messages.
+        private boolean hasBacklogAdvanced(Channel opened) {
+            ChannelOutboundBuffer unsent = opened.unsafe().outboundBuffer();
+            Object head = unsent == null ? null : unsent.current();
+            long position = unsent == null ? 0 : unsent.currentProgress();
+            boolean hasAdvanced = backlogHead != null && (head != backlogHead || position != backlogPosition);
+            backlogHead = head;
+            backlogPosition = position;
+            return hasAdvanced;
+        }
+
+        private void checkSilence(Channel opened) {
+            if (hasBacklogAdvanced(opened)) {
+                // The peer reports only whole messages, and a large one can take longer than the timeout.
+                silentSeconds = 0;
+            } else if (++silentSeconds >= SILENCE_SECONDS) {
+                opened.pipeline().fireExceptionCaught(ReadTimeoutException.INSTANCE);
+            }
         }
 
         private void later() {
@@ -422,13 +456,23 @@ final class PeerNetwork implements AutoCloseable {
             ByteBuf frame = (ByteBuf) message;
             try {
                 if (from != 0) {
-                    receiver.receive(from, PeerCodec.decode(frame));
+                    received(PeerCodec.decode(frame));
                 } else {
                     greeted(context, PeerCodec.decodeGreeting(frame));
                 }
             } finally {
                 frame.release();
             }
+        }
+
+        private void received(PeerMessage message) {
+            if (message instanceof PeerMessage.Hears hears && hears.members().contains(greeting.from())) {
+                Peer peer = peers.get(from);
+                if (peer != null) {
+                    peer.silentSeconds = 0;
+                }
+            }
+            receiver.receive(from, message);
         }
 
         private void greeted(ChannelHandlerContext context, PeerHandshake other) {
@@ -444,7 +488,6 @@ final class PeerNetwork implements AutoCloseable {
                 refuse(context, wrong);
                 return;
             }
-            context.pipeline().remove("greeting timeout");
             from = other.from();
             speaking.put(from, context.channel());
             context.channel().closeFuture().addListener(done -> speaking.remove(from, context.channel()));
@@ -483,7 +526,11 @@ final class PeerNetwork implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            refuse(context, reason(cause));
+            if (from != 0 && cause instanceof ReadTimeoutException) {
+                context.close(); // The connection in the other direction logs the silence.
+            } else {
+                refuse(context, reason(cause));
+            }
         }
     }
 }
