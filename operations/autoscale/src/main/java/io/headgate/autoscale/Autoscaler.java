@@ -440,20 +440,24 @@ public final class Autoscaler implements AutoCloseable {
         public void hear(
                 Map<String, ScalingDecision> orders, Map<String, Map<String, List<ReplicaEndpoint>>> replicas) {
             readNanos = System.nanoTime();
-            doors.pause(poolsPausedAtZero(orders));
+            doors.pause(queuesPausedAtZero(orders));
             if (pools.hear(new ScalingSnapshot(orders, replicas))) {
                 around.changed().run();
             }
         }
 
-        /** A request can still wake a pool as long as one of its targets is not paused. */
-        private Set<String> poolsPausedAtZero(Map<String, ScalingDecision> orders) {
+        /** An untied request can wake any target of its pool that is not paused; a tied one only the writer's. */
+        private Set<String> queuesPausedAtZero(Map<String, ScalingDecision> orders) {
             Set<String> paused = new HashSet<>();
             Set<String> others = new HashSet<>();
             for (ScalingPlan plan : plans) {
                 ScalingDecision order = orders.get(plan.name());
-                (order != null && order.isPausedAt(0) ? paused : others)
-                        .add(plan.config().pool());
+                Set<String> names = order != null && order.isPausedAt(0) ? paused : others;
+                names.add(plan.config().pool());
+                String tied = plan.tiedLoad();
+                if (tied != null) {
+                    names.add(tied);
+                }
             }
             paused.removeAll(others);
             return paused;
@@ -503,7 +507,7 @@ public final class Autoscaler implements AutoCloseable {
                         plan,
                         stored.order(plan.name()),
                         doors.serving(plan.config().pool(), plan.config().site()),
-                        demand.use(plan.config().pool()),
+                        demand.use(plan),
                         blockers(plan, stored, outage)))
                 .toList();
     }

@@ -3,6 +3,8 @@ package io.headgate.autoscale.activation;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.autoscale.activation.PoolLoadMeter.Counts;
+import io.headgate.autoscale.control.PoolLoad;
+import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ScalingConfig.ScaleToZero;
 import io.headgate.http.RequestPath;
 import io.headgate.proxy.filter.ExchangeListener;
@@ -16,8 +18,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the requests of a scaled pool, and queues them while the pool has no replica (scale to zero). Event loops pass
- * requests through it; the thread that applies the configuration opens and closes it.
+ * Counts the requests of a scaled pool, and queues them while the pool has no replica (scale to zero). Tied requests
+ * have one queue for each scaled site, since only the writer's replicas can serve them. Event loops pass requests
+ * through it; the thread that applies the configuration opens and closes it.
  *
  * <p>A request that passes while the pool has a replica costs two additions and no allocation.
  */
@@ -33,6 +36,8 @@ final class ActivationQueue {
             new FilterResult.Respond(LocalResponse.error(503, ASLEEP).with("retry-after", "1"));
 
     private final String pool;
+    private final @Nullable String site;
+    private final String name;
     private final Runnable called;
     private final ExchangeListener completions = new Completions();
     private final FilterResult counted = new FilterResult.Continue(completions);
@@ -56,9 +61,9 @@ final class ActivationQueue {
 
     /** What a configuration says of it. */
     private record Rules(RequestQueue queue, long waitNanos, LocalResponse tooLate, List<byte[]> probes) {
-        static Rules of(String pool, ScaleToZero sleep) {
+        static Rules of(String name, ScaleToZero sleep) {
             return new Rules(
-                    new RequestQueue(ActivationQueue.queue(pool), sleep.maxWaiting(), MOST_WAITING_BYTES),
+                    new RequestQueue(ActivationQueue.queue(name), sleep.maxWaiting(), MOST_WAITING_BYTES),
                     sleep.maxWait().toNanos(),
                     LocalResponse.error(503, ASLEEP)
                             .with(
@@ -73,17 +78,34 @@ final class ActivationQueue {
     /**
      * A closed one.
      *
+     * @param site the writer's site of its tied requests; null for untied requests
      * @param called told of each request that begins to wait, on its event loop; must not wait
      */
-    ActivationQueue(String pool, ScaleToZero sleep, Runnable called) {
+    ActivationQueue(String pool, @Nullable String site, ScaleToZero sleep, Runnable called) {
         this.pool = pool;
+        this.site = site;
+        name = name(pool, site);
         this.called = called;
-        rules = Rules.of(pool, sleep);
+        rules = Rules.of(name, sleep);
     }
 
     /** What {@link io.headgate.proxy.Proxy#admit} calls those who wait. */
-    static String queue(String pool) {
-        return "scaling." + pool;
+    static String queue(String name) {
+        return "scaling." + name;
+    }
+
+    static String name(String pool, @Nullable String site) {
+        return site == null ? pool : PoolLoad.tiedName(pool, site);
+    }
+
+    /** Returns the name under which its load is reported. */
+    String name() {
+        return name;
+    }
+
+    /** Returns whether its requests may go to an endpoint. One without a site is at the node's own. */
+    boolean reaches(EndpointConfig endpoint) {
+        return site == null || endpoint.site() == null || site.equals(endpoint.site());
     }
 
     String pool() {
@@ -91,7 +113,7 @@ final class ActivationQueue {
     }
 
     void become(ScaleToZero sleep) {
-        rules = Rules.of(pool, sleep);
+        rules = Rules.of(name, sleep);
     }
 
     boolean isOpen() {

@@ -9,6 +9,7 @@ import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.model.ScalingConfig;
+import io.headgate.configuration.ties.WriterTies;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +39,11 @@ public final class ActivationQueues implements FilterProvider {
     /** Pools as they are served, by their names. */
     private Map<String, PoolConfig> served = Map.of();
 
-    /** Pools that had no replica, whose doors therefore wait until one is well. */
+    /** The names of the queues that had no replica, and therefore stay closed until one is healthy. */
     private final Set<String> emptied = new HashSet<>();
+
+    /** The served pools that get tied requests. */
+    private Set<String> tied = Set.of();
 
     /** Null before there is one. */
     private @Nullable Proxy proxy;
@@ -63,70 +68,131 @@ public final class ActivationQueues implements FilterProvider {
         return scaled.isEmpty() ? Factory.NONE : (_, route) -> filter(scaled, route);
     }
 
+    /** Returns the pools that get tied requests. */
+    private static Set<String> tiedPools(Configuration configuration) {
+        if (configuration.all(ObjectKind.DATA_STORES).isEmpty()) {
+            return Set.of();
+        }
+        var ties = new WriterTies(configuration);
+        return configuration.hosts().stream()
+                .flatMap(host -> host.routes().stream())
+                .flatMap(route -> route.pools().stream()
+                        .filter(pool -> ties.tie(route, pool).isPresent()))
+                .collect(Collectors.toSet());
+    }
+
     private @Nullable HttpFilter filter(List<ScalingConfig> scaled, RouteConfig route) {
-        Map<String, ActivationQueue> byPool = new HashMap<>();
-        for (ScalingConfig each : scaled) {
-            if (route.pools().contains(each.pool())) {
-                byPool.put(each.pool(), door(each));
+        Map<String, PoolQueues> byPool = new HashMap<>();
+        for (String pool : route.pools()) {
+            List<ScalingConfig> targets =
+                    scaled.stream().filter(each -> each.pool().equals(pool)).toList();
+            if (targets.isEmpty()) {
+                continue;
             }
+            Map<String, ActivationQueue> bySite = new HashMap<>();
+            for (ScalingConfig target : targets) {
+                // Also without a tie: a compiled route outlives a reload that ties its pool.
+                if (target.site() != null) {
+                    bySite.put(target.site(), door(target, target.site()));
+                }
+            }
+            byPool.put(
+                    pool,
+                    new PoolQueues(
+                            door(targets.getFirst(), /* site= */ null),
+                            Map.copyOf(bySite),
+                            targets.stream().anyMatch(target -> target.site() == null)));
         }
         return byPool.isEmpty() ? null : new ScaleToZeroFilter(Map.copyOf(byPool));
     }
 
+    /** @param hasTargetWithoutSite whether such a target serves tied requests at the sites that have none */
+    private record PoolQueues(
+            ActivationQueue untied, Map<String, ActivationQueue> bySite, boolean hasTargetWithoutSite) {
+        /** Returns null if more replicas would not help: the tie rejects the request, or the writer is not scaled. */
+        @Nullable
+        ActivationQueue of(FilterContext request) {
+            String site = request.writerSite();
+            if (site == null) {
+                return untied;
+            }
+            return request.isRejectedByTie() ? null : bySite.getOrDefault(site, hasTargetWithoutSite ? untied : null);
+        }
+    }
+
     /** The filter of a route with at least one scaled pool: counts demand, and holds requests while a pool is empty. */
-    private record ScaleToZeroFilter(Map<String, ActivationQueue> byPool) implements HttpFilter {
+    private record ScaleToZeroFilter(Map<String, PoolQueues> byPool) implements HttpFilter {
         @Override
         public FilterResult onRequest(FilterContext request) {
-            ActivationQueue door = byPool.get(Objects.requireNonNull(request.poolName()));
-            // More replicas would not help a request that its tie rejects.
-            return door == null || request.isRejectedByTie()
+            ActivationQueue door = queue(request);
+            return door == null
                     ? FilterResult.CONTINUE
                     : door.decide(request.hold(), request.path(), request.nowNanos());
         }
 
         @Override
         public void onSkipped(FilterContext request, LocalResponse response) {
-            ActivationQueue door = byPool.get(Objects.requireNonNull(request.poolName()));
+            ActivationQueue door = queue(request);
             if (door != null) {
                 door.countSkipped(response);
             }
         }
+
+        private @Nullable ActivationQueue queue(FilterContext request) {
+            PoolQueues queues = byPool.get(Objects.requireNonNull(request.poolName()));
+            return queues == null ? null : queues.of(request);
+        }
     }
 
-    private synchronized ActivationQueue door(ScalingConfig config) {
-        return doors.computeIfAbsent(config.pool(), pool -> new ActivationQueue(pool, config.sleep(), called));
+    private synchronized ActivationQueue door(ScalingConfig config, @Nullable String site) {
+        return doors.computeIfAbsent(
+                ActivationQueue.name(config.pool(), site),
+                _ -> new ActivationQueue(config.pool(), site, config.sleep(), called));
     }
 
     /** These pools are about to be served: doors close of those that will have nobody. */
     public synchronized void closeEmpty(Configuration next) {
+        Map<String, List<ActivationQueue>> byPool =
+                doors.values().stream().collect(Collectors.groupingBy(ActivationQueue::pool));
         for (PoolConfig pool : next.pools()) {
-            ActivationQueue door = doors.get(pool.name());
-            if (door != null && !hasReplica(pool)) {
-                door.open(false);
-                emptied.add(pool.name());
+            for (ActivationQueue door : byPool.getOrDefault(pool.name(), List.of())) {
+                if (available(pool, door).findAny().isEmpty()) {
+                    door.open(false);
+                    emptied.add(door.name());
+                }
             }
         }
     }
 
     /** These pools are served now. */
     public void serve(Configuration now) {
+        List<ScalingConfig> scaled = now.all(ObjectKind.SCALING);
+        Set<String> tiedNow = scaled.isEmpty() ? Set.of() : tiedPools(now);
         synchronized (this) {
-            Map<String, PoolConfig> pools = new HashMap<>();
-            Map<String, ScalingConfig> scaled = new HashMap<>();
-            now.all(ObjectKind.SCALING).forEach(config -> scaled.putIfAbsent(config.pool(), config));
-            now.pools().stream()
-                    .filter(pool -> scaled.containsKey(pool.name()))
-                    .forEach(pool -> pools.put(pool.name(), pool));
-            served = pools;
-            scaled.forEach((pool, config) -> door(config).become(config.sleep()));
-            doors.keySet().retainAll(pools.keySet());
-            emptied.retainAll(pools.keySet());
+            tied = tiedNow;
+            Set<String> names = new HashSet<>();
+            for (ScalingConfig config : scaled) {
+                if (names.add(config.pool())) {
+                    door(config, /* site= */ null).become(config.sleep());
+                }
+                if (config.site() != null) {
+                    ActivationQueue door = door(config, config.site());
+                    door.become(config.sleep());
+                    names.add(door.name());
+                }
+            }
+            served = now.pools().stream()
+                    .filter(pool -> names.contains(pool.name()))
+                    .collect(Collectors.toMap(PoolConfig::name, pool -> pool));
+            doors.keySet().retainAll(names);
+            emptied.retainAll(names);
         }
         openReady();
     }
 
-    private static boolean hasReplica(PoolConfig pool) {
-        return replicas(pool).anyMatch(endpoint -> !endpoint.drain());
+    /** Returns the replicas that can take a queue's requests. */
+    private static Stream<EndpointConfig> available(PoolConfig pool, ActivationQueue door) {
+        return replicas(pool).filter(endpoint -> !endpoint.drain() && door.reaches(endpoint));
     }
 
     /** Backups are not replicas: requests wait for a pool that has scaled to zero, instead of going to its backups. */
@@ -145,19 +211,19 @@ public final class ActivationQueues implements FilterProvider {
         }
         for (ActivationQueue door : openAll(to)) {
             // Behind whoever saw the door closed: each loop does one thing at a time.
-            to.admit(ActivationQueue.queue(door.pool()), Integer.MAX_VALUE);
+            to.admit(ActivationQueue.queue(door.name()), Integer.MAX_VALUE);
         }
     }
 
     /**
-     * Sets the pools that no request can wake, because they were set to zero externally. While such a pool is empty,
-     * its requests get 503 at once, and those that are waiting stop waiting. Not for an event loop.
+     * Sets the queues whose requests can wake no target, because it was set to zero externally. While such a queue is
+     * closed, its requests get 503 at once, and those that are waiting stop waiting. Not for an event loop.
      */
-    public void pause(Set<String> pools) {
+    public void pause(Set<String> names) {
         Proxy to = connected();
         for (ActivationQueue door : all()) {
-            if (door.pause(pools.contains(door.pool())) && to != null) {
-                to.admit(ActivationQueue.queue(door.pool()), Integer.MAX_VALUE);
+            if (door.pause(names.contains(door.name())) && to != null) {
+                to.admit(ActivationQueue.queue(door.name()), Integer.MAX_VALUE);
             }
         }
     }
@@ -171,7 +237,7 @@ public final class ActivationQueues implements FilterProvider {
         for (ActivationQueue door : all()) {
             door.abandon();
             if (to != null) {
-                to.admit(ActivationQueue.queue(door.pool()), Integer.MAX_VALUE);
+                to.admit(ActivationQueue.queue(door.name()), Integer.MAX_VALUE);
             }
         }
     }
@@ -186,7 +252,7 @@ public final class ActivationQueues implements FilterProvider {
                 .toList();
         ready.forEach(door -> {
             door.open(true);
-            emptied.remove(door.pool());
+            emptied.remove(door.name());
         });
         return ready;
     }
@@ -194,11 +260,14 @@ public final class ActivationQueues implements FilterProvider {
     private boolean isReady(ActivationQueue door, Proxy at) {
         PoolConfig pool = served.get(door.pool());
         return pool != null
-                && replicas(pool)
-                        .filter(endpoint -> !endpoint.drain())
+                && available(pool, door)
                         .anyMatch(endpoint -> pool.health() == null
-                                || !emptied.contains(pool.name())
+                                || !emptied.contains(door.name())
                                 || isHealthy(at, pool.name(), endpoint));
+    }
+
+    synchronized boolean isTied(String pool) {
+        return tied.contains(pool);
     }
 
     synchronized List<ActivationQueue> all() {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -63,7 +64,7 @@ public final class DemandSampler {
                 boolean isWaitedFor = false;
                 for (ActivationQueue door : doors.all()) {
                     PoolLoadMeter.Counts counts = door.counts();
-                    meters.computeIfAbsent(door.pool(), _ -> new PoolLoadMeter())
+                    meters.computeIfAbsent(door.name(), _ -> new PoolLoadMeter())
                             .sample(counts, nowMillis);
                     refusedNow += counts.refused();
                     isWaitedFor |= counts.waiting() > 0;
@@ -84,19 +85,29 @@ public final class DemandSampler {
         }
     }
 
-    /** What clients want of a pool; null before it was looked at. */
-    public @Nullable PoolLoad use(String pool) {
-        PoolLoadMeter meter = meters.get(pool);
+    /** Returns this node's untied load on a target's pool plus its tied load on the target; null before a sample. */
+    public @Nullable PoolLoad use(ScalingPlan plan) {
+        return PoolLoad.sum(use(plan.config().pool()), tiedUse(plan));
+    }
+
+    private @Nullable PoolLoad use(String name) {
+        PoolLoadMeter meter = meters.get(name);
         return meter == null ? null : meter.use();
     }
 
-    /** What they want of the pools that are scaled. */
+    private @Nullable PoolLoad tiedUse(ScalingPlan plan) {
+        String name = plan.tiedLoad();
+        return name != null && doors.isTied(plan.config().pool()) ? use(name) : null;
+    }
+
+    /** Returns the loads to report: untied ones by pool, and tied ones by {@link ScalingPlan#tiedLoad}. */
     public Map<String, PoolLoad> uses(List<ScalingPlan> plans) {
         Map<String, PoolLoad> uses = new TreeMap<>();
         for (ScalingPlan plan : plans) {
-            PoolLoad its = use(plan.config().pool());
-            if (its != null) {
-                uses.put(plan.config().pool(), its);
+            uses.compute(plan.config().pool(), (pool, _) -> use(pool));
+            PoolLoad tied = tiedUse(plan);
+            if (tied != null) {
+                uses.put(Objects.requireNonNull(plan.tiedLoad()), tied);
             }
         }
         return uses;

@@ -5,6 +5,9 @@
  * the pool's {@code ActivationQueue}, which counts it. {@code DemandSampler} samples the counts ten times a second, and
  * {@code PoolLoadMeter} averages them.
  *
+ * <p>A request that is tied to a data store passes through the queue of its pool and the writer's site instead. The
+ * leader adds the counts of all nodes' queues for a site to the load of that site's target.
+ *
  * <h2>Scale to zero</h2>
  *
  * <p>{@code ActivationQueues} closes a pool's queue at the moment when its last replica leaves the pool. The next

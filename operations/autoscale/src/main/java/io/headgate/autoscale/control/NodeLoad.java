@@ -7,7 +7,7 @@ import java.util.TreeMap;
  * The request load of all scaled pools on one node, as stored under the node's lease.
  *
  * @param process by which two runs of a node are told apart: their counters begin anew
- * @param pools by their names
+ * @param pools untied load by the pool's name, and tied load by {@link PoolLoad#tiedName}
  */
 record NodeLoad(long process, Map<String, PoolLoad> pools) {
     NodeLoad {

@@ -1,6 +1,10 @@
 package io.headgate.autoscale.control;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The request load of one pool on one node: in-flight averages and request counters. Immutable; kept in the store.
@@ -39,6 +43,37 @@ public record PoolLoad(
 
     public PoolLoad {
         minutes = List.copyOf(minutes);
+    }
+
+    /** Returns the name of a pool's tied load while {@code site} is the writer. Untied load has the pool's name. */
+    public static String tiedName(String pool, String site) {
+        return pool + "@" + site;
+    }
+
+    /** Returns the sum of two loads of one node; null if both are null. It has the minutes that both cover. */
+    public static @Nullable PoolLoad sum(@Nullable PoolLoad one, @Nullable PoolLoad other) {
+        if (one == null || other == null) {
+            return one == null ? other : one;
+        }
+        Map<Long, Double> byMinute = new TreeMap<>();
+        Stream.concat(one.minutes.stream(), other.minutes.stream())
+                .filter(each -> one.covers(each.minute) && other.covers(each.minute))
+                .forEach(each -> byMinute.merge(each.minute, each.requests, Double::sum));
+        return new PoolLoad(
+                Math.min(one.begunMinute, other.begunMinute),
+                byMinute.entrySet().stream()
+                        .map(each -> new Minute(each.getKey(), each.getValue()))
+                        .toList(),
+                one.requests + other.requests,
+                Math.max(one.lastMillis, other.lastMillis),
+                one.admitted + other.admitted,
+                one.refused + other.refused,
+                one.overQuota + other.overQuota,
+                one.waiting + other.waiting);
+    }
+
+    private boolean covers(long minute) {
+        return minute < begunMinute || minutes.stream().anyMatch(each -> each.minute == minute);
     }
 
     /**

@@ -66,7 +66,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         /** Returns the configured targets. */
         List<ScalingPlan> plans();
 
-        /** Returns the node's request load, by pool. */
+        /** Returns the node's request load, named as in {@link NodeLoad}. */
         Map<String, PoolLoad> uses();
 
         /** Returns a number that differs between the node's processes. */
@@ -322,12 +322,10 @@ public final class ScalingController implements SingletonController<ControllerCo
             Actuator actuator = actuator(plan);
             its.measure(() -> usage(plan, actuator), sight.now());
         }
-        its.demand()
-                .hear(
-                        order,
-                        uses,
-                        nodes(plan, plans, sight.nodes()),
-                        sight.now().toEpochMilli());
+        Set<String> nodes = nodes(plan, plans, sight.nodes());
+        TargetLoad load = TargetLoad.of(
+                plan, uses, nodes, sight.nodes().stream().map(NodeReport::node).toList());
+        its.demand().hear(order, load.byNode(), load.nodes(), sight.now().toEpochMilli());
     }
 
     private void steer(
@@ -407,7 +405,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         return its;
     }
 
-    /** Nodes whose clients a target serves: those of its site, if other sites have targets for the same pool. */
+    /** Nodes whose untied requests a target serves: those of its site, if other sites have targets for the pool. */
     private static Set<String> nodes(ScalingPlan plan, List<ScalingPlan> plans, List<NodeReport> all) {
         Set<String> nodes = new HashSet<>();
         for (NodeReport each : all) {

@@ -69,6 +69,11 @@ public record ScalingPlan(
         return config.name();
     }
 
+    /** Returns the name of the tied load that this target serves; null if it has no site. */
+    public @Nullable String tiedLoad() {
+        return config.site() == null ? null : PoolLoad.tiedName(config.pool(), config.site());
+    }
+
     /** The fewest replicas of a pool that is awake. */
     public int leastAwake() {
         return Math.max(1, config.least());

@@ -36,7 +36,7 @@ class ActivationQueueTest {
 
     private ActivationQueue door(String... probes) {
         var sleep = new ScaleToZero(Duration.ofMinutes(1), Duration.ofSeconds(30), 10, List.of(probes));
-        return new ActivationQueue("api", sleep, () -> events.add("woken"));
+        return new ActivationQueue("api", /* site= */ null, sleep, () -> events.add("woken"));
     }
 
     private static FilterResult decide(ActivationQueue door, FilterResult.@Nullable Hold earlier) {

@@ -64,6 +64,9 @@ class HeldSiteTest {
     private List<ScalingPlan> plans = List.of();
     private boolean isWanted = true;
 
+    /** The site that all requests are tied to; null while they are untied. */
+    private @Nullable String writer;
+
     private Node east = new Node("e1", "east");
     private final Node west = new Node("w1", "west");
 
@@ -157,6 +160,15 @@ class HeldSiteTest {
                 () -> rehearsing = Map.of());
     }
 
+    @Test
+    void tiedRequestsOfAllNodesSizeTheWritersSite() {
+        writer = "east";
+        sizesWithin(Duration.ofMinutes(5));
+
+        assertThat(order().size()).as("twice the size for one node's requests").isBetween(12, 14);
+        assertThat(ScalingController.orders(store)).extractingByKey("west").returns(1, ScalingDecision::size);
+    }
+
     private final class Node extends ScalingTestNode {
         private final String name;
         private final String site;
@@ -203,7 +215,22 @@ class HeldSiteTest {
                     .filter(its::containsKey)
                     .mapToObj(each -> new PoolLoad.Minute(each, its.getOrDefault(each, 0)))
                     .toList();
-            return Map.of("api", new PoolLoad(0, last, its.getOrDefault(minute, 0), now.toEpochMilli(), 0, 0, 0, 0));
+            var load = new PoolLoad(0, last, its.getOrDefault(minute, 0), now.toEpochMilli(), 0, 0, 0, 0);
+            if (writer == null) {
+                return Map.of("api", load);
+            }
+            var idle = new PoolLoad(
+                    0,
+                    last.stream()
+                            .map(each -> new PoolLoad.Minute(each.minute(), 0))
+                            .toList(),
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0);
+            return Map.of("api", idle, PoolLoad.tiedName("api", writer), load);
         }
 
         @Override

@@ -78,6 +78,10 @@ public interface FilterContext extends RequestDetails {
     @Nullable
     String poolName();
 
+    /** Returns the writer's site if the request is tied to a data store: empty for no writer, and null for no tie. */
+    @Nullable
+    String writerSite();
+
     /** Returns whether a tie to a data store would reject the request now, so that its pool would not get it. */
     boolean isRejectedByTie();
 

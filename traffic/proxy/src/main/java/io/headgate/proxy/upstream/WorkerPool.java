@@ -160,9 +160,14 @@ public final class WorkerPool {
         return combined.decide(site, pool.plan().config().ownSite());
     }
 
+    /** Returns the writer's site or {@link WriterTie#NO_WRITER}; null if neither the route nor the pool is tied. */
+    public @Nullable String writerSite(@Nullable WriterTie ofRoute) {
+        return pools.writers().site(WriterTie.combine(ofRoute, tie));
+    }
+
     /** Returns whether traffic is tied and {@code endpoint}, even a removed one, is not at the writer's site. */
     public boolean mustLeave(Pool.Endpoint endpoint, @Nullable WriterTie ofRoute) {
-        String site = pools.writers().site(WriterTie.combine(ofRoute, tie));
+        String site = writerSite(ofRoute);
         return site != null
                 && (site.equals(WriterTie.NO_WRITER) || !site.equals(pool.plan().siteOf(endpoint.site())));
     }

@@ -341,9 +341,20 @@ public final class FilterChain implements FilterContext {
     }
 
     @Override
+    public @Nullable String writerSite() {
+        WorkerPool target = poolIfAnyTie();
+        return target == null ? null : target.writerSite(route().tie());
+    }
+
+    @Override
     public boolean isRejectedByTie() {
-        WorkerPool target = pool == null || worker.pools().writers().isEmpty() ? null : worker.findPool(pool);
+        WorkerPool target = poolIfAnyTie();
         return target != null && target.rejection(route().tie()) != null;
+    }
+
+    /** Spares a configuration without ties the lookup. */
+    private @Nullable WorkerPool poolIfAnyTie() {
+        return pool == null || worker.pools().writers().isEmpty() ? null : worker.findPool(pool);
     }
 
     @Override
