@@ -290,10 +290,12 @@ final class DemoDrillScript {
         }
         session.say(String.format(
                 Locale.ROOT,
-                "%d orders were acknowledged and %d of them were lost. It took %.1f s from the last one at east to the"
+                "%d orders were acknowledged and %s. It took %.1f s from the last one at east to the"
                         + " first at west; clients saw errors for %.0f s in total.",
                 measured.lost().acknowledged(),
-                measured.lost().ids().size(),
+                measured.lost().unknown() == 0
+                        ? "0 of them were lost"
+                        : measured.lost().unknown() + " of them were not read back",
                 rto / 1e3,
                 measured.errorSeconds()));
     }

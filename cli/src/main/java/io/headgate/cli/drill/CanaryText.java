@@ -63,13 +63,18 @@ final class CanaryText {
 
     private static String lost(Lost lost) {
         Long rpoMillis = lost.rpoMillis();
+        if (rpoMillis == null && lost.unknown() > 0 && lost.unknown() < lost.acknowledged()) {
+            return "lost writes were not measured: " + lost.unknown() + " of the " + lost.acknowledged()
+                    + " acknowledged writes were not read back; the others are present\n";
+        }
         if (rpoMillis == null) {
             return "lost writes were not measured: none of the " + lost.acknowledged()
                     + " acknowledged writes was made before a failover and read back after it\n";
         }
         String ids = lost.ids().stream().limit(SHOWN_IDS).collect(Collectors.joining(", "));
         int more = lost.ids().size() - SHOWN_IDS;
-        return lost.ids().size() + " of " + lost.acknowledged() + " acknowledged writes were lost"
+        return (lost.unknown() == 0 ? "" : "at least ") + lost.ids().size() + " of " + lost.acknowledged()
+                + " acknowledged writes were lost"
                 + (lost.ids().isEmpty() ? "" : ", RPO " + seconds(rpoMillis) + ": " + ids)
                 + (more > 0 ? " and " + more + " more" : "")
                 + (lost.unknown() == 0 ? "" : "; " + lost.unknown() + " were not checked") + "\n";

@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,8 @@ final class DrillCanaries implements AutoCloseable {
 
     /** Why services that have a canary are not measured. */
     private final Map<String, String> problems = new HashMap<>();
+
+    private final Set<String> auditedAgain = new HashSet<>();
 
     private DrillCanaries(DrillPlan plan, Path folder, Instant begun) {
         this.plan = plan;
@@ -166,9 +170,32 @@ final class DrillCanaries implements AutoCloseable {
         }
         List<ServiceReport> reports = new ArrayList<>();
         for (ProtectedService service : plan.services()) {
-            reports.add(report(service, move));
+            ServiceReport report = report(service, move);
+            reports.add(auditAgain(report) ? report(service, move) : report);
         }
         return reports;
+    }
+
+    /**
+     * Repeats a service's audit once all its clients have arrived, if writes are left unread: a client with a cached
+     * address still writes at the source after {@link #settle}. Returns whether it did, which is at most once.
+     */
+    private boolean auditAgain(ServiceReport report) {
+        FailoverMeasurement measured = report.measured();
+        Canary canary = canaries.get(report.service());
+        if (measured == null
+                || canary == null
+                || measured.lost().unknown() == 0
+                || isOnTheWay(report)
+                || !auditedAgain.add(report.service())) {
+            return false;
+        }
+        try {
+            int _ = canary.audit();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        return true;
     }
 
     private ServiceReport report(ProtectedService service, FailoverFacts move) {

@@ -55,11 +55,11 @@ public record FailoverMeasurement(
     /**
      * Writes that were acknowledged, and looked for when the move was over.
      *
-     * @param acknowledged how many there were
+     * @param acknowledged their number, without those that the target accepted after the move and no audit covers
      * @param ids those that are gone, the oldest first
-     * @param unknown how many nobody has looked for since
+     * @param unknown how many were not read back since; unless it is 0, {@code ids} and the RPO are lower bounds
      * @param rpoMillis from the last write before the first that is gone to the last that was acknowledged at the old
-     *     site; 0 if none is gone; null if that was not measured
+     *     site; 0 if all were read back and none is gone; null if that was not measured
      */
     public record Lost(
             int acknowledged,
@@ -68,7 +68,7 @@ public record FailoverMeasurement(
             @Nullable Long rpoMillis) {
         public Lost {
             ids = List.copyOf(ids);
-            if (ids.isEmpty() && unknown >= acknowledged) {
+            if (ids.isEmpty() && (unknown > 0 || acknowledged == 0)) {
                 rpoMillis = null;
             }
         }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Finds the acknowledged writes in a canary log that are missing after a failover. Stateless. */
 final class LostWrites {
@@ -26,8 +27,15 @@ final class LostWrites {
                 isThere.put(audited.id(), audited.isThere());
             }
         }
-        List<ProbeResult> acknowledged =
-                log.probes().stream().filter(probe -> probe.write().passed()).toList();
+        // The canary keeps writing after an audit. A write that the target accepts after the move is not at risk.
+        Predicate<ProbeResult> isAfterwards = write -> !isThere.isEmpty()
+                && !isThere.containsKey(write.id())
+                && !move.from().isEmpty()
+                && write.atMillis() >= movedMillis
+                && move.to().equals(ClientFailover.siteOf(write, move));
+        List<ProbeResult> acknowledged = log.probes().stream()
+                .filter(probe -> probe.write().passed() && !isAfterwards.test(probe))
+                .toList();
         List<String> gone = new ArrayList<>();
         int unknown = 0;
         long keptMillis = acknowledged.isEmpty() ? 0 : acknowledged.getFirst().atMillis();

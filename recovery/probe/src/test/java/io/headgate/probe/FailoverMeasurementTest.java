@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -200,5 +201,31 @@ class FailoverMeasurementTest {
                         0,
                         5_000L));
         assertThat(Map.copyOf(measured.phaseMillis())).containsOnlyKeys(FailoverPhase.WARM_UP);
+    }
+
+    @Test
+    void anRpoOfZeroNeedsEveryWriteFromBeforeTheMoveToBeReadBack() {
+        List<ProbeResult> probes = new ArrayList<>();
+        var passed = new Act(0, "");
+        for (int at = 0; at < 30_000; at += INTERVAL) {
+            probes.add(new ProbeResult(
+                    "asking", "a" + at, at, "192.0.2.1:80", 0, at < 10_000 ? "east" : "west", passed, passed));
+        }
+        IntFunction<FailoverMeasurement.Lost> afterReading = count -> FailoverMeasurement.of(
+                        new CanaryLog(
+                                "shop",
+                                BEGAN,
+                                INTERVAL,
+                                probes,
+                                probes.stream()
+                                        .limit(count)
+                                        .map(probe -> new Audited(probe.id(), 25_000, true))
+                                        .toList()),
+                        FailoverFacts.of("east", "west"))
+                .lost();
+
+        assertThat(afterReading.apply(7).unknown()).isEqualTo(3);
+        assertThat(afterReading.apply(7).rpoMillis()).isNull();
+        assertThat(afterReading.apply(25)).isEqualTo(new FailoverMeasurement.Lost(25, List.of(), 0, 0L));
     }
 }

@@ -100,7 +100,7 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
         if (!hasMoved()) {
             return Kept.NOT_APPLICABLE;
         }
-        return rto == null || rpo == null ? Kept.UNKNOWN : Kept.YES;
+        return rto == null || rpo == null || measured.lost().unknown() > 0 ? Kept.UNKNOWN : Kept.YES;
     }
 
     /** Returns whether the canary read back any of its writes at the target site. */
@@ -132,9 +132,13 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
         return measured == null ? null : measured.lost().rpoMillis();
     }
 
-    /** Returns the number of lost writes, or {@code -} if it was not measured. */
+    /** Returns the number of lost writes: {@code 3}, {@code 3+} as a lower bound, or {@code -} if not measured. */
     public String lost() {
-        return rpoMillis() == null ? "-" : Integer.toString(lostWrites());
+        FailoverMeasurement measured = measured();
+        if (measured == null || rpoMillis() == null) {
+            return "-";
+        }
+        return lostWrites() + (measured.lost().unknown() > 0 ? "+" : "");
     }
 
     /** Returns the recovery time by phase, such as {@code fence 1.2s, warm up 3s}, without empty phases. */
@@ -191,17 +195,22 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
 
     private String writes(FailoverMeasurement measured) {
         FailoverMeasurement.Lost lost = measured.lost();
+        String unread = lost.unknown() + " of " + lost.acknowledged() + " acknowledged test writes were not read back.";
         if (!lost.ids().isEmpty()) {
             return " Lost: " + lost.ids().size() + " of " + lost.acknowledged() + " acknowledged test writes, covering "
-                    + format(lost.rpoMillis()) + " (objective: " + format(service.recoveryPointMillis()) + ").";
+                    + format(lost.rpoMillis()) + " (objective: " + format(service.recoveryPointMillis()) + ")."
+                    + (lost.unknown() > 0 ? " More may be lost: " + unread : "");
         }
         if (!isAudited(measured)) {
             return " The canary did not check for lost writes.";
         }
+        if (lost.unknown() > 0) {
+            return " Lost writes were not measured: " + unread;
+        }
         if (lost.rpoMillis() == null) {
             return " Lost writes were not measured: the canary started after " + run.from() + " had failed.";
         }
-        return " No acknowledged test write was found missing (" + (lost.acknowledged() - lost.unknown()) + " of "
-                + lost.acknowledged() + " read back).";
+        return " No acknowledged test write was found missing (" + lost.acknowledged() + " of " + lost.acknowledged()
+                + " read back).";
     }
 }

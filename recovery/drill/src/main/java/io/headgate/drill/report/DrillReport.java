@@ -153,6 +153,7 @@ public record DrillReport(
             return measured != null
                     && measured.rtoMillis() != null
                     && measured.rtoMillis() <= recoveryTimeMillis
+                    && measured.lost().unknown() == 0
                     && measured.lost().rpoMillis() != null
                     && measured.lost().rpoMillis() <= recoveryPointMillis;
         }

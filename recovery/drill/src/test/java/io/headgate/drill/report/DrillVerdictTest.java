@@ -18,6 +18,7 @@ import io.headgate.drill.report.DrillReport.ServiceReport;
 import io.headgate.drill.report.DrillVerdict.Level;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.failover.DataStoreCheck;
+import io.headgate.probe.FailoverMeasurement;
 import io.headgate.probe.FailoverMeasurement.Lost;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
@@ -227,5 +228,19 @@ class DrillVerdictTest {
         assertThat(DrillVerdict.of(report).level()).isEqualTo(level);
         assertThat(DrillVerdict.of(report).reasons()).containsExactly("Routing: east-1 differs.");
         assertThat(report.succeeded()).isEqualTo(level != Level.FAILURE);
+    }
+
+    @Test
+    void aPartialReadBackShowsNoZeroAndKeepsNoObjective() {
+        RunRecord run = run("failover", "done", "");
+        DrillReport report = report(run, List.of(), moved(3_000L, new FailoverMeasurement.Lost(24, List.of(), 4, 0L)));
+        var some = new ClientImpact(run, moved(3_000L, new FailoverMeasurement.Lost(24, List.of("a"), 4, 500L)));
+        ClientImpact none = ClientImpact.of(report).getFirst();
+
+        assertThat(List.of(none.lost(), some.lost())).containsExactly("-", "1+");
+        assertThat(List.of(none.kept(), some.kept())).containsOnly(ClientImpact.Kept.UNKNOWN);
+        assertThat(some.service().isKept()).isFalse();
+        assertThat(Json.line(report)).contains("\"rpoMillis\":null");
+        assertThat(DrillPage.html(report, List.of())).contains("4 of 24 acknowledged test writes were not read back");
     }
 }
