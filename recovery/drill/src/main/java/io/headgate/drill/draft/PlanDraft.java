@@ -1,12 +1,9 @@
 package io.headgate.drill.draft;
 
-import static io.headgate.drill.draft.DraftYaml.list;
 import static io.headgate.drill.draft.DraftYaml.scalar;
 
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.model.Configuration;
-import io.headgate.configuration.model.HostConfig;
-import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.SiteConfig;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.failover.postgres.PostgresDiscovery.Cluster;
@@ -58,7 +55,7 @@ public final class PlanDraft {
      * Writes a plan. Resolves the host names of endpoints and database servers.
      *
      * @param configuration a file; null for the shared configuration in the store
-     * @param from the source site; null for the site of the primary, or else the first site
+     * @param from the source site; null for the site of the primary, of an initial writer, or else the first site
      * @param to the target site; null for the site of a standby, or else the next site
      * @throws ConfigRejectedException unless these are two different sites of the configuration
      */
@@ -86,21 +83,25 @@ public final class PlanDraft {
         List<Server> servers = databases.clusters().stream()
                 .flatMap(cluster -> cluster.servers().stream())
                 .toList();
+        var ties = new TieDraft(door, addresses);
         String from = wantedFrom != null
                 ? wantedFrom
-                : pickSite(servers.stream().filter(Server::isPrimary).toList(), addresses, sites, wantedTo);
+                : pickSite(
+                        servers.stream().filter(Server::isPrimary).toList(),
+                        addresses,
+                        ties.writersFirst(sites),
+                        wantedTo);
         String to = wantedTo != null ? wantedTo : pickSite(servers, addresses, sites, from);
         if (!sites.contains(from) || !sites.contains(to) || from.equals(to)) {
             throw new ConfigRejectedException(List.of("Cannot plan a failover from " + from + " to " + to
                     + " (expected: two different sites out of " + sites + ")"));
         }
         Set<String> names = new HashSet<>();
-        var ties = new TieDraft(door);
         List<StoreDraft> stores = databases.clusters().stream()
                 .map(cluster -> new StoreDraft(
-                        ties.storeName(
-                                uniqueName(cluster.target().database(), names),
-                                databases.clusters().size()),
+                        ties.storeName(cluster, databases.clusters().size())
+                                .filter(names::add)
+                                .orElseGet(() -> uniqueName(cluster.target().database(), names)),
                         cluster,
                         addresses,
                         from,
@@ -120,7 +121,13 @@ public final class PlanDraft {
                     "Enough for a rehearsal. To move clients, nodes must share their configuration; then remove this.");
             yaml.line(0, "configuration: " + scalar(configuration));
         }
-        service(yaml, door, from);
+        var service = new ServiceDraft(door, from);
+        service.writeCa(yaml, /* isShared= */ configuration == null);
+        if (door.dns() != null) {
+            yaml.comment(0, "Unless this machine's resolver knows your zones, add: name-servers: [\"IP:53\", ...]");
+        }
+        yaml.blank();
+        service.write(yaml);
         if (!stores.isEmpty()) {
             yaml.blank();
             yaml.line(0, "stores:");
@@ -130,11 +137,17 @@ public final class PlanDraft {
         }
         ties.write(yaml, stores.stream().map(StoreDraft::name).toList(), from);
         yaml.blank();
-        steps(yaml, stores.stream().map(StoreDraft::name).toList());
+        steps(yaml, stores.stream().map(StoreDraft::name).toList(), service.hasJourney());
         yaml.blank();
-        SandboxDraft.sites(yaml, addresses, from, to);
+        SandboxDraft.sites(yaml, door, addresses, from, to);
         yaml.blank();
-        SandboxDraft.applications(yaml, door.pools(), to);
+        SandboxDraft.applications(
+                yaml,
+                door.pools(),
+                to,
+                (pool, endpoint) -> servers.stream().anyMatch(server -> addresses.isAt(server, endpoint))
+                        || ties.standsForMissingStore(
+                                pool, stores.stream().map(StoreDraft::name).toList()));
         return yaml.toString();
     }
 
@@ -169,41 +182,7 @@ public final class PlanDraft {
         return name;
     }
 
-    private static void service(DraftYaml yaml, Configuration door, String from) {
-        List<String> hosts = door.hosts().stream()
-                .filter(host ->
-                        host.dns() != null && host.dns().policy().sites().contains(from))
-                .filter(host -> !host.routes().isEmpty())
-                .map(HostConfig::pattern)
-                .map(Object::toString)
-                .filter(host -> !host.startsWith("*"))
-                .toList();
-        yaml.blank();
-        yaml.line(0, "services:");
-        yaml.line(1, "front:");
-        yaml.line(2, "hosts: " + list(hosts));
-        yaml.line(2, "journeys: [look]");
-        yaml.todo(2, "Set your objectives, and add a `canary` so that reports show what clients experienced.");
-        yaml.line(2, "rto: 5m");
-        yaml.line(2, "rpo: 10s");
-        yaml.blank();
-        yaml.todo(0, "Add a request that writes. A read also succeeds on a database that was not promoted.");
-        yaml.line(0, "journeys:");
-        yaml.line(1, "look:");
-        boolean hasTls =
-                door.listeners().stream().anyMatch(listener -> isTls(listener) && listener.socketFile() == null);
-        int port = door.listeners().stream()
-                .filter(listener -> listener instanceof ListenerConfig.Http && listener.socketFile() == null)
-                .filter(listener -> isTls(listener) == hasTls)
-                .map(listener -> listener.bind().getPort())
-                .findFirst()
-                .orElse(80);
-        for (String host : hosts.isEmpty() ? List.of("www.example.com") : hosts) {
-            yaml.line(2, "- get: " + scalar((hasTls ? "https" : "http") + "://" + host + ":" + port + "/"));
-        }
-    }
-
-    private static void steps(DraftYaml yaml, List<String> stores) {
+    private static void steps(DraftYaml yaml, List<String> stores, boolean hasJourney) {
         if (stores.isEmpty()) {
             yaml.comment(
                     0, "Without a data store clients can move gradually. `headgate drill new --postgres` adds one.");
@@ -212,11 +191,15 @@ public final class PlanDraft {
         yaml.line(1, "ask: { confirm: \"Has everyone who needs to know been told?\" }");
         storeSteps(yaml, "fence", stores);
         storeSteps(yaml, "promote", stores);
-        yaml.line(1, "try: { verify: [look] }");
+        if (hasJourney) {
+            yaml.line(1, "try: { verify: [look] }");
+        }
         yaml.line(1, "move:");
         // After the fence the source site cannot write, so its clients have to move at once.
         yaml.line(2, stores.isEmpty() ? "shift: [5%, 25%, 100%]" : "shift: 100%");
-        yaml.line(2, "ensures: { journeys: [look], for: 30s }");
+        if (hasJourney) {
+            yaml.line(2, "ensures: { journeys: [look], for: 30s }");
+        }
         storeSteps(yaml, "rejoin", stores);
         if (stores.isEmpty()) {
             yaml.blank();
@@ -228,9 +211,5 @@ public final class PlanDraft {
         // A failback adds steps named rejoin-STORE, so the plan's own must have other names.
         stores.forEach(
                 store -> yaml.line(1, scalar(store + "-" + action) + ": { " + action + ": " + scalar(store) + " }"));
-    }
-
-    private static boolean isTls(ListenerConfig listener) {
-        return listener instanceof ListenerConfig.Http http && http.transport() instanceof ListenerConfig.Transport.Tls;
     }
 }

@@ -3,23 +3,28 @@ package io.headgate.drill.draft;
 import static io.headgate.drill.draft.DraftYaml.list;
 import static io.headgate.drill.draft.DraftYaml.scalar;
 
+import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.HealthCheckConfig;
+import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.pki.AddressText;
 import io.headgate.sandbox.model.ApplicationReadyCheck;
 import java.net.URI;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** Writes the parts of a draft plan that only a rehearsal needs: {@code sites} and {@code applications}. Stateless. */
 final class SandboxDraft {
     private SandboxDraft() {}
 
-    static void sites(DraftYaml yaml, SiteAddresses addresses, String from, String to) {
+    static void sites(DraftYaml yaml, Configuration configuration, SiteAddresses addresses, String from, String to) {
         yaml.comment(
                 0,
                 "For rehearsals: a call from " + to + " to a network of " + from + " is a critical finding. The"
@@ -32,9 +37,23 @@ final class SandboxDraft {
         // The source site's names are included so that a rehearsal notices calls to them.
         Set<String> names = new LinkedHashSet<>(addresses.names(to));
         names.addAll(addresses.names(from));
-        if (names.stream().anyMatch(name -> !addresses.resolve(name).isEmpty())) {
+        // A rehearsal resolves only the services' hosts by itself, which leaves out those of layer 4 listeners.
+        Map<String, List<?>> steered = new LinkedHashMap<>();
+        for (HostConfig host : configuration.hosts()) {
+            String name = host.pattern().toString();
+            if (host.routes().isEmpty()
+                    && host.dns() != null
+                    && host.dns().addresses().containsKey(to)
+                    && !name.startsWith("*")) {
+                steered.put(name, host.dns().addresses().getOrDefault(to, List.of()));
+            }
+        }
+        names.removeAll(steered.keySet());
+        if (!steered.isEmpty()
+                || names.stream().anyMatch(name -> !addresses.resolve(name).isEmpty())) {
             yaml.line(2, "names: # as they resolve now; give a name that moves in a failover its new address");
         }
+        steered.forEach((name, its) -> yaml.line(3, scalar(name) + ": " + list(its)));
         for (String name : names) {
             List<String> resolved =
                     addresses.resolve(name).stream().map(AddressText::of).toList();
@@ -46,13 +65,28 @@ final class SandboxDraft {
         }
     }
 
-    /** Writes one application for each endpoint at the target site. */
-    static void applications(DraftYaml yaml, List<PoolConfig> pools, String to) {
+    /**
+     * Writes one application for each endpoint at the target site.
+     *
+     * @param isDatabase selects the endpoints at which a copy of a data store listens instead
+     */
+    static void applications(
+            DraftYaml yaml, List<PoolConfig> pools, String to, BiPredicate<PoolConfig, EndpointConfig> isDatabase) {
         Set<EndpointAddress> written = new HashSet<>();
         Set<String> names = new HashSet<>(Set.of("front-door")); // a rehearsal's name for the proxy
         for (PoolConfig pool : pools) {
             for (EndpointConfig endpoint : pool.endpoints()) {
-                if (!to.equals(endpoint.site()) || !written.add(endpoint.address())) {
+                if (!to.equals(endpoint.site())) {
+                    continue;
+                }
+                if (isDatabase.test(pool, endpoint)) {
+                    yaml.comment(
+                            written.isEmpty() ? 0 : 1,
+                            endpoint.address() + " of the pool " + pool.name()
+                                    + " is taken to be a database server, which a rehearsal copies from `stores`.");
+                    continue;
+                }
+                if (!written.add(endpoint.address())) {
                     continue;
                 }
                 if (written.size() == 1) {
@@ -66,7 +100,7 @@ final class SandboxDraft {
             }
         }
         if (written.isEmpty()) {
-            yaml.todo(0, "No pool has an endpoint at " + to + ". Add `applications` to rehearse more than the proxy.");
+            yaml.todo(0, "No application was found at " + to + ". Add `applications` to rehearse more than the proxy.");
         }
     }
 

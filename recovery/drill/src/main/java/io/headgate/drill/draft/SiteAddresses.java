@@ -1,14 +1,17 @@
 package io.headgate.drill.draft;
 
 import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.SiteConfig;
+import io.headgate.failover.postgres.PostgresDiscovery.Server;
 import io.headgate.pki.AddressText;
 import io.headgate.sandbox.model.IpNetwork;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,6 +60,15 @@ final class SiteAddresses {
         } catch (IllegalArgumentException _) {
             return resolved.computeIfAbsent(host, resolver);
         }
+    }
+
+    /** Returns whether a database server listens at an endpoint's address. */
+    boolean isAt(Server server, EndpointConfig endpoint) {
+        EndpointAddress address = endpoint.address();
+        return !address.isSocket()
+                && address.port() == server.port()
+                && (address.host().equals(server.host())
+                        || !Collections.disjoint(resolve(address.host()), resolve(server.host())));
     }
 
     /** Returns the host names that were added for a site. */

@@ -89,7 +89,7 @@ final class StoreDraft {
         }
         others(yaml);
         login(yaml, passwordFile, hasPassword);
-        yaml.comment(3, "PostgreSQL does not run as root. To rehearse as root, add: copies: { user: postgres }");
+        yaml.todo(3, "PostgreSQL does not run as root. To rehearse as root, add: copies: { user: postgres }");
     }
 
     private boolean isUnderPatroni() {

@@ -21,8 +21,10 @@ import io.headgate.failover.postgres.PostgresTarget;
 import io.headgate.sandbox.model.ApplicationReadyCheck;
 import io.headgate.sandbox.model.ApplicationSpec;
 import io.headgate.sandbox.model.IpNetwork;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -177,5 +179,61 @@ class PlanDraftTest {
                 .contains("orders: { initial-writer: east }", "shop.example.com: { follows: orders }");
         assertThat(draft(tied, cluster)).doesNotContain("follows");
         assertThat(store(checked(draft(tied, cluster)), "main").guardLease()).isNotNull();
+    }
+
+    /** Returns the example of two sites, with a tied TCP pool in front of its database and a second data store. */
+    private static String multiSite() throws IOException {
+        return Files.readString(Path.of("../../docs/examples/multi-site/shop.yaml"))
+                .replace("\nlisteners:\n", "\nlisteners:\n  sql: { bind: \"0.0.0.0:5432\", protocol: tcp, pool: db }\n")
+                .replace("\ndata-stores:\n", "\ndata-stores:\n  other: { initial-writer: east }\n")
+                .replace(
+                        "\nhosts:\n",
+                        "\nhosts:\n  db.example.com: { pools: [db], dns: { policy: failover, sites: [east, west] } }\n")
+                .replace("\npools:\n", """
+
+                    pools:
+                      db: { follows: orders, endpoints: { east: ["10.0.1.20:5433"], west: ["10.1.1.20:5433"] } }
+                    """)
+                .replaceFirst("(?s)\nsubscriptions:.*", "\n");
+    }
+
+    @Test
+    void theExampleOfTwoSitesNeedsOnlyItsTodos() throws IOException {
+        String text = draft(
+                multiSite(),
+                new Cluster(
+                        PostgresTarget.parse("postgresql://ann@db/postgres"),
+                        List.of(server("10.0.1.20", true, Patroni.NO), server("10.1.1.20", false, Patroni.NO)),
+                        List.of()));
+        DrillPlan plan = checked(text);
+
+        assertThat(plan.stores()).containsOnlyKeys("orders");
+        assertThat(plan.applications()).extracting(ApplicationSpec::name).containsExactly("shop");
+        assertThat(plan.vantage().authority()).isEqualTo(Path.of("/plans/root.pem"));
+        assertThat(plan.site("west").names())
+                .containsEntry("db.example.com", List.of(InetAddress.ofLiteral("10.1.1.5")));
+        assertThat(text.lines().filter(line -> line.contains("- get:")))
+                .containsExactly("    - get: \"https://shop.example.com:443/\"");
+        assertThat(text).contains("headgate certs root", "TODO: events.example.com is not checked");
+    }
+
+    @Test
+    void anUndiscoveredDatabaseBehindATiedPoolIsNoApplication() throws IOException {
+        String text = draft(multiSite().replace("initial-writer: east", "initial-writer: west"));
+        DrillPlan plan = checked(text);
+
+        assertThat(plan.from()).isEqualTo("west");
+        assertThat(plan.applications()).extracting(ApplicationSpec::name).containsExactly("shop");
+        assertThat(text).contains("postgresql://USER@10.0.1.20:5433/DATABASE");
+    }
+
+    @Test
+    void theJourneyUsesOnlyRoutesThatServeAGet() {
+        String publishing = CONFIGURATION.replace("{ pool: shop }", "{ publish: orders }") + "topics: { orders: {} }";
+
+        assertThat(draft(publishing)).contains("- get: \"http://shop.example.com:8080/a\"");
+        assertThat(checked(draft(publishing.replace("path: /a", "path: /a, method: [POST]")))
+                        .journeys())
+                .isEmpty();
     }
 }
