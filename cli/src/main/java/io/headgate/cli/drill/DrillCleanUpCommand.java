@@ -2,8 +2,10 @@ package io.headgate.cli.drill;
 
 import io.headgate.cli.CommandError;
 import io.headgate.drill.DrillCoordinator;
+import io.headgate.drill.rehearsal.RehearsalDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -38,7 +40,10 @@ final class DrillCleanUpCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         return plan.with(valid -> {
             try {
-                List<String> removed = DrillCoordinator.cleanUp(valid.plan(), folder);
+                List<String> removed = new ArrayList<>();
+                for (Path directory : RehearsalDirectories.ofUser().toClean(folder)) {
+                    removed.addAll(DrillCoordinator.cleanUp(valid.plan(), directory));
+                }
                 removed.forEach(spec.commandLine().getOut()::println);
                 spec.commandLine()
                         .getOut()

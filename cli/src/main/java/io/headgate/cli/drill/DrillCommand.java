@@ -7,6 +7,7 @@ import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
+import io.headgate.drill.rehearsal.RehearsalDirectories;
 import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.member.MemberSelector;
@@ -178,9 +179,7 @@ public final class DrillCommand implements Runnable {
 
     /** Where this user's drills keep what is only of use on this machine. */
     static Path folder() {
-        String state = System.getenv().getOrDefault("XDG_STATE_HOME", "");
-        Path home = state.isEmpty() ? Path.of(System.getProperty("user.home"), ".local", "state") : Path.of(state);
-        return home.resolve("headgate").resolve("drills");
+        return RehearsalDirectories.ofUser().standard();
     }
 
     /** The words that run this program anew, with the options that this process has. */

@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.yaml.Json;
 import io.headgate.failover.postgres.PostgresPair;
+import io.headgate.process.SelfCommand;
 import io.headgate.sandbox.Sandbox;
+import io.headgate.sandbox.model.UnixAccount;
 import io.headgate.server.testing.RunningStore;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +103,37 @@ class RunbookRehearsalTest {
                         .containsExactly("t");
             }
             assertThat(pair.copies().resolve("copies")).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void rootNeedsNoFolderOptionAndItsHomeStaysPrivate() throws Exception {
+        Assumptions.assumeTrue(UnixAccount.isRoot() && Sandbox.missing().isEmpty(), "needs root and a sandbox");
+        var onlyOwner = PosixFilePermissions.fromString("rwx------");
+        Path home = Files.createDirectory(directory.resolve("home"), PosixFilePermissions.asFileAttribute(onlyOwner));
+        Path lib = Files.createDirectory(directory.resolve("lib"));
+        Files.setPosixFilePermissions(lib, PosixFilePermissions.fromString("rwxr-xr-x"));
+        try (PostgresPair pair = PostgresPair.start()) {
+            Map<String, Object> postgres = DatabaseDrill.postgres(pair);
+            postgres.put("copies", Map.of("user", "nobody"));
+            new DatabaseDrill(directory, Map.of("postgres", postgres))
+                    .steps("fence: { fence: orders }", "promote: { promote: orders }");
+            Path plan = Files.writeString(
+                    directory.resolve("plan.yaml"), "rehearse-steps: true\n", StandardOpenOption.APPEND);
+            // A mount namespace keeps the machine's /var/lib untouched.
+            List<String> command = new ArrayList<>(List.of(
+                    "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /var/lib && exec \"$@\"", lib.toString()));
+            command.addAll(SelfCommand.words());
+            command.addAll(List.of("drill", "rehearse", plan.toString()));
+            var builder = new ProcessBuilder(command).redirectErrorStream(true);
+            builder.environment().put("XDG_STATE_HOME", home.toString());
+
+            Process rehearsal = builder.start();
+            String output = new String(rehearsal.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+            assertThat(rehearsal.waitFor()).as(output).isZero();
+            assertThat(lib.resolve("headgate-drills/copies")).isEmptyDirectory();
+            assertThat(Files.getPosixFilePermissions(home)).isEqualTo(onlyOwner);
         }
     }
 }

@@ -39,7 +39,6 @@ import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -148,19 +147,19 @@ public final class Rehearsal {
             return;
         }
         notes.addAll(WriteExposure.notes(plan, plan.from(), doors));
-        if (!hasFiles() || !hasRoom()) {
+        Path copies = RehearsalDirectories.ofUser().createForCopies(plan, folder);
+        if (!hasFiles() || !hasRoom(copies)) {
             return;
         }
-        Files.createDirectories(copies(folder)); // before the bubble is there, which shares it
         if (plan.journeys().isEmpty()) {
             notes.add("The plan has no synthetic check (journey), so the copies were started but not tested.");
         }
         long begin = System.nanoTime();
-        try (Sandbox bubble = Sandbox.open(network.settings(folder))) {
+        try (Sandbox bubble = Sandbox.open(network.settings(folder, copies))) {
             told.accept("the sandbox is ready after " + (System.nanoTime() - begin) / 1_000_000 + " ms");
             SequencedMap<String, DataStoreCopy> forks = new LinkedHashMap<>();
             try {
-                fork(bubble, forks);
+                fork(bubble, copies, forks);
                 var proxy = new SandboxProxy(plan, doors, bubble);
                 if (plan.rehearsesSteps()) {
                     rehearseSteps(bubble, forks, proxy);
@@ -312,11 +311,11 @@ public final class Rehearsal {
         return missing.isEmpty();
     }
 
-    private boolean hasRoom() {
+    private boolean hasRoom(Path copies) {
         boolean hasRoom = true;
         for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
             try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
-                CopyEstimate estimate = data.estimate(plan.to(), folder);
+                CopyEstimate estimate = data.estimate(plan.to(), copies);
                 told.accept("a copy of " + each.getKey() + " needs " + (estimate.bytes() >> 20) + " MiB ("
                         + (estimate.freeBytes() >> 20) + " MiB free) and takes about "
                         + DurationBounds.format(
@@ -327,7 +326,7 @@ public final class Rehearsal {
                             "no-room-for-copy",
                             Severity.CRITICAL,
                             "stores." + each.getKey(),
-                            "a copy needs " + (estimate.bytes() >> 20) + " MiB, and " + folder + " has "
+                            "a copy needs " + (estimate.bytes() >> 20) + " MiB, and " + copies + " has "
                                     + (estimate.freeBytes() >> 20) + " MiB free",
                             "free disk space, choose another --folder, or set a snapshot command"));
                 }
@@ -353,14 +352,14 @@ public final class Rehearsal {
         return folder.resolve("copies");
     }
 
-    private void fork(Sandbox bubble, Map<String, DataStoreCopy> forks) throws IOException {
+    private void fork(Sandbox bubble, Path copies, Map<String, DataStoreCopy> forks) throws IOException {
         for (Map.Entry<String, DataStoreSpec> each : plan.stores().entrySet()) {
             InetSocketAddress place = network.place(each.getKey());
             try (DataStore data = DataStores.open(each.getKey(), each.getValue(), store)) {
                 DataStoreCopy fork = data.fork(
                         plan.to(),
                         new CopyPlacement(
-                                copies(folder), bubble.prefix(""), AddressText.of(place.getAddress()), place.getPort()),
+                                copies, bubble.prefix(""), AddressText.of(place.getAddress()), place.getPort()),
                         progress -> {});
                 forks.put(each.getKey(), fork);
                 told.accept(each.getKey() + " was copied; the copy listens on " + fork.address());

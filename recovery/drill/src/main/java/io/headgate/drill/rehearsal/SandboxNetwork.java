@@ -31,18 +31,13 @@ import org.jspecify.annotations.Nullable;
  * @param store keeps the epochs of data stores
  */
 record SandboxNetwork(DrillPlan plan, ProxyConfigSnapshot doors, Store store) {
-    SandboxSettings settings(Path folder) {
+    SandboxSettings settings(Path folder, Path copies) {
         Map<String, List<InetAddress>> names =
                 new HashMap<>(plan.site(plan.to()).names());
         List<InetAddress> clients = doors.addresses(plan.to());
         plan.services().forEach(service -> service.hosts().forEach(host -> names.put(host, clients)));
         return new SandboxSettings(
-                folder,
-                names,
-                List.copyOf(addresses()),
-                Map.of(plan.from(), gone()),
-                plan.answers(),
-                List.of(Rehearsal.copies(folder)));
+                folder, names, List.copyOf(addresses()), Map.of(plan.from(), gone()), plan.answers(), List.of(copies));
     }
 
     /** Returns the addresses that are gone after a failover. */
