@@ -88,6 +88,8 @@ public final class ConfigReloader {
 
     private @Nullable SnapshotCompiler compiler;
     private @Nullable ProxySnapshot served;
+    /** Whether {@link #served} lacks drains that {@link #inForce} has, so that the next rejection compiles again. */
+    private boolean lacksDrains;
     /** Written by the one thread, read by any. */
     private volatile @Nullable Configuration inForce;
 
@@ -265,22 +267,27 @@ public final class ConfigReloader {
             return;
         }
         Configuration drained = fill(known);
-        if (drained.sites().equals(inForce().sites())
+        if (!lacksDrains
+                && drained.sites().equals(inForce().sites())
                 && drained.pools().equals(inForce().pools())) {
             return;
         }
+        boolean isCompiled = false;
         try {
             snapshot = compilerFor(drained).compile(drained, revision);
+            isCompiled = true;
         } catch (ConfigCompileException e) {
             // The active configuration may have lost a file too. DNS needs no new snapshot.
             LOG.warn("Only DNS applies the drains of the rejected configuration: {}", e.getMessage());
         }
         owner.refill(drained, snapshot);
         activated(drained, snapshot);
+        lacksDrains = !isCompiled;
     }
 
     private void activated(Configuration configuration, ProxySnapshot snapshot) {
         served = snapshot;
+        lacksDrains = false;
         inForce = configuration;
     }
 
