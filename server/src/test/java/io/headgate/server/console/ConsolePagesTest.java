@@ -333,4 +333,16 @@ class ConsolePagesTest {
             assertThat(reader.post("query", Map.of("query", values)).text()).contains("visible f");
         }
     }
+
+    @Test
+    void theOverviewShowsEachWriterAndTheNodesThatFollowIt() throws Exception {
+        String before = revision();
+        fleet.apply("data-stores: { ledger: { initial-writer: east } }", "Declare a data store");
+        assertThat(admin.await("overview", "ledger").text())
+                .containsPattern("Writers[\\s\\S]*ledger\\s+east\\s+east-1");
+
+        fleet.headgate("drill", "writer", "ledger", "--set", "west", "--yes");
+        assertThat(admin.await("overview", "ledger west east-1").text()).doesNotContain("ledger east");
+        fleet.headgate("rollback", before);
+    }
 }

@@ -261,4 +261,14 @@ class NodeFileTest {
                                 + "\"listeners\":{\"web\":{\"bind\":\"192.0.2.1:80\",\"protocol\":\"http\"},"
                                 + "\"tls\":{\"bind\":\"0.0.0.0:443\"}},\"drain\":\"5s\"}");
     }
+
+    @Test
+    void nodeAddressesAreIpLiterals() throws IOException {
+        String text = "{ node: { name: a, site: east, addresses: [%s] }, store: { endpoints: ['127.0.0.1:1'] } }";
+        var valid = (NodeFile.Result.Valid)
+                read(text.formatted("192.0.2.1, '2001:DB8:0::1'")).orElseThrow();
+
+        assertThat(valid.node().addresses()).map(Object::toString).containsExactly("192.0.2.1", "2001:db8::1");
+        assertThat(read(text.formatted("edge.example.com")).orElseThrow()).isNotInstanceOf(NodeFile.Result.Valid.class);
+    }
 }
