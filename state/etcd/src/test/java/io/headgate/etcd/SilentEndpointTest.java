@@ -74,6 +74,9 @@ class SilentEndpointTest {
             direct.put(KEY, Bytes.of("second"), lease.id());
 
             assertThat(nextValue(watch)).isEqualTo("second");
+            assertThat(expiryNanos - System.nanoTime())
+                    .as("the watch moves within the lease's TTL, which pings cannot achieve")
+                    .isPositive();
             Await.until("a renewal", () -> {
                 assertThat(lease.isHeld()).isTrue();
                 return System.nanoTime() + lease.leftNanos() - expiryNanos > TimeUnit.SECONDS.toNanos(1);
