@@ -273,6 +273,11 @@ final class PeerNetwork implements AutoCloseable {
         /** The checks since the last sign of life. Counted, so that a pause of this process is not silence. */
         private int silentSeconds;
 
+        /** Whether a report, and whether any message, has arrived from the peer since the last check. */
+        private boolean hasReport;
+
+        private boolean hasMessage;
+
         /** The first buffer that the socket had not accepted at the last check, and its position. Only compared. */
         private @Nullable Object backlogHead;
 
@@ -355,10 +360,14 @@ final class PeerNetwork implements AutoCloseable {
         }
 
         private void checkSilence(Channel opened) {
+            // A peer whose own connection is saturated delays or drops its reports.
+            boolean isPeerBusy = hasMessage && !hasReport;
+            hasMessage = false;
+            hasReport = false;
             if (hasBacklogAdvanced(opened)) {
                 // The peer reports only whole messages, and a large one can take longer than the timeout.
                 silentSeconds = 0;
-            } else if (++silentSeconds >= SILENCE_SECONDS) {
+            } else if (!isPeerBusy && ++silentSeconds >= SILENCE_SECONDS) {
                 opened.pipeline().fireExceptionCaught(ReadTimeoutException.INSTANCE);
             }
         }
@@ -466,10 +475,14 @@ final class PeerNetwork implements AutoCloseable {
         }
 
         private void received(PeerMessage message) {
-            if (message instanceof PeerMessage.Hears hears && hears.members().contains(greeting.from())) {
-                Peer peer = peers.get(from);
-                if (peer != null) {
-                    peer.silentSeconds = 0;
+            Peer peer = peers.get(from);
+            if (peer != null) {
+                peer.hasMessage = true;
+                if (message instanceof PeerMessage.Hears hears) {
+                    peer.hasReport = true;
+                    if (hears.members().contains(greeting.from())) {
+                        peer.silentSeconds = 0;
+                    }
                 }
             }
             receiver.receive(from, message);

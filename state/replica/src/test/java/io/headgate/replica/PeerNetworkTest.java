@@ -118,6 +118,21 @@ class PeerNetworkTest {
         }
     }
 
+    @Test
+    @Tag("exhaustive")
+    void aPeerThatIsTooBusyToReportKeepsItsConnections() throws Exception {
+        try (var one = new ReportingMember(1, NIO);
+                var two = new ReportingMember(2, NIO)) {
+            two.isSaturated = true;
+            one.reach(2, two.relay.port());
+            two.reach(1, one.relay.port());
+
+            Await.until("messages past the timeout", () -> one.reports.get() > REPORTS_PAST_TIMEOUT);
+
+            assertThat(two.relay.accepted()).isEqualTo(1);
+        }
+    }
+
     private static ServerSocket listenWithSmallBuffer() throws IOException {
         var peer = new ServerSocket();
         peer.setReceiveBufferSize(64 << 10);
@@ -131,6 +146,9 @@ class PeerNetworkTest {
         final InetSocketAddress address = FreePorts.nextAddress();
         final SilentRelay relay = new SilentRelay(address);
         final AtomicInteger reports = new AtomicInteger();
+
+        /** Whether other messages take the place of the reports. */
+        volatile boolean isSaturated;
 
         private final EventLoopGroup group;
         private final EventLoop loop;
@@ -169,7 +187,7 @@ class PeerNetworkTest {
 
         private void report() {
             var hears = new PeerMessage.Hears(routes.heard(System.nanoTime()), Set.of());
-            network.reached().forEach(peer -> network.send(peer, hears));
+            network.reached().forEach(peer -> network.send(peer, isSaturated ? new PeerMessage.Full() : hears));
             network.flush();
         }
 
