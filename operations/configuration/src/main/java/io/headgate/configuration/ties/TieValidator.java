@@ -147,14 +147,6 @@ public final class TieValidator {
                             + " endpoints have no site. List them by site"
                             + (scaled.isEmpty() ? "" : " and set site under scaling") + ", or use elsewhere: reject.");
         }
-        if (sites.size() > 1 && scaled.stream().anyMatch(ScalingConfig::maySleep)) {
-            problems.warning(
-                    Kind.CONFLICT,
-                    pool.source(),
-                    key,
-                    "requests wait only while the whole pool is scaled to zero, so tied requests get 503 if only"
-                            + " another site than the writer's has a replica. Set min-replicas to 1 or more.");
-        }
     }
 
     private void checkInitialWriter(String dataStore, Set<@Nullable String> sites, SourcePosition at, String key) {
