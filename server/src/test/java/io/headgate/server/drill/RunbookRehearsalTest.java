@@ -120,6 +120,11 @@ class RunbookRehearsalTest {
                     .steps("fence: { fence: orders }", "promote: { promote: orders }");
             Path plan = Files.writeString(
                     directory.resolve("plan.yaml"), "rehearse-steps: true\n", StandardOpenOption.APPEND);
+            Files.writeString(directory.resolve("front.yaml"), """
+                    sites: { east: { addresses: ["10.0.1.5"] }, west: { addresses: ["10.1.1.5"] } }
+                    listeners: { web: { bind: "0.0.0.0:8080" } }
+                    hosts: { "*": { routes: [{ respond: { body: hello } }] } }
+                    """);
             // A mount namespace keeps the machine's /var/lib untouched.
             List<String> command = new ArrayList<>(List.of(
                     "unshare", "--mount", "sh", "-c", "mount --bind \"$0\" /var/lib && exec \"$@\"", lib.toString()));
