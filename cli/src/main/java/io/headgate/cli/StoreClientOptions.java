@@ -7,7 +7,6 @@ import io.grpc.StatusRuntimeException;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.DurationBounds;
 import io.headgate.configuration.yaml.Json;
-import io.headgate.etcd.EtcdAccessDenied;
 import io.headgate.etcd.EtcdConnection;
 import io.headgate.etcd.EtcdMethods;
 import io.headgate.etcd.EtcdProto.StatusRequest;
@@ -28,10 +27,10 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -206,36 +205,16 @@ public final class StoreClientOptions {
 
     /** Runs the work at the first endpoint that has a leader, or else at the first that responds. Prints any error. */
     public int run(Work work) throws InterruptedException {
-        List<String> silent = new ArrayList<>();
-        List<StoreEndpoint> leaderless = new ArrayList<>();
-        for (StoreEndpoint endpoint : endpoints()) {
-            try (EtcdConnection connection = connect(endpoint)) {
-                try (var _ = waiting(() -> "waiting for a response from " + endpoint)) {
-                    // With nobody left to ask there is no hurry.
-                    boolean isLast = silent.size() == endpoints().size() - 1;
-                    Duration patience = isLast ? timeout() : greeting();
-                    StatusResponse status =
-                            connection.call(EtcdMethods.STATUS, StatusRequest.getDefaultInstance(), patience);
-                    if (status.getLeader() == 0 && !isLast) {
-                        leaderless.add(endpoint);
-                        continue;
-                    }
-                } catch (EtcdAccessDenied _) {
-                    // The endpoint responds. If the command's own requests are denied too, they report that.
-                } catch (StatusRuntimeException e) {
-                    silent.add(endpoint + ": " + StoreText.reason(e.getStatus()));
-                    continue;
-                }
-                return work(work, new Session(endpoint, connection));
+        try (var search = new EndpointSearch(endpoints(), this::connect)) {
+            Optional<EndpointSearch.Found> found;
+            try (var _ = waiting(() -> "waiting for a response from " + access())) {
+                found = search.find(greeting(), timeout());
             }
+            return found.isPresent()
+                    ? work(work, new Session(found.get().endpoint(), found.get().connection()))
+                    : failed("cannot reach the store: " + String.join("; ", search.failures())
+                            + ". Check --endpoints, and pass --cacert if the store uses TLS.");
         }
-        if (!leaderless.isEmpty()) {
-            try (EtcdConnection connection = connect(leaderless.getFirst())) {
-                return work(work, new Session(leaderless.getFirst(), connection));
-            }
-        }
-        return failed("cannot reach the store: " + String.join("; ", silent)
-                + ". Check --endpoints, and pass --cacert if the store uses TLS.");
     }
 
     private int work(Work work, Session session) throws InterruptedException {

@@ -59,6 +59,11 @@ public final class SilentRelay implements AutoCloseable {
         delay = new Delay(accepted.get(), end);
     }
 
+    /** Holds the data of all connections, also of new ones, until {@code end} completes. */
+    public void delayAllConnections(CompletableFuture<?> end) {
+        delay = new Delay(Integer.MAX_VALUE, end);
+    }
+
     /** Returns the number of connections accepted so far. */
     public int accepted() {
         return accepted.get();
