@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Canary implements AutoCloseable {
     /** The newest acknowledged writes that an audit looks for: those of an hour and more, of two clients. */
-    private static final int MAX_KNOWN = 10_000;
+    static final int MAX_KNOWN = 10_000;
 
     /** Readers of an audit. More would be load. */
     private static final int AUDITORS = 8;

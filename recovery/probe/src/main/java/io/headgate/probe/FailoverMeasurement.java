@@ -55,7 +55,7 @@ public record FailoverMeasurement(
     /**
      * Writes that were acknowledged, and looked for when the move was over.
      *
-     * @param acknowledged their number, without those that the target accepted after the move and no audit covers
+     * @param acknowledged their number, without those from before or after the audits that the move cannot have lost
      * @param ids those that are gone, the oldest first
      * @param unknown how many were not read back since; unless it is 0, {@code ids} and the RPO are lower bounds
      * @param rpoMillis from the last write before the first that is gone to the last that was acknowledged at the old

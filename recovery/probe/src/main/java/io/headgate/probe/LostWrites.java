@@ -36,6 +36,7 @@ final class LostWrites {
         List<ProbeResult> acknowledged = log.probes().stream()
                 .filter(probe -> probe.write().passed() && !isAfterwards.test(probe))
                 .toList();
+        acknowledged = withinAudit(acknowledged, isThere);
         List<String> gone = new ArrayList<>();
         int unknown = 0;
         long keptMillis = acknowledged.isEmpty() ? 0 : acknowledged.getFirst().atMillis();
@@ -61,5 +62,17 @@ final class LostWrites {
                         .anyMatch(write -> isThere.containsKey(write.id())
                                 && move.from().equals(ClientFailover.siteOf(write, move)));
         return coversSource ? lost : lost.inconclusive();
+    }
+
+    /**
+     * Omits the writes from before a full audit, if its oldest write is present. A failover loses the end of the
+     * history, and a canary that has run for hours must still be able to measure that.
+     */
+    private static List<ProbeResult> withinAudit(List<ProbeResult> writes, Map<String, Boolean> isThere) {
+        List<ProbeResult> covered = writes.stream()
+                .dropWhile(write -> !isThere.containsKey(write.id()))
+                .toList();
+        boolean isFull = isThere.size() >= Canary.MAX_KNOWN && !covered.isEmpty();
+        return isFull && isThere.getOrDefault(covered.getFirst().id(), false) ? covered : writes;
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -227,5 +228,32 @@ class FailoverMeasurementTest {
         assertThat(afterReading.apply(7).unknown()).isEqualTo(3);
         assertThat(afterReading.apply(7).rpoMillis()).isNull();
         assertThat(afterReading.apply(25)).isEqualTo(new FailoverMeasurement.Lost(25, List.of(), 0, 0L));
+    }
+
+    @Test
+    void aCanaryWithMoreWritesThanAnAuditCoversMeasuresTheNewest() {
+        var passed = new Act(0, "");
+        int count = Canary.MAX_KNOWN + 500;
+        List<ProbeResult> probes = IntStream.range(0, count)
+                .mapToObj(i -> new ProbeResult(
+                        "asking",
+                        "a" + i,
+                        (long) i * INTERVAL,
+                        "192.0.2.1:80",
+                        0,
+                        i < count - 9 ? "east" : "west",
+                        passed,
+                        passed))
+                .toList();
+        List<Audited> audits = probes.stream()
+                .skip(500)
+                .map(probe -> new Audited(probe.id(), (long) count * INTERVAL, true))
+                .toList();
+
+        assertThat(FailoverMeasurement.of(
+                                new CanaryLog("shop", BEGAN, INTERVAL, probes, audits),
+                                FailoverFacts.of("east", "west"))
+                        .lost())
+                .isEqualTo(new FailoverMeasurement.Lost(Canary.MAX_KNOWN, List.of(), 0, 0L));
     }
 }
