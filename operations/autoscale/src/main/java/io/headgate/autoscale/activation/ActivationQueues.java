@@ -73,12 +73,9 @@ public final class ActivationQueues implements FilterProvider {
         if (configuration.all(ObjectKind.DATA_STORES).isEmpty()) {
             return Set.of();
         }
-        var ties = new WriterTies(configuration);
-        return configuration.hosts().stream()
-                .flatMap(host -> host.routes().stream())
-                .flatMap(route -> route.pools().stream()
-                        .filter(pool -> ties.tie(route, pool).isPresent()))
-                .collect(Collectors.toSet());
+        return new WriterTies(configuration)
+                .dataStoresByPool(configuration.hosts())
+                .keySet();
     }
 
     private @Nullable HttpFilter filter(List<ScalingConfig> scaled, RouteConfig route) {

@@ -12,6 +12,7 @@ import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.Store;
+import io.headgate.writer.WriterRepository;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -288,6 +289,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         return node.plans().stream()
                 .map(plan -> plan.held(
                         held.get(Objects.requireNonNullElse(plan.config().site(), ""))))
+                .map(plan -> plan.withWriters(() -> new WriterRepository(store).all()))
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import io.headgate.autoscale.recommend.RecommenderSettings;
 import io.headgate.autoscale.recommend.ScalingResource;
 import io.headgate.autoscale.recommend.ScalingTarget;
 import io.headgate.autoscale.recommend.Watermarks;
+import io.headgate.configuration.datastore.DataStoreConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.ObjectKind;
 import io.headgate.configuration.model.PoolConfig;
@@ -12,12 +13,16 @@ import io.headgate.configuration.model.ScalingConfig;
 import io.headgate.configuration.model.ScalingConfig.Actuator;
 import io.headgate.configuration.model.ScalingConfig.Behavior;
 import io.headgate.configuration.model.SiteConfig;
+import io.headgate.configuration.ties.WriterTies;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.writer.WriterRecord;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,18 +31,26 @@ import org.jspecify.annotations.Nullable;
  * @param pool the pool as it is configured
  * @param isOnly whether no other target scales that pool
  * @param held why the size is held; null if it is not
+ * @param follows the data stores that requests to the pool follow
+ * @param isWriter whether the site is held, and is the writer of one of them. It still gets those requests, so it may grow
  */
 public record ScalingPlan(
         ScalingConfig config,
         PoolConfig pool,
         boolean isOnly,
-        @Nullable String held) {
+        @Nullable String held,
+        List<DataStoreConfig> follows,
+        boolean isWriter) {
     /** How late a sample may arrive, unless the small window is shorter. */
     private static final Duration LATENESS = Duration.ofMinutes(5);
 
     /** All targets of a configuration, in its order. */
     public static List<ScalingPlan> of(Configuration frontDoor) {
         List<ScalingConfig> all = frontDoor.all(ObjectKind.SCALING);
+        List<DataStoreConfig> stores = frontDoor.all(ObjectKind.DATA_STORES);
+        Map<String, Set<String>> tied = all.isEmpty() || stores.isEmpty()
+                ? Map.of()
+                : new WriterTies(frontDoor).dataStoresByPool(frontDoor.hosts());
         return all.stream()
                 .map(config -> new ScalingPlan(
                         config,
@@ -46,7 +59,12 @@ public record ScalingPlan(
                                         .filter(other -> other.pool().equals(config.pool()))
                                         .count()
                                 == 1,
-                        held(frontDoor, config.site())))
+                        held(frontDoor, config.site()),
+                        stores.stream()
+                                .filter(store -> tied.getOrDefault(config.pool(), Set.of())
+                                        .contains(store.name()))
+                                .toList(),
+                        /* isWriter= */ false))
                 .toList();
     }
 
@@ -62,7 +80,21 @@ public record ScalingPlan(
 
     /** Returns this plan with a hold that does not come from the configuration; null for none. */
     ScalingPlan held(@Nullable String why) {
-        return held != null || why == null ? this : new ScalingPlan(config, pool, isOnly, why);
+        return held != null || why == null ? this : new ScalingPlan(config, pool, isOnly, why, follows, isWriter);
+    }
+
+    /** Returns this plan with {@link #isWriter} set. Reads the records only for a held site with tied requests. */
+    ScalingPlan withWriters(Supplier<? extends Map<String, WriterRecord>> store) {
+        String site = config.site();
+        if (held == null || site == null || follows.isEmpty()) {
+            return this;
+        }
+        Map<String, WriterRecord> records = store.get();
+        boolean writes = follows.stream().anyMatch(each -> {
+            WriterRecord record = records.get(each.name());
+            return site.equals(record == null ? each.initialWriter() : record.site());
+        });
+        return new ScalingPlan(config, pool, isOnly, held, follows, writes);
     }
 
     public String name() {

@@ -87,7 +87,7 @@ final class TargetSizer {
         this.plan = plan;
         recommender =
                 new Recommender(plan.target(), plan.settings(), Math.max(plan.leastAwake(), size), known, forecast);
-        String held = plan.held();
+        String held = plan.isWriter() ? null : plan.held();
         recommender.step(held == null ? new RecommenderInput.HoldEnd() : new RecommenderInput.Hold(held), nowMillis);
         isWished = known != null && known.manual() != null;
         reserved = known == null ? 0 : known.reserved();
@@ -303,11 +303,13 @@ final class TargetSizer {
         int size = Math.max(order.size(), plan.leastAwake());
         int wanted = last == null ? size : (int) Math.round(last.size());
         String unknown = unknown(order, nowMillis);
-        int known = unknown == null || wish != null ? wanted : Math.max(wanted, order.size());
+        boolean mayShrink = unknown == null && !plan.isWriter();
+        int known = mayShrink || wish != null ? wanted : Math.max(wanted, order.size());
         int within = Math.clamp(known, plan.leastAwake(), plan.config().most());
         String why = last == null ? "required by the configured bounds" : last.reason();
+        String held = plan.isWriter() && within > order.size() ? null : plan.held();
         return wish == null
-                ? new RequiredSize(within, why, unknown, plan.held(), last == null ? null : limit(last))
+                ? new RequiredSize(within, why, unknown, held, last == null ? null : limit(last))
                 : new RequiredSize(
                         within,
                         why + "; set by " + wish.by() + " until " + wish.until(),

@@ -169,6 +169,28 @@ class HeldSiteTest {
         assertThat(ScalingController.orders(store)).extractingByKey("west").returns(1, ScalingDecision::size);
     }
 
+    @Test
+    void aDrainedWritersSiteGrowsWithItsTiedRequestsAndDoesNotShrink() {
+        var tie = ConfigFiles.objects("tie.yaml", """
+                data-stores: { orders: { initial-writer: east } }
+                hosts: { "*": { follows: orders, routes: [{ pool: api }] } }
+                """);
+        editor.apply(new EditRequest(tie, Set.of(), false, null, false), by("me"));
+        writer = "east";
+        isWanted = false;
+        drain(SiteDrain.AT_ONCE);
+        assertThat(sizesWithin(Duration.ofMinutes(5))).containsExactly(1);
+
+        isWanted = true;
+        sizesWithin(Duration.ofMinutes(5));
+        int size = order().size();
+        assertThat(size).as("for the requests of west's node").isBetween(6, 7);
+
+        isWanted = false;
+        assertThat(sizesWithin(Duration.ofMinutes(10))).containsExactly(size);
+        assertThat(order().words()).isEqualTo("held because site east is drained");
+    }
+
     private final class Node extends ScalingTestNode {
         private final String name;
         private final String site;

@@ -70,6 +70,20 @@ public final class WriterTies {
                 .toList();
     }
 
+    /** Returns, for each pool that gets tied requests from these hosts, the data stores that they follow. */
+    public Map<String, Set<String>> dataStoresByPool(List<HostConfig> hosts) {
+        Map<String, Set<String>> found = new HashMap<>();
+        for (HostConfig host : hosts) {
+            for (RouteConfig route : host.routes()) {
+                route.pools()
+                        .forEach(pool -> tie(route, pool)
+                                .ifPresent(tie -> found.computeIfAbsent(pool, _ -> new LinkedHashSet<>())
+                                        .add(tie.dataStore())));
+            }
+        }
+        return found;
+    }
+
     Set<String> rejectingDataStores(HostConfig host) {
         return ordered(allTies(host).filter(WriterTie::rejects).map(WriterTie::dataStore));
     }
