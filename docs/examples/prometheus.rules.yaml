@@ -27,12 +27,12 @@ groups:
           summary: "{{ $labels.instance }} reports {{ $labels.host }} down at site {{ $labels.site }}"
           do: "Run headgate dns explain {{ $labels.host }} ADDRESS for the reason."
       - alert: HeadgateWriterProblem
-        expr: headgate_writer_assigned == 0 or headgate_writer_mismatch == 1
+        expr: headgate_writer_problem == 1
         for: 2m
         labels: { severity: page }
         annotations:
-          summary: "{{ $labels.instance }} has no writer for {{ $labels.data_store }}, or another than the store"
-          do: "Run headgate drill writer {{ $labels.data_store }}."
+          summary: "{{ $labels.instance }} has no writer for {{ $labels.data_store }}, a lost one, or another than the store"
+          do: "Run headgate status, and headgate drill writer {{ $labels.data_store }}."
       - alert: HeadgateDrainForgotten
         expr: max by (job, site) (headgate_dns_site_drained) == 1
         for: 1d

@@ -27,12 +27,9 @@ tests:
   - name: a missing or differing writer rings, and the moment between a fence and a promotion does not
     interval: 1m
     input_series:
-      - { series: 'headgate_writer_assigned{job="headgate",instance="fenced",data_store="orders"}', values: 1 0x9 }
-      - { series: 'headgate_writer_mismatch{job="headgate",instance="fenced",data_store="orders"}', values: 0x10 }
-      - { series: 'headgate_writer_assigned{job="headgate",instance="differs",data_store="orders"}', values: 1x10 }
-      - { series: 'headgate_writer_mismatch{job="headgate",instance="differs",data_store="orders"}', values: 0 1x9 }
-      - { series: 'headgate_writer_assigned{job="headgate",instance="moved",data_store="orders"}', values: 1 0 1x8 }
-      - { series: 'headgate_writer_mismatch{job="headgate",instance="moved",data_store="orders"}', values: 0 0 1 0x7 }
+      - { series: 'headgate_writer_problem{job="headgate",instance="fenced",data_store="orders"}', values: 0 1x9 }
+      - { series: 'headgate_writer_problem{job="headgate",instance="differs",data_store="orders"}', values: 0 1x9 }
+      - { series: 'headgate_writer_problem{job="headgate",instance="moved",data_store="orders"}', values: 0 0 1 0x7 }
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 2m

@@ -22,9 +22,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -103,8 +101,8 @@ final class CanaryRunCommand implements Callable<Integer> {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
-            description = "A header to send with every request. Repeatable.")
-    private Map<String, String> headers = new LinkedHashMap<>();
+            description = "A header to send with every request, also as 'NAME: VALUE'. Repeatable.")
+    private List<String> headers = new ArrayList<>();
 
     @Option(
             names = "--site-header",
@@ -186,9 +184,13 @@ final class CanaryRunCommand implements Callable<Integer> {
                 .sending(usual.write().body())
                 .within(usual.write().timeout());
         HttpStep read = usual.read();
-        for (Map.Entry<String, String> header : headers.entrySet()) {
-            write = write.with(header.getKey(), header.getValue());
-            read = read.with(header.getKey(), header.getValue());
+        for (String header : headers) {
+            String[] parts = header.split(": *|=", 2);
+            if (parts.length < 2) {
+                throw new IllegalArgumentException("--header: " + header + " (expected: NAME=VALUE or NAME: VALUE)");
+            }
+            write = write.with(parts[0], parts[1]);
+            read = read.with(parts[0], parts[1]);
         }
         String host = url.replaceFirst("^https?://", "").replaceFirst("[:/?].*", "");
         return new CanarySpec(

@@ -102,6 +102,10 @@ final class DrillSignalCommand implements Callable<Integer> {
             return "drill " + standing.run().id() + " is a rehearsal. To end it, stop its process: "
                     + standing.runner();
         }
+        if (word.equals(OperatorSignal.STOP) && standing.isCommitted()) {
+            return "drill " + standing.run().id() + " cannot be rolled back any more, and retries its steps until they"
+                    + " succeed. See headgate drill status, and repair or skip the step that fails.";
+        }
         // A plan that cannot be read here has no steps to compare with.
         if (step.isEmpty() || standing.steps().isEmpty()) {
             return null;

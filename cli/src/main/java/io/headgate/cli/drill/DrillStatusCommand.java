@@ -45,9 +45,8 @@ final class DrillStatusCommand implements Callable<Integer> {
         var steps = new TextTable(text("STEP"), text("STATE"), text("SAID"));
         standing.steps().forEach(step -> steps.row(step.step(), step.state(), step.words()));
         String runner = standing.runner();
-        String direction = standing.isForward()
-                ? standing.isCommitted() ? "a rollback is no longer possible" : "a rollback is still possible"
-                : "rolling back: " + standing.why();
+        String direction =
+                standing.isForward() ? "a " + standing.describeRollback() : "rolling back: " + standing.why();
         return DrillText.line(standing.run()) + "\n"
                 + (runner == null ? "no process is running it (use headgate drill resume)" : "run by " + runner) + "; "
                 + direction + "\n" + (steps.isEmpty() ? "" : "\n" + steps.render());

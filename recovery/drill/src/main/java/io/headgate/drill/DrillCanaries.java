@@ -20,13 +20,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +50,6 @@ final class DrillCanaries implements AutoCloseable {
 
     /** Why services that have a canary are not measured. */
     private final Map<String, String> problems = new HashMap<>();
-
-    private final Set<String> auditedAgain = new HashSet<>();
 
     private DrillCanaries(DrillPlan plan, Path folder, Instant begun) {
         this.plan = plan;
@@ -125,23 +122,25 @@ final class DrillCanaries implements AutoCloseable {
                 .orElse(Duration.ZERO);
     }
 
-    /** Waits until it is clear how services fare after a run, and looks for what was lost. */
-    void settle() throws InterruptedException {
+    /**
+     * Ends the measurement after a run. The probes stop before the audit, whose reads may use up a rate limit.
+     *
+     * @param awaitsArrival whether clients first get time to reach the new site
+     */
+    List<ServiceReport> finish(Supplier<List<ServiceReport>> measured, boolean awaitsArrival)
+            throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(longestInterval().multipliedBy(AFTERWARDS).toMillis());
+        long deadlineNanos = System.nanoTime() + ARRIVAL.toNanos();
+        while (awaitsArrival
+                && measured.get().stream().anyMatch(DrillCanaries::isOnTheWay)
+                && System.nanoTime() - deadlineNanos < 0) {
+            TimeUnit.SECONDS.sleep(1);
+        }
+        canaries.values().forEach(Canary::stop);
         for (Canary canary : canaries.values()) {
             int _ = canary.audit();
         }
-    }
-
-    /** What they measured once every client is served steadily at the new site, or has had the time to get there. */
-    static List<ServiceReport> arrived(Supplier<List<ServiceReport>> measured) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + ARRIVAL.toNanos();
-        List<ServiceReport> services = measured.get();
-        while (services.stream().anyMatch(DrillCanaries::isOnTheWay) && System.nanoTime() - deadlineNanos < 0) {
-            TimeUnit.SECONDS.sleep(1);
-            services = measured.get();
-        }
-        return services;
+        return measured.get();
     }
 
     private static boolean isOnTheWay(ServiceReport service) {
@@ -156,9 +155,14 @@ final class DrillCanaries implements AutoCloseable {
      *
      * @param ends when each phase was over
      * @param addresses of sites, as clients see them
+     * @param isTied selects the services whose traffic has followed the run's promotion
      */
     List<ServiceReport> measured(
-            String from, String to, Map<FailoverPhase, Instant> ends, Map<String, List<InetAddress>> addresses) {
+            String from,
+            String to,
+            Map<FailoverPhase, Instant> ends,
+            Map<String, List<InetAddress>> addresses,
+            Predicate<ProtectedService> isTied) {
         FailoverFacts move = FailoverFacts.of(from, to);
         for (Map.Entry<String, List<InetAddress>> site : addresses.entrySet()) {
             for (InetAddress address : site.getValue()) {
@@ -170,35 +174,12 @@ final class DrillCanaries implements AutoCloseable {
         }
         List<ServiceReport> reports = new ArrayList<>();
         for (ProtectedService service : plan.services()) {
-            ServiceReport report = report(service, move);
-            reports.add(auditAgain(report) ? report(service, move) : report);
+            reports.add(report(service, move, isTied.test(service)));
         }
         return reports;
     }
 
-    /**
-     * Repeats a service's audit once all its clients have arrived, if writes are left unread: a client with a cached
-     * address still writes at the source after {@link #settle}. Returns whether it did, which is at most once.
-     */
-    private boolean auditAgain(ServiceReport report) {
-        FailoverMeasurement measured = report.measured();
-        Canary canary = canaries.get(report.service());
-        if (measured == null
-                || canary == null
-                || measured.lost().unknown() == 0
-                || isOnTheWay(report)
-                || !auditedAgain.add(report.service())) {
-            return false;
-        }
-        try {
-            int _ = canary.audit();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
-        return true;
-    }
-
-    private ServiceReport report(ProtectedService service, FailoverFacts move) {
+    private ServiceReport report(ProtectedService service, FailoverFacts move, boolean isTied) {
         Canary canary = canaries.get(service.name());
         if (canary == null) {
             return report(service, null, problems.getOrDefault(service.name(), "the service has no canary"));
@@ -207,8 +188,10 @@ final class DrillCanaries implements AutoCloseable {
         if (failure != null) {
             return report(service, null, "the canary could not write its log: " + failure.getMessage());
         }
-        Attempt<FailoverMeasurement> measured =
-                Attempt.at(() -> FailoverMeasurement.of(CanaryLog.read(log(service.name()), begun), move));
+        Attempt<FailoverMeasurement> measured = Attempt.at(() -> {
+            CanaryLog log = CanaryLog.read(log(service.name()), begun);
+            return FailoverMeasurement.of(isTied ? log.followingWriter(move) : log, move);
+        });
         return switch (measured) {
             case Attempt.Made<FailoverMeasurement>(var measurement) -> report(service, measurement, "");
             case Attempt.Failed<FailoverMeasurement>(var why) -> report(service, null, why);

@@ -2,6 +2,7 @@ package io.headgate.drill;
 
 import io.headgate.configuration.error.Attempt;
 import io.headgate.configuration.error.ConfigRejectedException;
+import io.headgate.configuration.ties.WriterTies;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.PlanReader;
@@ -47,6 +48,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +56,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,11 +143,12 @@ public final class DrillCoordinator {
         }
         List<ReadinessFinding> found = switch (kind) {
             case REHEARSAL, REJOIN -> List.of();
-            case DISASTER -> FailoverReadiness.ofDisaster(its, from, to, around.store());
+            case DISASTER -> FailoverReadiness.writerConflicts(its, around.store());
             case FAILOVER, FAILBACK, PRACTICE -> FailoverReadiness.of(its, from, to, around.store(), folder(file));
         };
         if (kind == RunKind.DISASTER) {
             rejectWrongDirection(its, from, to);
+            rejectUnpromotable(its, from, to);
         }
         refuse(kind, its, found, isForced);
         var record = new RunRecord(
@@ -190,6 +193,16 @@ public final class DrillCoordinator {
         }
     }
 
+    /** {@code --force} does not apply, because the run's fence would fail for the same reason. */
+    private void rejectUnpromotable(DrillPlan plan, String from, String to) {
+        List<String> reasons = FailoverReadiness.ofPromotions(plan, from, to, around.store()).stream()
+                .map(finding -> finding.subject() + ": " + finding.message() + ". Fix: " + finding.expected() + ".")
+                .toList();
+        if (!reasons.isEmpty()) {
+            throw new ConfigRejectedException(reasons);
+        }
+    }
+
     /** Ends a run that stands in the way of a disaster. */
     private void makeWayForDisaster(boolean isForced) {
         drills.supersede(clock.instant(), "superseded by a disaster run that was started by " + around.user(), isForced)
@@ -198,7 +211,8 @@ public final class DrillCoordinator {
                                 + ", was ended to make way for this run"));
         drills.active().ifPresent(active -> {
             throw new ConfigRejectedException(List.of("drill " + active.id() + ", a " + active.kind()
-                    + ", has not finished. If it cannot finish, add --force to abandon it."));
+                    + ", has not finished. If its process has died, run headgate drill resume. If it cannot finish,"
+                    + " add --force to abandon it."));
         });
     }
 
@@ -316,13 +330,18 @@ public final class DrillCoordinator {
             checks = RunAudit.of(
                     run, Runbook.of(run), timeline.parts(), "done".equals(over.ending()), executor.stores());
             routing = routing(run, timeline, file);
-            canaries.settle();
-            Supplier<List<ServiceReport>> measured = () -> canaries.measured(
-                    run.from(), run.to(), timeline.phases(Runbook.of(run), run.begun()), addresses(plan, file));
-            // Who was put back stays where they were, and after a practice everybody comes home.
+            // After a rollback or a practice, clients are at the source site.
             boolean hasMoved =
                     run.kind() != RunKind.PRACTICE && run.kind() != RunKind.REJOIN && "done".equals(over.ending());
-            services = hasMoved ? DrillCanaries.arrived(measured) : measured.get();
+            Set<String> tied = hasMoved ? tiedHosts(plan, file) : Set.of();
+            services = canaries.finish(
+                    () -> canaries.measured(
+                            run.from(),
+                            run.to(),
+                            timeline.phases(Runbook.of(run), run.begun()),
+                            addresses(plan, file),
+                            service -> service.hosts().stream().anyMatch(tied::contains)),
+                    hasMoved);
         }
         RunTimeline timeline = timeline(run);
         return keep(new DrillReport(
@@ -396,6 +415,20 @@ public final class DrillCoordinator {
             // The answers may say the site, too.
         }
         return addresses;
+    }
+
+    /** Returns the names of the plan's hosts whose traffic follows a data store that it promotes. */
+    private Set<String> tiedHosts(DrillPlan plan, Path file) {
+        try {
+            ProxyConfigSnapshot snapshot = ProxyConfigSnapshot.read(plan, around.store(), folder(file));
+            var ties = new WriterTies(snapshot.frontDoor());
+            return snapshot.hosts(plan).stream()
+                    .filter(host -> !Collections.disjoint(ties.dataStores(host), Runbook.promotedStores(plan)))
+                    .flatMap(host -> host.names().stream().map(Object::toString))
+                    .collect(Collectors.toSet());
+        } catch (ConfigRejectedException _) {
+            return Set.of(); // Without a configuration there are no ties.
+        }
     }
 
     /** Findings with how often the same was found before. */

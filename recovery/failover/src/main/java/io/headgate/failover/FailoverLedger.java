@@ -64,6 +64,11 @@ public final class FailoverLedger {
             this(writer, guards, /* generation= */ 0, /* isPromoting= */ false);
         }
 
+        /** Returns whether no fence has taken the writes from a site: it is the writer, or nothing is recorded. */
+        public boolean spares(String site) {
+            return !isPromoting && (site.equals(writer.site()) || writer.equals(WriterAssignment.UNDECIDED));
+        }
+
         public WriterVersion version() {
             return new WriterVersion(generation, writer.epoch());
         }

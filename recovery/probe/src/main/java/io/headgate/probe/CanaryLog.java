@@ -208,4 +208,29 @@ public record CanaryLog(
     public Instant at(long millis) {
         return startedAt.plusMillis(millis);
     }
+
+    /**
+     * Returns this log for a service whose traffic follows the writer. A node forwards such requests to the other
+     * site, so the time of the fence shows which site served them, and the address does not. A site header still wins.
+     */
+    public CanaryLog followingWriter(FailoverFacts move) {
+        Instant fenced = move.ends().get(FailoverPhase.FENCE);
+        if (fenced == null) {
+            return this;
+        }
+        List<ProbeResult> attributed = probes.stream()
+                .map(probe -> probe.site().isEmpty()
+                        ? new ProbeResult(
+                                probe.client(),
+                                probe.id(),
+                                probe.atMillis(),
+                                probe.address(),
+                                probe.ttlMillis(),
+                                at(probe.atMillis()).isBefore(fenced) ? move.from() : move.to(),
+                                probe.write(),
+                                probe.read())
+                        : probe)
+                .toList();
+        return new CanaryLog(service, startedAt, intervalMillis, attributed, audits);
+    }
 }

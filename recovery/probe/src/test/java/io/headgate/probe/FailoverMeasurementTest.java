@@ -256,4 +256,22 @@ class FailoverMeasurementTest {
                         .lost())
                 .isEqualTo(new FailoverMeasurement.Lost(Canary.MAX_KNOWN, List.of(), 0, 0L));
     }
+
+    @Test
+    void theRtoOfTiedTrafficIsTheOutageAlthoughTheOldSitesNodeForwardsAfterIt() {
+        List<ProbeResult> probes = new ArrayList<>();
+        for (int at = 0; at < 30_000; at += INTERVAL) {
+            var act = new Act(0, at >= 10_000 && at < 15_000 ? "503" : "");
+            probes.add(new ProbeResult(
+                    "asking", "a" + at, at, at < 20_000 ? "192.0.2.1:80" : "192.0.2.2:80", 0, "", act, act));
+        }
+        FailoverFacts move = FailoverFacts.of("east", "west")
+                .at("east", "192.0.2.1")
+                .at("west", "192.0.2.2")
+                .ending(FailoverPhase.FENCE, BEGAN.plusSeconds(11));
+        var log = new CanaryLog("shop", BEGAN, INTERVAL, probes, List.of());
+
+        assertThat(FailoverMeasurement.of(log.followingWriter(move), move).rtoMillis())
+                .isEqualTo(6_000);
+    }
 }

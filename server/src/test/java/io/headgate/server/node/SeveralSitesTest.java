@@ -46,6 +46,7 @@ class SeveralSitesTest {
 
     private final int gossipPort = FreePorts.next();
     private final int webPort = FreePorts.next();
+    private final int adminPort = FreePorts.next();
     private final int dnsPort = FreePorts.next();
     private final Map<String, LiveCommand> nodes = new HashMap<>();
     private RunningStore store;
@@ -99,6 +100,7 @@ class SeveralSitesTest {
         store: { endpoints: ["%5$s"] }
         listeners: { web: { bind: "%1$s:%3$d" } }
         dns: { bind: ["%1$s:%4$d"] }
+        admin: { bind: "%1$s:%8$d" }
         """.formatted(
                         address,
                         gossipPort,
@@ -106,7 +108,8 @@ class SeveralSitesTest {
                         dnsPort,
                         endpoint,
                         address.substring(address.lastIndexOf('.') + 1),
-                        address.equals(WEST_1) ? "west" : "east"));
+                        address.equals(WEST_1) ? "west" : "east",
+                        adminPort));
         LiveCommand node = LiveCommand.start(
                 "run",
                 file.toString(),
@@ -171,6 +174,11 @@ class SeveralSitesTest {
         assertThat(get(WEST_1)).isEqualTo("east");
 
         stop(EAST_1);
+        Await.until(
+                "the lost writer in the status",
+                () -> RunningStore.headgate("status", "--admin", WEST_1 + ":" + adminPort)
+                        .out()
+                        .contains("no node serves at the writer's site east"));
         store.ok("put", "/headgate/datastore/orders/writer", "2 west -");
         awaitAnswer(WEST_1, "shop", WEST_1);
         start(EAST_1, NO_STORE).await("ready: ");

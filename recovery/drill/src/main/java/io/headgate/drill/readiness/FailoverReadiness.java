@@ -93,23 +93,23 @@ public final class FailoverReadiness {
         return from.equals(plan.from()) ? RunKind.FAILOVER : RunKind.FAILBACK;
     }
 
-    /**
-     * Finds what would make a disaster run prolong the outage: a target that cannot be promoted, or nodes that would
-     * ignore the promotion. The lost site is not contacted.
-     */
-    public static List<ReadinessFinding> ofDisaster(DrillPlan plan, String from, String to, Store store) {
+    /** Finds the nodes that might ignore a promotion. It reads only the store, so a disaster has time for it. */
+    public static List<ReadinessFinding> writerConflicts(DrillPlan plan, Store store) {
         List<NodeReport> nodes = NodeReport.all(store);
         Map<String, WriterRecord> records = new WriterRepository(store).all();
+        return Runbook.promotedStores(plan).stream()
+                .flatMap(name -> WriterReadiness.conflicts(name, records.get(name), nodes).stream())
+                .toList();
+    }
+
+    /** Finds why the promotions of a disaster run would fail. The lost site is not contacted. */
+    public static List<ReadinessFinding> ofPromotions(DrillPlan plan, String from, String to, Store store) {
         List<RunbookStep> steps = Runbook.of(plan, RunKind.DISASTER, from);
-        List<ReadinessFinding> found = new ArrayList<>();
-        for (String name : Runbook.promotedStores(plan)) {
-            found.addAll(WriterReadiness.conflicts(name, records.get(name), nodes));
-            if (steps.stream().anyMatch(step -> step.action().equals(new StepAction.Promote(name)))
-                    && !new TargetPreparation(steps).mayStartStandby(name)) {
-                found.addAll(promotionFindings(plan, name, to, store));
-            }
-        }
-        return found;
+        return Runbook.promotedStores(plan).stream()
+                .filter(name -> steps.stream().anyMatch(step -> step.action().equals(new StepAction.Promote(name))))
+                .filter(name -> !new TargetPreparation(steps).mayStartStandby(name))
+                .flatMap(name -> promotionFindings(plan, name, to, store).stream())
+                .toList();
     }
 
     private static List<ReadinessFinding> promotionFindings(DrillPlan plan, String name, String site, Store store) {

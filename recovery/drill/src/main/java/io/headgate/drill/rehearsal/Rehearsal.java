@@ -160,6 +160,10 @@ public final class Rehearsal {
             SequencedMap<String, DataStoreCopy> forks = new LinkedHashMap<>();
             try {
                 fork(bubble, copies, forks);
+                if (forks.size() < plan.stores().size()) {
+                    notes.add("The applications were not started, because a data store has no copy.");
+                    return;
+                }
                 var proxy = new SandboxProxy(plan, doors, bubble);
                 if (plan.rehearsesSteps()) {
                     rehearseSteps(bubble, forks, proxy);

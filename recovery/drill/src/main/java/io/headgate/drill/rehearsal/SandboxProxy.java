@@ -166,7 +166,8 @@ final class SandboxProxy {
         String sent = finding.evidence().getOrDefault("content", "");
         for (PoolConfig pool : doors.frontDoor().pools()) {
             boolean isItsRequest = pool.health() instanceof HealthCheckConfig.Http http
-                    && sent.startsWith(http.method() + " " + http.path() + " ");
+                    ? sent.startsWith(http.method() + " " + http.path() + " ")
+                    : pool.health() instanceof HealthCheckConfig.Tcp && sent.isEmpty();
             boolean isItsEndpoint = pool.endpoints().stream()
                     .filter(endpoint -> endpoint.site() != null && !plan.to().equals(endpoint.site()))
                     .filter(endpoint -> to.equals(host) || to.endsWith(":" + pool.checkedPort(endpoint)))

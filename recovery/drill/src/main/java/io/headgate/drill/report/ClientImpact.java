@@ -166,7 +166,9 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
     }
 
     private String errors(FailoverMeasurement measured) {
-        String clients = "Clients of " + service.service();
+        // The outage of a disaster began before its canary.
+        String clients =
+                (run.kind().equals("disaster") ? "During the run, clients of " : "Clients of ") + service.service();
         String time = format(Math.round(measured.errorSeconds() * 1_000));
         if (isStillFailing(measured)) {
             return clients + " saw errors for about " + time + " and were still failing when the measurement ended.";
@@ -206,6 +208,9 @@ public record ClientImpact(RunRecord run, ServiceReport service) {
         }
         if (lost.unknown() > 0) {
             return " Lost writes were not measured: " + unread;
+        }
+        if (lost.rpoMillis() == null && !hasMoved()) {
+            return "";
         }
         if (lost.rpoMillis() == null) {
             return " Lost writes were not measured: the canary started after " + run.from() + " had failed.";

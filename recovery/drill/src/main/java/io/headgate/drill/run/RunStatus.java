@@ -42,6 +42,14 @@ public record RunStatus(
         steps = List.copyOf(steps);
     }
 
+    /** Describes whether the run can be rolled back. Only a runner notices the new primary's first write. */
+    public String describeRollback() {
+        if (isCommitted) {
+            return "rollback is no longer possible";
+        }
+        return "rollback is still possible" + (runner == null ? ", unless a new primary has accepted a write" : "");
+    }
+
     /** Empty if no run is under way. */
     public static Optional<RunStatus> of(Store store) {
         var drills = new DrillStore(store);

@@ -29,7 +29,13 @@ record WriterSteps(Store store) {
 
     /** A run in the wrong direction fences a standby. Its rollback must not leave tied traffic without a writer. */
     StepOutcome unfence(StepTask order, DataStoreFailover failover) {
+        boolean isUntouched =
+                keepsRecord(order, failover) && ledger(failover).known().spares(failover.old());
         StepOutcome outcome = failover.unfence(order.epoch(), order.run().kind() == RunKind.DISASTER, order.facts());
+        if (outcome instanceof StepOutcome.TooLate && isUntouched) {
+            // The lost site can still write when it returns, so the run must not wait to fence it later.
+            return new StepOutcome.Done(failover.old() + " was not fenced");
+        }
         if (outcome instanceof StepOutcome.Done
                 && keepsRecord(order, failover)
                 && ledger(failover).known().writer().site() == null) {

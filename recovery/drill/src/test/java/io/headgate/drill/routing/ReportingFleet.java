@@ -4,17 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.model.SiteDrain;
 import io.headgate.configuration.objects.ConfigFiles;
-import io.headgate.drill.plan.DrillPlan;
 import io.headgate.drill.plan.PlanReader;
 import io.headgate.drill.plan.PlanResult;
-import io.headgate.drill.plan.RunKind;
-import io.headgate.drill.plan.RunbookStep;
-import io.headgate.drill.run.DrillRun;
-import io.headgate.drill.run.DrillRunner;
-import io.headgate.drill.run.PlanExecutor;
-import io.headgate.drill.run.StepOutcome;
-import io.headgate.drill.run.StepPhase;
-import io.headgate.drill.run.StepTask;
 import io.headgate.fleet.config.ConfigChange;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigRepository;
@@ -34,7 +25,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,18 +97,6 @@ final class ReportingFleet implements AutoCloseable {
         registry.look(NodeReport.all(store), Instant.EPOCH);
         store.delete(KeyRange.of(node.key()));
         registry.look(NodeReport.all(store), Instant.EPOCH);
-    }
-
-    /** Performs one step of a run from east to west, in epoch 2. */
-    StepOutcome act(RunKind kind, DrillPlan plan, RunbookStep step, Path directory) throws InterruptedException {
-        var run = new DrillRun(1, kind, plan, "east", "west", Instant.EPOCH, "tester");
-        try (var executor = new PlanExecutor(plan, directory, store, (_, _, _) -> {}, /* isForced= */ false)) {
-            return DrillRunner.inTurn(
-                    store,
-                    "tester",
-                    InstantSource.system(),
-                    lease -> executor.carryOut(new StepTask(run, lease, 2, step, StepPhase.ACT, 1, Map.of())));
-        }
     }
 
     /** Starts a name server, and returns its address. Without an answer, it responds with REFUSED. */

@@ -16,10 +16,15 @@ import io.headgate.drill.plan.RunKind;
 import io.headgate.drill.readiness.FailoverReadiness;
 import io.headgate.drill.report.DrillReport;
 import io.headgate.drill.report.DrillVerdict;
+import io.headgate.drill.run.DrillRun;
+import io.headgate.drill.run.DrillRunner;
 import io.headgate.drill.run.DrillStore;
 import io.headgate.drill.run.OperatorPrompt;
 import io.headgate.drill.run.OperatorSignal;
+import io.headgate.drill.run.PlanExecutor;
 import io.headgate.drill.run.StepOutcome;
+import io.headgate.drill.run.StepPhase;
+import io.headgate.drill.run.StepTask;
 import io.headgate.failover.FailoverLedger;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.NodeTraffic;
@@ -31,6 +36,8 @@ import io.headgate.writer.WriterRepository;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -161,7 +168,15 @@ class TiedDrillTest {
     }
 
     private StepOutcome firstStep(RunKind kind, DrillPlan plan) throws InterruptedException {
-        return fleet.act(kind, plan, plan.steps().getFirst(), directory);
+        var run = new DrillRun(1, kind, plan, "east", "west", Instant.EPOCH, "tester");
+        try (var executor = new PlanExecutor(plan, directory, fleet.store, (_, _, _) -> {}, /* isForced= */ false)) {
+            return DrillRunner.inTurn(
+                    fleet.store,
+                    "tester",
+                    InstantSource.system(),
+                    lease -> executor.carryOut(
+                            new StepTask(run, lease, 2, plan.steps().getFirst(), StepPhase.ACT, 1, Map.of())));
+        }
     }
 
     /** The port accepts connections and never responds. The PostgreSQL server also fails its verification. */

@@ -143,23 +143,22 @@ class UnreadyTargetTest {
 
         assertThatThrownBy(() -> run(RunKind.DISASTER, unreachableDatabases(""), () -> {}))
                 .hasMessageContaining("only a running standby can be promoted")
-                .hasMessageContaining("no fencing agent was ever started at west");
+                .hasMessageContaining("no fencing agent was ever started at west")
+                .hasMessageNotContaining("--force");
 
         assertThat(new WriterRepository(fleet.store).all()).isEmpty();
         assertThat(isEastDrained()).isFalse();
     }
 
     @Test
-    void aDisasterWhoseFirstStepLeavesTheStandbyDownDoesNotFence() throws Exception {
+    void aDisasterWhoseFirstStepLeavesTheStandbyDownEndsWithoutAFence() throws Exception {
         fleet.apply(UNTIED);
-        PlanResult.Valid plan = unreachableDatabases("start: { confirm: Is the standby up },");
-        var fence = plan.plan().steps().get(1);
 
-        assertThat(FailoverReadiness.ofDisaster(plan.plan(), "east", "west", fleet.store))
-                .isEmpty();
-        assertThat(fleet.act(RunKind.DISASTER, plan.plan(), fence, directory))
-                .asString()
-                .contains("east was not fenced, because west cannot take over");
+        DrillReport report = run(RunKind.DISASTER, unreachableDatabases("start: { confirm: Is it up },"), () -> {});
+
+        assertThat(report.run().ending()).isEqualTo("put back");
+        assertThat(report.run().why()).contains("east was not fenced, because west cannot take over");
         assertThat(new WriterRepository(fleet.store).all()).isEmpty();
+        assertThat(isEastDrained()).isFalse();
     }
 }

@@ -152,7 +152,8 @@ public final class PostgresFencingAgent {
                     node.setSignal(/* isStandby= */ true);
                 }
                 release();
-                say(site + " no longer accepts writes");
+                boolean hasExpired = right != null && right.untilNanos() - System.nanoTime() <= partNanos;
+                say(site + " no longer accepts writes" + (hasExpired ? ": its write lease has expired" : ""));
             }
         }
     }

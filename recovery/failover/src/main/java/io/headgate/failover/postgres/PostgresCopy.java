@@ -202,7 +202,7 @@ public final class PostgresCopy {
                 throw new DataStoreException(
                         Kind.SETUP,
                         "the path " + folder + " is too long for the copy's Unix socket (expected: at most "
-                                + MOST_SOCKET_FOLDER + " characters). Use a directory with a shorter path.");
+                                + MOST_SOCKET_FOLDER + " characters). Choose a shorter directory with --folder.");
             }
             copy(folder, tablespaces, estimate, progress);
             return serve(folder, place, settings, access, asked);

@@ -26,10 +26,10 @@ final class FleetAttention {
     /** Returns them, the worst first. */
     static List<AttentionItem> of(FleetSnapshot fleet, Instant now) {
         var attention = new FleetAttention(fleet);
+        attention.checkWriters(); // First, because it may be the cause of many other items.
         fleet.nodes().forEach(attention::checkNode);
         attention.reporters.forEach(attention::addReported);
         attention.checkSites(now);
-        attention.checkWriters();
         attention.checkTraffic();
         attention.checkCertificates(now);
         attention.checkControllers();
@@ -146,7 +146,7 @@ final class FleetAttention {
             List<String> hosts =
                     site.rows().stream().map(row -> row.text("host")).distinct().toList();
             bad(
-                    "DNS avoids site " + site.text("site") + " for " + ProblemCollector.listed(hosts),
+                    "Site " + site.text("site") + " cannot serve " + ProblemCollector.listed(hosts),
                     site.text("reason"),
                     Href.to("explain").with("host", hosts.getFirst()),
                     RunbookSection.SITE);
@@ -154,12 +154,10 @@ final class FleetAttention {
     }
 
     private void checkWriters() {
-        for (RowGroup store : groups("writers", row -> row.has("problem") || !row.has("writer"), "data_store")) {
-            String problem = store.anyText("problem");
+        for (RowGroup store : groups("writers", row -> row.has("problem"), "data_store")) {
             bad(
-                    "Data store " + store.text("data_store")
-                            + (problem.isEmpty() ? " has no writer" : " has conflicting writer records"),
-                    problem.isEmpty() ? "Its traffic is rejected until a site is promoted" : problem,
+                    "The writer of " + store.text("data_store") + " has a problem",
+                    store.anyText("problem"),
                     Href.to("drills"),
                     RunbookSection.WRITER);
         }

@@ -1,9 +1,11 @@
 package io.headgate.console.pages;
 
+import io.headgate.console.data.AttentionItem;
 import io.headgate.console.data.DataRow;
 import io.headgate.console.data.DrillActivity;
 import io.headgate.console.data.Href;
 import io.headgate.console.data.RowGroup;
+import io.headgate.console.data.RunbookSection;
 import io.headgate.console.data.StatusLevel;
 import io.headgate.console.view.Article;
 import io.headgate.console.view.Banner;
@@ -47,6 +49,25 @@ final class DrillPages {
                                 .toList()));
     }
 
+    /** Returns the run that has lost its process, if there is one. */
+    static List<AttentionItem> attention(PageRequest request) throws InterruptedException {
+        DrillActivity drills = request.sources().store() == null
+                ? null
+                : request.data().drills().value();
+        DrillActivity.Active active = drills == null ? null : drills.active();
+        if (active == null
+                || active.status().runner() != null
+                || active.status().steps().isEmpty()) {
+            return List.of();
+        }
+        return List.of(new AttentionItem(
+                StatusLevel.BAD,
+                "Drill " + active.status().run().id() + " has not finished, and no process is running it",
+                "Run headgate drill resume",
+                Href.to("drills"),
+                RunbookSection.DRILL));
+    }
+
     private static DataTable<RowGroup> readiness(PageRequest request) throws InterruptedException {
         return new DataTable<>("Readiness", RowGroup.of(request.fleet().rows().rows("drills"), "plan"))
                 .paged(request.self(), "plans")
@@ -72,7 +93,7 @@ final class DrillPages {
         RunStatus status = active.status();
         RunRecord run = status.run();
         Instant begun = Instant.parse(run.begun());
-        String direction = status.isCommitted() ? "A rollback is no longer possible." : "A rollback is still possible.";
+        String direction = "A " + status.describeRollback() + ".";
         view.add(new Banner(
                 status.runner() == null || !status.isForward() ? StatusLevel.WARNING : StatusLevel.NEUTRAL,
                 "Drill " + run.id() + " is in progress: " + summary(run) + ".",

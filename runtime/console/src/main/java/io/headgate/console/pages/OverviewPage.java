@@ -126,6 +126,7 @@ final class OverviewPage {
                         "It has died, or cannot reach the store",
                         Href.to("events").with("q", node.node()),
                         RunbookSection.NODE_LOST)));
+        items.addAll(DrillPages.attention(request));
         items.addAll(DeliveryPages.attention(request, fleet));
         int total = items.size() + fleet.attention().size();
         if (total == 0) {

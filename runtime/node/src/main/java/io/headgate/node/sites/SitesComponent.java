@@ -19,6 +19,7 @@ import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.upstream.Pool;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -118,7 +119,19 @@ public final class SitesComponent implements NodeComponent {
                 writer.isEmpty() ? null : writer,
                 writer.equals(site),
                 writers.records().get(store.name()),
-                writers.problem(store.name()));
+                Optional.ofNullable(writers.problem(store.name()))
+                        .or(() -> outage(writer, traffic.availability()))
+                        .orElse(null));
+    }
+
+    private static Optional<String> outage(String writer, SiteAvailability nodes) {
+        if (writer.isEmpty()) {
+            return Optional.of("no site is the writer, so tied traffic is rejected. See headgate drill status.");
+        }
+        return nodes.isLost(writer)
+                ? Optional.of("no node serves at the writer's site " + writer
+                        + ". Repair it, or move the writer with headgate drill disaster.")
+                : Optional.empty();
     }
 
     @Override

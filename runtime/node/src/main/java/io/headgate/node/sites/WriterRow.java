@@ -54,8 +54,9 @@ public record WriterRow(
                             row -> row.record == null ? 0 : row.record.generation()),
                     flag(
                             "hasProblem",
-                            "1 if the node's writer record differs from the store's, otherwise 0.",
+                            "1 if there is no writer, its site is lost, or the node's record differs from the store's.",
                             row -> row.problem != null,
-                            gauge("headgate_writer_mismatch")),
-                    optionalText("problem", "How the records differ.", WriterRow::problem, shown("PROBLEM")));
+                            gauge("headgate_writer_problem")),
+                    optionalText(
+                            "problem", "The problem, and what to do about it.", WriterRow::problem, shown("PROBLEM")));
 }
