@@ -345,4 +345,25 @@ class ConsolePagesTest {
         assertThat(admin.await("overview", "ledger west east-1").text()).doesNotContain("ledger east");
         fleet.headgate("rollback", before);
     }
+
+    @Test
+    void theOverviewNamesARunThatHasLostItsProcess() throws Exception {
+        fleet.headgate(
+                "store",
+                "put",
+                "/headgate/drill/texts/0000000999",
+                "{ from: east, to: west, steps: { a: { wait: 1s } } }");
+        fleet.headgate("store", "put", "/headgate/drill/runs/0000000999", """
+                {"id":999,"kind":"failover","plan":"plan","file":"/plan.yaml","from":"east","to":"west",\
+                "begun":"2026-01-01T00:00:00Z","by":"me","why":""}""");
+        fleet.headgate("store", "put", "/headgate/drill/active", "999");
+        try {
+            assertThat(admin.await("overview", "Drill 999 has not finished").text())
+                    .contains("headgate drill resume");
+        } finally {
+            for (String key : List.of("active", "runs/0000000999", "texts/0000000999")) {
+                fleet.headgate("store", "del", "/headgate/drill/" + key);
+            }
+        }
+    }
 }

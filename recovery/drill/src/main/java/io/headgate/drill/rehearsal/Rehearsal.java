@@ -176,7 +176,8 @@ public final class Rehearsal {
                     judge(take(journey, bubble.entrance(network.at(PlanExecutor.port(journey))), proxy.data()));
                 }
                 bubble.findings().stream()
-                        .filter(finding -> !proxy.isHealthCheck(finding))
+                        .filter(finding -> !SandboxProxy.isHealthCheck(
+                                finding, doors.frontDoor().pools(), plan.to()))
                         .forEach(found::add);
             } finally {
                 forks.sequencedValues().reversed().forEach(DataStoreCopy::close);

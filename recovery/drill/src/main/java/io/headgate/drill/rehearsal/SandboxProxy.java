@@ -150,7 +150,7 @@ final class SandboxProxy {
      * does not record the caller of a refused connection, and the stub cannot identify a caller that has already closed
      * its socket, so those findings are matched against the checked endpoints of the other sites.
      */
-    boolean isHealthCheck(ReadinessFinding finding) {
+    static boolean isHealthCheck(ReadinessFinding finding, List<PoolConfig> pools, String target) {
         boolean isCall = finding.id().equals("calls-other-site") || finding.id().equals("calls-outside");
         if (finding.subject().equals("applications." + NAME)) {
             return isCall;
@@ -164,12 +164,12 @@ final class SandboxProxy {
         Set<InetAddress> called = new LinkedHashSet<>();
         SandboxNetwork.add(host, called);
         String sent = finding.evidence().getOrDefault("content", "");
-        for (PoolConfig pool : doors.frontDoor().pools()) {
+        for (PoolConfig pool : pools) {
             boolean isItsRequest = pool.health() instanceof HealthCheckConfig.Http http
                     ? sent.startsWith(http.method() + " " + http.path() + " ")
                     : pool.health() instanceof HealthCheckConfig.Tcp && sent.isEmpty();
             boolean isItsEndpoint = pool.endpoints().stream()
-                    .filter(endpoint -> endpoint.site() != null && !plan.to().equals(endpoint.site()))
+                    .filter(endpoint -> endpoint.site() != null && !target.equals(endpoint.site()))
                     .filter(endpoint -> to.equals(host) || to.endsWith(":" + pool.checkedPort(endpoint)))
                     .map(EndpointConfig::address)
                     .anyMatch(address ->

@@ -1,0 +1,43 @@
+package io.headgate.drill.rehearsal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.configuration.ConfigReader;
+import io.headgate.configuration.ConfigResult;
+import io.headgate.telemetry.ReadinessFinding;
+import io.headgate.telemetry.ReadinessFinding.Severity;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SandboxProxyTest {
+    @ParameterizedTest
+    @CsvSource({
+        "applications, 10.0.1.20:5432, '', true",
+        "applications, 10.0.1.20:5432, SELECT, false",
+        "applications, 10.0.1.20:5433, '', false",
+        "applications.shop, 10.0.1.20:5432, '', false"
+    })
+    void onlyAnUnidentifiedEmptyConnectionToACheckedEndpointIsATcpHealthCheck(
+            String subject, String to, String content, boolean isHealthCheck) {
+        var read = (ConfigResult.Valid) ConfigReader.read("front.yaml", """
+                sites: { east: {}, west: {} }
+                listeners: { db: { bind: "127.0.0.1:6432", protocol: tcp, pool: db } }
+                pools:
+                  db: { health: { tcp: true }, endpoints: { east: ["10.0.1.20:5432"], west: ["10.1.1.20:5432"] } }
+                """, Path.of("/"), Instant.EPOCH);
+        var call = new ReadinessFinding(
+                "calls-other-site",
+                Severity.CRITICAL,
+                subject,
+                "a call",
+                "a fix",
+                new LinkedHashMap<>(Map.of("to", to, "content", content)));
+
+        assertThat(SandboxProxy.isHealthCheck(call, read.frontDoor().pools(), "west"))
+                .isEqualTo(isHealthCheck);
+    }
+}
