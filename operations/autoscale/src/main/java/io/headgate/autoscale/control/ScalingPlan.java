@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param isOnly whether no other target scales that pool
  * @param held why the size is held; null if it is not
  * @param follows the data stores that requests to the pool follow
- * @param isWriter whether the site is held, and is the writer of one of them. It still gets those requests, so it may grow
+ * @param isWriter whether the site is held although it is the writer of one of them, so that it may still grow
  */
 public record ScalingPlan(
         ScalingConfig config,
