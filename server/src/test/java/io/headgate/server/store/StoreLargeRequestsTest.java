@@ -70,7 +70,11 @@ class StoreLargeRequestsTest {
         start(0, cluster);
         start(1, cluster, HIGHEST_LIMITS[0], HIGHEST_LIMITS[1]).ready();
         members.getFirst().ready();
-        Await.until("the leader", () -> run(0, "member", "transfer", "1").exitCode() == 0);
+        // Either member can win the election, and only the leader accepts a transfer.
+        Await.until(
+                "the leader",
+                () -> run(0, "member", "transfer", "1").exitCode() == 0
+                        || run(1, "member", "transfer", "1").exitCode() == 0);
         awaitFormat(1);
 
         try (EtcdStore leader = client(0);
