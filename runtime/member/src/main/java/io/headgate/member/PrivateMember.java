@@ -13,7 +13,6 @@ import io.headgate.replica.ReplicaSettings;
 import io.headgate.replica.RunningMember;
 import io.headgate.replica.disk.FileDisk;
 import io.headgate.store.BackupWriter;
-import io.headgate.store.Unavailable;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -24,9 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,21 +40,14 @@ public final class PrivateMember implements EventStore, AutoCloseable {
     /** Used only if the directory is later served as a store. */
     private static final URI PEER = URI.create("http://127.0.0.1:2380");
 
-    private static final int ALL_PERMITS = Integer.MAX_VALUE;
-
     private final Path directory;
     private final EventLoopGroup group;
     private final FileDisk disk;
     private final RunningMember member;
-    private final MemberEventStore store;
+    private final DrainableEventStore store;
 
     /** The reason why the member has stopped by itself. */
     private final AtomicReference<@Nullable String> failure;
-
-    /** Each request in flight holds a permit, so that {@link #close} can wait for them. */
-    private final Semaphore requests = new Semaphore(ALL_PERMITS);
-
-    private volatile boolean isClosing;
 
     private PrivateMember(
             Path directory,
@@ -70,7 +60,7 @@ public final class PrivateMember implements EventStore, AutoCloseable {
         this.disk = disk;
         this.member = member;
         this.failure = failure;
-        store = new MemberEventStore(member);
+        store = new DrainableEventStore(new MemberEventStore(member));
     }
 
     /**
@@ -123,24 +113,12 @@ public final class PrivateMember implements EventStore, AutoCloseable {
 
     @Override
     public <R> CompletableFuture<R> submit(EventCommand<R> command) {
-        return awaitedByClose(() -> store.submit(command));
+        return store.submit(command);
     }
 
     @Override
     public <R> CompletableFuture<R> query(EventQuery<R> query) {
-        return query instanceof EventQuery.AwaitActivity
-                ? store.query(query)
-                : awaitedByClose(() -> store.query(query));
-    }
-
-    private <R> CompletableFuture<R> awaitedByClose(Supplier<CompletableFuture<R>> request) {
-        if (isClosing || !requests.tryAcquire()) {
-            return CompletableFuture.failedFuture(
-                    Unavailable.answer(Unavailable.Reason.STOPPED, /* definite= */ true, "the event store is closed"));
-        }
-        return CompletableFuture.completedFuture(request)
-                .thenCompose(Supplier::get)
-                .whenComplete((_, _) -> requests.release());
+        return store.query(query);
     }
 
     CompletableFuture<BackupWriter> backup(boolean includesEvents) {
@@ -165,8 +143,7 @@ public final class PrivateMember implements EventStore, AutoCloseable {
     /** Waits for the requests in flight, each of which has a timeout, and unlocks the directory. Called once. */
     @Override
     public void close() {
-        isClosing = true;
-        requests.acquireUninterruptibly(ALL_PERMITS);
+        store.drain().join();
         member.close();
         StoreMember.end(group, group.next(), disk, /* peerTls= */ null);
     }

@@ -6,6 +6,8 @@ import io.headgate.etcd.EtcdRequestLimits;
 import io.headgate.etcd.EtcdServer;
 import io.headgate.etcd.EtcdServerSettings;
 import io.headgate.etcd.EtcdServerTls;
+import io.headgate.events.EventStore;
+import io.headgate.events.member.MemberEventStore;
 import io.headgate.pki.FileReloader;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.replica.MemberIdentity;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +65,9 @@ public final class StoreMember implements AutoCloseable {
     /** How long another member may take to lead instead of this one. */
     private static final long TRANSFER_SECONDS = 2;
 
+    /** As long as the server gives its own calls. */
+    private static final int DRAIN_SECONDS = 5;
+
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final FileDisk disk;
@@ -69,6 +75,7 @@ public final class StoreMember implements AutoCloseable {
     private final EtcdServer server;
     private final @Nullable FileReloader<PeerTls> peerTls;
     private final Settings settings;
+    private final DrainableEventStore events;
 
     private StoreMember(
             Settings settings,
@@ -85,6 +92,7 @@ public final class StoreMember implements AutoCloseable {
         this.member = member;
         this.server = server;
         this.peerTls = peerTls;
+        events = new DrainableEventStore(new MemberEventStore(member));
     }
 
     /**
@@ -225,6 +233,11 @@ public final class StoreMember implements AutoCloseable {
         return member;
     }
 
+    /** Returns the event store for callers in this process. {@link #close} lets their requests finish. */
+    public EventStore events() {
+        return events;
+    }
+
     /**
      * Has another member lead, if this one does: clients wait for less than until the others notice that it is gone.
      */
@@ -244,7 +257,10 @@ public final class StoreMember implements AutoCloseable {
 
     @Override
     public void close() {
+        // Without a quorum the requests would only time out.
+        CompletableFuture<Void> drained = events.drain().completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS);
         server.close();
+        drained.join();
         member.close();
         end(group, loop, disk, peerTls);
     }

@@ -3,7 +3,6 @@ package io.headgate.node.delivery;
 import io.headgate.etcd.RemoteEventStore;
 import io.headgate.etcd.auth.MethodRule;
 import io.headgate.events.EventStore;
-import io.headgate.events.member.MemberEventStore;
 import io.headgate.member.StoreMember;
 import io.headgate.node.config.EmbeddedMember;
 import io.headgate.node.config.NodeFile;
@@ -32,7 +31,7 @@ final class FleetEventLocation implements EventStoreLocation {
         return running != null
                         && MethodRule.NODE.isMetBy(
                                 running.member().keyspace().auth().rightsOf(principal))
-                ? new MemberEventStore(running.member())
+                ? running.events()
                 : remote;
     }
 
