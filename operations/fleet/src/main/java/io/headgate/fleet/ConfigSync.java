@@ -176,7 +176,13 @@ public final class ConfigSync implements AutoCloseable {
 
     /** Who says how it is. */
     public List<NodeReport> nodes() {
-        return NodeReport.all(store);
+        List<NodeReport> all = NodeReport.all(store);
+        NodeReport own = published;
+        if (own != null && all.stream().noneMatch(each -> each.node().equals(own.node()))) {
+            // After a handover, a late write of the old process can put the report under its lease, which then ends.
+            published = null;
+        }
+        return all;
     }
 
     /**

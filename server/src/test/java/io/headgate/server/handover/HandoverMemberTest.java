@@ -154,7 +154,13 @@ class HandoverMemberTest {
             Await.until(node::said, () -> ask().equals("second"));
             Await.until(() -> store("nodes") + node.said(), () -> store("nodes").contains("one"));
             node.awaitEndOfThoseBefore();
-            assertThat(store("nodes")).contains("one");
+            Await.until(node::said, () -> store("nodes").contains("one"));
+
+            // As when the old process was the last to write the report.
+            store("store", "del", "/headgate/node/one");
+            Await.until(
+                    node::said,
+                    () -> store("store", "get", "/headgate/node/one").contains("east"));
         }
     }
 }
