@@ -42,6 +42,27 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
         LAST_NAMED
     }
 
+    /** Closes a connection whose socket accepts nothing. Separate, so that new requests do not disarm it. */
+    private final class WriteTimer extends TimerWheel.Timer {
+        private long unwrittenWhenArmed;
+
+        void start() {
+            unwrittenWhenArmed = unwritten();
+            worker.wheel().arm(this, System.nanoTime() + Downstream.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
+        }
+
+        @Override
+        public void expired(long nowNanos) {
+            if (unwritten() == unwrittenWhenArmed) {
+                listener.stats().bodyTimeouts++;
+                connection.close();
+            } else {
+                start();
+            }
+        }
+    }
+
+    /** Times the request head, an idle connection or the drain's PING. */
     private final class ConnectionTimer extends TimerWheel.Timer {
         @Override
         public void expired(long nowNanos) {
@@ -55,6 +76,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     private final Http2Connection connection;
     private final Http2ConcurrencyLimiter concurrencyLimiter = new Http2ConcurrencyLimiter();
     private final ConnectionTimer timer = new ConnectionTimer();
+    private final WriteTimer writeTimer = new WriteTimer();
     /** The streams that have received data in this event loop iteration, and need a flush. */
     private final ArrayList<Http2DownstreamStream> touched = new ArrayList<>();
 
@@ -62,7 +84,6 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     private boolean blockOpen;
     private boolean stalled;
     private boolean disconnected;
-    private long unwrittenWhenStalled;
 
     public Http2DownstreamConnection(ProxyWorker worker, HttpWorkerListener listener, DownstreamConnection client) {
         this.worker = worker;
@@ -267,12 +288,10 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     @Override
     public void writabilityChanged(boolean writable) {
         stalled = !writable;
-        if (stalled) {
-            unwrittenWhenStalled = unwritten();
-            worker.wheel()
-                    .arm(timer, System.nanoTime() + Downstream.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
-        } else if (connection.streamCount() > 0 && !blockOpen) {
-            disarmUnlessAnnounced();
+        if (stalled && !connection.isClosed()) {
+            writeTimer.start();
+        } else {
+            worker.wheel().disarm(writeTimer);
         }
     }
 
@@ -295,12 +314,8 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
         } else if (ending == Ending.ANNOUNCED) {
             sendFinalGoAway();
         } else if (stalled) {
-            if (unwritten() == unwrittenWhenStalled) {
-                listener.stats().bodyTimeouts++;
-                connection.close();
-            } else {
-                writabilityChanged(false);
-            }
+            // The connection is not idle while the client is still reading the last response.
+            worker.wheel().arm(timer, System.nanoTime() + listener.idleTimeoutNanos());
         } else if (connection.streamCount() == 0) {
             connection.goAway(connection.lastPeerStream(), Http2Constants.NO_ERROR);
             connection.close();
@@ -345,6 +360,7 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     @Override
     public void closed() {
         worker.wheel().remove(timer);
+        worker.wheel().remove(writeTimer);
         worker.closed(this);
         client.closed();
     }

@@ -8,6 +8,7 @@ import io.headgate.proxy.testing.Http2ProxyFixture;
 import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.TestLevel;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +95,30 @@ class Http2FlowControlTest {
             wire.until(() -> wire.stream(1).body.size() == 1);
             wire.data(1, true);
             assertThat(wire.over(1).reset).isEqualTo(Http2Constants.CANCEL);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void newRequestsDoNotKeepAConnectionOpenThatReadsNothing() throws Exception {
+        gate.timeouts =
+                new HttpListener.Timeouts(Duration.ofSeconds(60), Duration.ofSeconds(60), Duration.ofMillis(50));
+        gate.streams = 10_000;
+        gate.serve(endpoint.address());
+        try (RawHttp2Connection wire = gate.connect(Http2Constants.INITIAL_WINDOW_SIZE, 64 * MEBIBYTE)) {
+            wire.window(0, 64 * MEBIBYTE);
+            wire.get(1, "/bytes/" + 32 * MEBIBYTE);
+            var streamId = new AtomicInteger(1);
+            Await.until("the connection is closed", () -> {
+                try {
+                    wire.get(streamId.addAndGet(2), "/hold");
+                    return false;
+                } catch (IOException _) {
+                    return true;
+                }
+            });
+            assertThat(gate.listenerStats().bodyTimeouts()).isPositive();
+            assertThat(gate.listenerStats().http2Failures()).isZero();
         }
     }
 
