@@ -323,7 +323,7 @@ final class StorageSession implements AutoCloseable {
                 nodes.merge(other.node(), other, StorageSession::common);
             }
         }
-        for (NodeReport report : NodeReport.all(store)) {
+        for (NodeReport report : NodeReport.withPlaceholders(store, _ -> {})) {
             boolean hasNoListeners = report.revision() == 0 && report.refused() != 0;
             if (!hasNoListeners) {
                 nodes.putIfAbsent(report.node(), new Acknowledgement(report.node(), 0, List.of()));

@@ -227,6 +227,19 @@ class FleetStorageTest {
     }
 
     @Test
+    void aLiveNodeWithAnUnparsableReportIsBehindAndStopsNoWrite() throws Exception {
+        try (var lease = store.direct().lease(Duration.ofMinutes(5))) {
+            store.direct()
+                    .put(NodeReport.starting("damaged", null, "identity", null).key(), Bytes.of("{"), lease.id());
+            Node a = start("a");
+            Writer writer = a.lead();
+            long version = writer.write(Map.of("one", ONE), Set.of());
+            a.await(Map.of("one", ONE));
+            assertThat(writer.nodesBehind(version)).contains("damaged");
+        }
+    }
+
+    @Test
     void anIdleFleetWritesNothing() throws Exception {
         Node a = start("a");
         long version = a.lead().write(Map.of("one", ONE), Set.of());

@@ -173,7 +173,7 @@ final class StoreChannel implements ControlChannel {
     private record Roster(Set<String> live, Set<String> running, Set<String> all) {
         static Roster of(Store store) {
             Set<String> live = new HashSet<>();
-            NodeReport.all(store).forEach(report -> live.add(report.node()));
+            NodeReport.withPlaceholders(store, _ -> {}).forEach(report -> live.add(report.node()));
             var roster = new Roster(live, new HashSet<>(live), new HashSet<>(live));
             for (NodeRegistry.Entry absent : NodeRegistry.absent(store)) {
                 roster.all.add(absent.node());
