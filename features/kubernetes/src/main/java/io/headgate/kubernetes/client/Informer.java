@@ -2,13 +2,14 @@ package io.headgate.kubernetes.client;
 
 import io.headgate.apiclient.RemoteApiException;
 import io.headgate.apiclient.RemoteResponse;
+import io.headgate.base.Attempt;
+import io.headgate.base.task.SupervisedTask;
 import io.headgate.kubernetes.client.InformerMachine.Effect;
 import io.headgate.kubernetes.client.InformerMachine.Input;
 import io.headgate.kubernetes.client.InformerMachine.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -27,14 +28,21 @@ public final class Informer implements AutoCloseable {
 
     private final Listener listener;
     private final InformerMachine machine;
-    private final ExecutorService job;
+    private final SupervisedTask task;
+
+    /** The next request; null once the client is closed. */
+    private Effect.@Nullable Send next;
+
+    /** The address of the API server at the last request. */
+    private String server;
 
     /** Written by the informer's thread, after the changes that it describes were delivered. */
     private volatile InformerStatus status = InformerStatus.INITIAL;
 
     /**
      * Receives the changes, on the informer's thread. The informer reads no further while a method runs. An exception
-     * is a programming error: it stops the informer, whose status then has an error.
+     * is a programming error: the status reports it, and the informer lists and delivers everything again. A deletion
+     * may then be repeated.
      */
     public interface Listener {
         /**
@@ -61,8 +69,9 @@ public final class Informer implements AutoCloseable {
         this.queries = List.copyOf(queries);
         this.listener = listener;
         machine = new InformerMachine(isOptional, queries.size(), backoff);
-        // Not a repeated task: after a listener has failed, the machine would not deliver those changes again.
-        job = client.tasks().executor("kubernetes-informer");
+        next = machine.start();
+        server = client.address();
+        task = client.tasks().task("kubernetes-informer", this::supervisedRequest);
     }
 
     /** Starts an informer for a resource type that must exist. A 404 is an error like any other. */
@@ -82,50 +91,57 @@ public final class Informer implements AutoCloseable {
     private static Informer start(
             KubernetesClient client, List<ResourceQuery> queries, boolean isOptional, Listener listener) {
         var informer = new Informer(client, queries, isOptional, InformerBackoff.DEFAULT, listener);
-        informer.job.execute(informer::runUntilClosed);
+        informer.task.wake();
         return informer;
     }
 
     /** As {@link #start}, but runs on the calling thread until that is interrupted or the client is closed. */
     public static void run(KubernetesClient client, ResourceQuery query, InformerBackoff backoff, Listener listener)
             throws InterruptedException {
-        new Informer(client, List.of(query), /* isOptional= */ false, backoff, listener).loop();
+        var informer = new Informer(client, List.of(query), /* isOptional= */ false, backoff, listener);
+        while (informer.next != null) {
+            informer.next = informer.request(informer.next);
+        }
     }
 
     public InformerStatus status() {
         return status;
     }
 
-    private void runUntilClosed() {
+    private Duration supervisedRequest() throws InterruptedException {
+        if (next == null) {
+            return SupervisedTask.UNTIL_WOKEN;
+        }
         try {
-            loop();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            report(new InformerStatus(status.isSynced(), status.isListing(), status.isAbsent(), "stopped by " + e));
-            throw e;
+            next = request(next);
+            return Duration.ZERO;
+        } catch (RuntimeException | Error bug) {
+            var failed = new InformerStatus(
+                    status.isSynced(), /* isListing= */ true, status.isAbsent(), Attempt.reason(bug));
+            next = step(new Input.Aborted(failed));
+            report(failed);
+            throw bug;
         }
     }
 
-    private void loop() throws InterruptedException {
-        Effect.Send send = machine.start();
-        String server = client.address();
-        while (send != null && !client.isClosedWithin(send.delay())) {
-            String current = client.address();
-            if (!current.equals(server)) {
-                // The kubeconfig may name another cluster now, in which the resource version means nothing.
-                server = current;
-                send = step(new Input.Failed(KubernetesClient.GONE, "the server has changed", Duration.ZERO));
-                continue;
-            }
-            try {
-                send = switch (send.request()) {
-                    case Request.Page(var limit, var continueToken) -> page(limit, continueToken);
-                    case Request.Watch(var resourceVersion) -> watch(resourceVersion);
-                };
-            } catch (RemoteApiException e) {
-                send = client.isClosedWithin(Duration.ZERO) ? null : step(failure(e));
-            }
+    /** Waits for a request's delay, and reads its page or watch. Returns the next request, or null after a close. */
+    private Effect.@Nullable Send request(Effect.Send send) throws InterruptedException {
+        if (client.isClosedWithin(send.delay())) {
+            return null;
+        }
+        String current = client.address();
+        if (!current.equals(server)) {
+            // The kubeconfig may name another cluster now, in which the resource version means nothing.
+            server = current;
+            return step(new Input.Failed(KubernetesClient.GONE, "the server has changed", Duration.ZERO));
+        }
+        try {
+            return switch (send.request()) {
+                case Request.Page(var limit, var continueToken) -> page(limit, continueToken);
+                case Request.Watch(var resourceVersion) -> watch(resourceVersion);
+            };
+        } catch (RemoteApiException e) {
+            return client.isClosedWithin(Duration.ZERO) ? null : step(failure(e));
         }
     }
 
@@ -198,6 +214,6 @@ public final class Informer implements AutoCloseable {
     /** Stops the informer, without waiting for a call of the listener that is in progress. */
     @Override
     public void close() {
-        job.shutdownNow();
+        task.close(Duration.ZERO);
     }
 }

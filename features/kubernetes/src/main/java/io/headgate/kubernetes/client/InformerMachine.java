@@ -54,6 +54,9 @@ final class InformerMachine {
 
         record WatchEnded() implements Input {}
 
+        /** An exception has interrupted the last step's effects. {@code status} replaces any that it reported. */
+        record Aborted(InformerStatus status) implements Input {}
+
         /** A failed request or a broken watch. {@code status} is 0 if there was no HTTP response. */
         record Failed(int status, String message, Duration retryAfter) implements Input {}
     }
@@ -90,6 +93,9 @@ final class InformerMachine {
 
     /** During a list, the delivered objects that none of its pages has contained so far. */
     private Set<ObjectName> unlisted = new LinkedHashSet<>();
+
+    /** The deletions of the last step, which the listener may have missed if that step was aborted. */
+    private List<ObjectName> lastDeleted = List.of();
 
     /** The request that continues from what has been delivered. */
     private Request next = new Request.Page(ListPage.DEFAULT_LIMIT, "");
@@ -134,6 +140,8 @@ final class InformerMachine {
      */
     List<Effect> step(Input input, long nowNanos, double random) {
         List<Effect> effects = new ArrayList<>();
+        List<ObjectName> unconfirmed = lastDeleted;
+        lastDeleted = List.of();
         if (watchOpenedNanos != null && nowNanos - watchOpenedNanos >= MIN_HEALTHY_WATCH.toNanos()) {
             failures = 0;
         }
@@ -146,6 +154,7 @@ final class InformerMachine {
             }
             case Input.EventReceived(var event) -> onEvent(event, random, effects);
             case Input.WatchEnded _ -> onWatchEnded(random, effects);
+            case Input.Aborted(var current) -> onAborted(current, unconfirmed, random, effects);
             case Input.Failed failure -> onFailure(failure, random, effects);
         }
         return effects;
@@ -259,6 +268,15 @@ final class InformerMachine {
         retry(failure.retryAfter(), random, effects);
     }
 
+    /** The listener's objects are unknown now, so the next list delivers all of them, and repeats the deletions. */
+    private void onAborted(InformerStatus current, List<ObjectName> unconfirmed, double random, List<Effect> effects) {
+        delivered.replaceAll((_, _) -> "");
+        unconfirmed.forEach(name -> delivered.put(name, ""));
+        restartList();
+        status = current;
+        retry(Duration.ZERO, random, effects);
+    }
+
     private void restartList() {
         next = new Request.Page(pageLimit, "");
     }
@@ -276,6 +294,7 @@ final class InformerMachine {
 
     private void deliver(List<ObjectNode> updated, List<ObjectName> deleted, List<Effect> effects) {
         deleted.forEach(delivered::remove);
+        lastDeleted = deleted;
         if (!updated.isEmpty() || !deleted.isEmpty()) {
             effects.add(new Effect.Deliver(updated, deleted));
         }

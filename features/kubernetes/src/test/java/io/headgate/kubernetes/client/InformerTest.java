@@ -2,10 +2,12 @@ package io.headgate.kubernetes.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.task.TaskStatus;
 import io.headgate.testkit.Await;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -13,9 +15,13 @@ final class InformerTest {
     private static final ResourceQuery SECRETS = ResourceQuery.all(new ApiResource("v1", "secrets"));
 
     private final BlockingQueue<String> changes = new LinkedBlockingQueue<>();
+    private final AtomicBoolean failsOnce = new AtomicBoolean();
     private final Informer.Listener listener = new Informer.Listener() {
         @Override
         public void changed(List<ObjectNode> updated, List<ObjectName> deleted) {
+            if (failsOnce.getAndSet(false)) {
+                throw new IllegalStateException("a bug");
+            }
             changes.add(updated + " " + deleted);
         }
 
@@ -51,6 +57,32 @@ final class InformerTest {
             assertThat(changes.take()).isEqualTo("[] [a]");
             assertThat(server.next().line()).endsWith("&resourceVersion=6");
             assertThat(informer.status()).isEqualTo(InformerStatus.CURRENT);
+        }
+    }
+
+    @Test
+    void changesThatTheListenerFailedOnAreDeliveredAgain() throws Exception {
+        String list = """
+                {"metadata": {"resourceVersion": "5"},
+                 "items": [{"metadata": {"name": "%s", "resourceVersion": "4"}}]}""";
+        try (var server = new ScriptedApiServer();
+                KubernetesClient client = server.client();
+                Informer informer = Informer.start(client, SECRETS, listener)) {
+            server.respond(200, list.formatted("old"));
+            assertThat(changes.take()).contains("old");
+            failsOnce.set(true);
+            server.respond(410, "{}");
+            server.respond(200, list.formatted("new"));
+
+            ScriptedApiServer.Call relist = server.next();
+            assertThat(informer.status().error()).isEqualTo("a bug");
+            assertThat(client.tasks().status()).singleElement().returns(true, TaskStatus::isFailing);
+            relist.respond(200, list.formatted("new"));
+
+            assertThat(changes.take()).contains("new").endsWith(" [old]");
+            assertThat(server.next().line()).contains("watch=true");
+            assertThat(informer.status()).isEqualTo(InformerStatus.CURRENT);
+            assertThat(client.tasks().status()).singleElement().returns(false, TaskStatus::isFailing);
         }
     }
 
