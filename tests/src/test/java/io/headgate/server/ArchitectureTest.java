@@ -228,7 +228,7 @@ class ArchitectureTest {
                 "DeferredSetup|EventWriter|GracefulShutdown|HeapTrimmer|ServiceLoaderWarmup|ShutdownWatchdog",
                 "PrefetchingConfigSource|WarmUp|WarmUpComponent|StubHttpEndpoint|StubUdpEndpoint",
                 // Readers of a socket, a watch or a pipe.
-                "AdminServer|HandoverRequestListener|HealthGossipNode|PeerQueryServer|PrivateMemberSocket",
+                "AdminServer|HandoverRequestListener|PeerQueryServer|PrivateMemberSocket",
                 "StoreWatches|ExecPlugin|ScalingCommandRun",
                 // Work whose result goes to its caller.
                 "DnsNode|HashingPool|KafkaWorker|PeerQueryCall|PrivateMemberClient|StoreMember",

@@ -245,7 +245,7 @@ public final class NodeRuntime {
 
     private SharedConfigSource sharedSource(NodeConfigWatcher nodeFile, boolean isSuccessor) {
         NodeIdentity identity = nodeFile.atStart().identity(Objects.requireNonNull(store));
-        var traffic = new FleetTraffic(identity, nodeFile::now, settings.data(), events);
+        var traffic = new FleetTraffic(identity, nodeFile::now, settings.data(), events, tasks);
         var failover = new SiteFailoverController(
                 traffic::evidence, done -> events.publish(NodeEvent.Kind.SITE, done.words()));
         return new SharedConfigSource(

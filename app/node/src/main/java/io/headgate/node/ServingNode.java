@@ -93,7 +93,8 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
         try {
             // First, because other components send requests as soon as they commit.
             components.add(context.outboundProxy());
-            DnsNode dns = components.add(new DnsNode(context.workers(), context.name(), proxy.health(), events));
+            DnsNode dns = components.add(
+                    new DnsNode(context.workers(), context.name(), proxy.health(), events, context.tasks()));
             components.add(new CertificateComponent(context, dns::publishChallenges));
             components.add(new AuthComponent(context));
             var quotas = components.add(new QuotaComponent(context));

@@ -1,7 +1,7 @@
 package io.headgate.component;
 
 import io.headgate.base.Attempt;
-import io.headgate.base.task.BackgroundSteps;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent.Change;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
@@ -90,7 +90,7 @@ public final class NodeComponents implements Iterable<NodeComponent>, AutoClosea
     }
 
     /** A step of a rollback that fails must not prevent the other steps, or hide the original failure. */
-    private void undo(BackgroundSteps.Step step) {
+    private void undo(TaskSupervisor.Work step) {
         Attempt<Boolean> attempt = Attempt.at(() -> {
             step.run();
             return true;

@@ -46,6 +46,7 @@ public final class ConfigFollower implements AutoCloseable {
 
     private final NodeIdentity node;
     private final EventLog events;
+    private final TaskSupervisor tasks;
     private final Owner owner;
     private final FleetTraffic traffic;
     private final StoreFollower follower;
@@ -112,6 +113,7 @@ public final class ConfigFollower implements AutoCloseable {
         this.newest = saved;
         this.report = report;
         this.events = events;
+        this.tasks = tasks;
         this.owner = owner;
         follower = new StoreFollower(
                 "configuration", tasks, node.store(), StoreFollower.Schedule.every(POLL_INTERVAL), new Protocol());
@@ -199,7 +201,7 @@ public final class ConfigFollower implements AutoCloseable {
                 }
             });
             watches.watch(SecretRepository.CHANGES, _ -> pollNow());
-            sync = new ConfigSync(node.name(), store, List.of(), new SecureRandom());
+            sync = new ConfigSync(node.name(), store, List.of(), new SecureRandom(), tasks);
         }
 
         @Override

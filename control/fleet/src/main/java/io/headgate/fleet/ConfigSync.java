@@ -1,5 +1,6 @@
 package io.headgate.fleet;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRevision;
@@ -47,6 +48,7 @@ public final class ConfigSync implements AutoCloseable {
     private final SecretRepository secretRepository;
     private final NodeRegistry registry;
     private final RandomGenerator random;
+    private final TaskSupervisor tasks;
 
     /** The fleet secrets as of the last read from the store. */
     private FleetSecrets secrets;
@@ -63,8 +65,13 @@ public final class ConfigSync implements AutoCloseable {
      * @param random generates the fleet secret if this node is the first
      */
     public ConfigSync(
-            String node, Store store, List<? extends SingletonController<?>> controllers, RandomGenerator random) {
+            String node,
+            Store store,
+            List<? extends SingletonController<?>> controllers,
+            RandomGenerator random,
+            TaskSupervisor tasks) {
         this.store = store;
+        this.tasks = tasks;
         repository = new ConfigRepository(store);
         controllers.forEach(controller -> addController(controller, node));
         secretRepository = new SecretRepository(store);
@@ -258,7 +265,7 @@ public final class ConfigSync implements AutoCloseable {
     }
 
     void addController(SingletonController<?> controller, String node) {
-        controllers.add(new ControllerRunner<>(controller, node));
+        controllers.add(new ControllerRunner<>(controller, node, tasks));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.headgate.fleet;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.DnsConfig;
 import io.headgate.configuration.model.ObjectKind;
@@ -46,6 +47,7 @@ public final class FleetTraffic implements AutoCloseable {
     private final NodeIdentity node;
     private final Supplier<? extends NodeOverrides> overrides;
     private final EventLog events;
+    private final TaskSupervisor tasks;
     private final PresenceFollower presence;
     private final WriterFollower writers;
     private final CountDownLatch firstRead = new CountDownLatch(1);
@@ -64,10 +66,15 @@ public final class FleetTraffic implements AutoCloseable {
     private boolean awaitsFirstRead;
 
     public FleetTraffic(
-            NodeIdentity node, Supplier<? extends NodeOverrides> overrides, Path dataDirectory, EventLog events) {
+            NodeIdentity node,
+            Supplier<? extends NodeOverrides> overrides,
+            Path dataDirectory,
+            EventLog events,
+            TaskSupervisor tasks) {
         this.node = node;
         this.overrides = overrides;
         this.events = events;
+        this.tasks = tasks;
         presence = new PresenceFollower(node.name(), node.site(), dataDirectory, events);
         writers = new WriterFollower(dataDirectory, events);
     }
@@ -149,7 +156,7 @@ public final class FleetTraffic implements AutoCloseable {
     void join(NodeKeyring secrets, Proxy proxy) throws IOException, InterruptedException {
         InetSocketAddress address = node.gossip();
         if (address != null && gossip == null) {
-            var joined = new HealthGossipNode(node.name(), address, secrets, proxy, presence, writers, events);
+            var joined = new HealthGossipNode(node.name(), address, secrets, proxy, presence, writers, events, tasks);
             joined.claim(claim);
             gossip = joined;
             joined.updatePeers();

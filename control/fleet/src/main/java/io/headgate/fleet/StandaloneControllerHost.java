@@ -56,6 +56,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
     private final Path file;
     private final EphemeralMember member = new EphemeralMember();
     private final MemberStore store = new MemberStore(member, TIMEOUT);
+    private final TaskSupervisor tasks;
     private final SupervisedTask task;
 
     // Confined to the thread.
@@ -83,6 +84,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
         this.controllers = List.copyOf(controllers);
         this.savedKeys = savedKeys;
         this.file = file;
+        this.tasks = tasks;
         task = tasks.platformTask("controllers", new Polls());
         task.wake();
     }
@@ -107,7 +109,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
         private ConfigSync restored() {
             if (sync == null) {
                 restore();
-                sync = new ConfigSync(name, store, controllers, new SecureRandom());
+                sync = new ConfigSync(name, store, controllers, new SecureRandom(), tasks);
             }
             return sync;
         }

@@ -53,7 +53,8 @@ class ConfigFollowerTest {
                         throw new AssertionError("no settings are needed");
                     },
                     data,
-                    events);
+                    events,
+                    new TaskSupervisor());
             NodeReport report = NodeReport.starting("a", null, "1", null);
             try (var follower =
                     new ConfigFollower(node, List.of(), null, report, new TaskSupervisor(), events, traffic, owner)) {

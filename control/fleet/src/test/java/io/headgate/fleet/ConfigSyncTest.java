@@ -3,6 +3,7 @@ package io.headgate.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.fleet.config.ConfigRepository.Difference;
@@ -30,7 +31,7 @@ class ConfigSyncTest {
     private final EphemeralMember member = new EphemeralMember();
     private final MemberStore store = new MemberStore(member, Duration.ofSeconds(20));
     private final ConfigRepository shared = new ConfigRepository(store);
-    private final ConfigSync visit = new ConfigSync("edge-1", store, List.of(), new Random(1));
+    private final ConfigSync visit = new ConfigSync("edge-1", store, List.of(), new Random(1), new TaskSupervisor());
     private final Subscription changes = store.watch(ConfigRepository.CHANGES);
 
     @AfterEach

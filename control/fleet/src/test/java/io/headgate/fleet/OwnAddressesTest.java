@@ -2,6 +2,7 @@ package io.headgate.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.file.AllowedDirectories;
@@ -55,7 +56,11 @@ class OwnAddressesTest {
             throw new IOException("no store");
         });
         var traffic = new FleetTraffic(
-                node, () -> new Overrides(List.of(configured)), data, new EventLog(InstantSource.system()));
+                node,
+                () -> new Overrides(List.of(configured)),
+                data,
+                new EventLog(InstantSource.system()),
+                new TaskSupervisor());
         var read = (ConfigResult.Valid) ConfigReader.read("front.yaml", """
             listeners: { web: { bind: "%s:80" } }
             hosts: { "*": { routes: [{ respond: { status: 200 } }] } }

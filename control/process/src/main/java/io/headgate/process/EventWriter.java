@@ -2,7 +2,7 @@ package io.headgate.process;
 
 import static io.headgate.telemetry.EventLog.fields;
 
-import io.headgate.base.task.BackgroundSteps;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.PrintWriter;
@@ -15,15 +15,18 @@ import java.util.Map;
  * it drops the oldest events and reports how many.
  */
 public final class EventWriter implements AutoCloseable {
-    /** How long the end of the program waits for a reader of its last lines. */
-    private static final Duration LAST_WORDS_PATIENCE = Duration.ofSeconds(2);
+    /** The time that a shutdown waits for the last lines to be read. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final EventLog log;
     private final PrintWriter out;
     private final EventFormat format;
     private final Thread thread;
 
-    /** Starts writing what is in {@code log} and what will be. */
+    /** Not the node's supervisor: the writer starts before the node, and outlives it. */
+    private final TaskSupervisor tasks = new TaskSupervisor();
+
+    /** Starts writing the existing and future events of {@code log}. */
     public EventWriter(EventLog log, PrintWriter out, EventFormat format) {
         this.log = log;
         this.out = out;
@@ -41,7 +44,7 @@ public final class EventWriter implements AutoCloseable {
                     return;
                 }
                 long before = seen;
-                BackgroundSteps.run("events", () -> write(next, before));
+                tasks.attempt("events", () -> write(next, before));
                 seen = next.getLast().id();
             }
         } catch (InterruptedException _) {
@@ -69,7 +72,7 @@ public final class EventWriter implements AutoCloseable {
     public void close() {
         log.close();
         try {
-            thread.join(LAST_WORDS_PATIENCE);
+            thread.join(CLOSE_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -269,7 +269,7 @@ class CoordinationTableTest {
 
     /** Orders are written in a turn, which a node has under its lease. */
     private static boolean scales(MemberStore store) {
-        try (var visit = new ConfigSync("alone", store, List.of(), new Random(1))) {
+        try (var visit = new ConfigSync("alone", store, List.of(), new Random(1), new TaskSupervisor())) {
             return visit.report(NodeReport.starting("alone", null, "alone", null));
         }
     }

@@ -2,6 +2,7 @@ package io.headgate.server.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.config.SecretFile;
 import io.headgate.configuration.ConfigReloader;
@@ -25,7 +26,8 @@ import java.util.function.Consumer;
 /** A proxy that serves a configuration file as {@code headgate run} does. */
 public final class RunningProxy implements AutoCloseable {
     private final Proxy proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
-    private final DnsNode dns = new DnsNode(1, "", proxy.health(), new EventLog(InstantSource.system()));
+    private final DnsNode dns =
+            new DnsNode(1, "", proxy.health(), new EventLog(InstantSource.system()), new TaskSupervisor());
     private final List<String> log = new ArrayList<>();
     private final ConfigReloader configuration;
 

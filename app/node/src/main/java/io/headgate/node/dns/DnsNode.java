@@ -5,7 +5,7 @@ import static java.util.Map.entry;
 
 import io.headgate.admin.AdminRoute;
 import io.headgate.admin.AdminServer;
-import io.headgate.base.task.BackgroundSteps;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent;
 import io.headgate.component.StatusRows;
 import io.headgate.configuration.model.Configuration;
@@ -79,6 +79,7 @@ public final class DnsNode implements NodeComponent {
     private final OctetString name;
     private final HealthFeed health;
     private final EventLog log;
+    private final TaskSupervisor tasks;
 
     /** Keeps cookies good for as long as the process lives; a client with an old one simply gets another. */
     private final DnsCookieSecrets cookies;
@@ -104,11 +105,12 @@ public final class DnsNode implements NodeComponent {
      * @param name what clients are told that ask which node answers; empty if the node has none
      * @param health says which endpoints are alive
      */
-    public DnsNode(int workers, String name, HealthFeed health, EventLog log) {
+    public DnsNode(int workers, String name, HealthFeed health, EventLog log, TaskSupervisor tasks) {
         this.workers = workers;
         this.name = OctetString.ofText(name);
         this.health = health;
         this.log = log;
+        this.tasks = tasks;
         var secret = new byte[DnsCookieSecrets.OCTETS];
         new SecureRandom().nextBytes(secret);
         cookies = new DnsCookieSecrets(OctetString.of(secret), null);
@@ -128,7 +130,7 @@ public final class DnsNode implements NodeComponent {
         private final HealthFeed.Subscription hearing;
 
         Running() {
-            // What still waits when this is closed is cancelled, so that nobody waits for it.
+            // Pending timers are cancelled at shutdown, so that they do not keep the thread alive.
             control.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
             hearing = health.subscribe(control, this::hear);
         }
@@ -170,8 +172,8 @@ public final class DnsNode implements NodeComponent {
         }
 
         private void take(Input input) {
-            if (!BackgroundSteps.run("dns", () -> step(input, isConfigured ? server::publish : _ -> {}))) {
-                // Answers stay as they are; whoever would have woken it up may not have been asked to.
+            if (!tasks.attempt("dns-sites", () -> step(input, isConfigured ? server::publish : _ -> {}))) {
+                // Responses stay as they are. The failed step may not have scheduled its timer.
                 wakeAt(RETRY_NANOS);
             }
         }

@@ -1,7 +1,6 @@
 /**
- * Turns failures into reasons that an operator can read, so that a node keeps serving. {@code Attempt} wraps the
- * processing of external input, {@code BackgroundSteps} wraps the steps of background threads, and
- * {@code ConfigRejectedException} carries the reasons for rejecting a change.
+ * Turns failures into reasons that an operator can read, so that a node keeps serving. {@code ConfigRejectedException}
+ * carries the reasons for rejecting a change.
  */
 @NullMarked
 package io.headgate.configuration.error;

@@ -1,10 +1,11 @@
 package io.headgate.fleet.leader;
 
-import io.headgate.base.task.BackgroundSteps;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.store.AbortedException;
 import io.headgate.store.RefusedException;
 import io.headgate.store.Unavailable;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 public final class ControllerRunner<D> {
     private final SingletonController<D> controller;
     private final String node;
+    private final TaskSupervisor tasks;
 
     /** The last leader lease that this node acquired. Another node may be the leader by now. */
     private @Nullable LeaderLease leaderLease;
 
-    public ControllerRunner(SingletonController<D> controller, String node) {
+    public ControllerRunner(SingletonController<D> controller, String node, TaskSupervisor tasks) {
         this.controller = controller;
         this.node = node;
+        this.tasks = tasks;
     }
 
     /**
@@ -34,11 +37,12 @@ public final class ControllerRunner<D> {
         // A bug in one controller must not stop the others or configuration updates. Store failures are rethrown,
         // because the owner of the connection has to handle them.
         var storeFailure = new AtomicReference<@Nullable RuntimeException>();
-        boolean _ = BackgroundSteps.run("loop " + controller.name(), () -> {
+        tasks.attempt("controller-" + controller.name(), () -> {
             try {
                 observeAndAct(context, lease);
             } catch (Unavailable | AbortedException | RefusedException failed) {
                 storeFailure.set(failed);
+                throw new IOException(failed.getMessage(), failed);
             }
         });
         RuntimeException failed = storeFailure.get();

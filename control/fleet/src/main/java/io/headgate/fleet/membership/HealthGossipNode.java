@@ -5,7 +5,9 @@ import static java.util.Map.entry;
 
 import io.headgate.balance.EndpointHealth;
 import io.headgate.base.AddressText;
-import io.headgate.base.task.BackgroundSteps;
+import io.headgate.base.Backoff;
+import io.headgate.base.task.SupervisedTask;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.fleet.secrets.GossipCipher;
 import io.headgate.fleet.secrets.NodeKeyring;
@@ -28,6 +30,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,7 +61,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     private final NodeKeyring secrets;
     private final Proxy proxy;
     private final EventLog events;
-    private final Thread thread;
+    private final SupervisedTask task;
     private final Object lock = new Object();
 
     private final DeferredCallbacks callbacks = new DeferredCallbacks();
@@ -81,8 +84,6 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     /** The earliest time of the next reassignment for that reason. */
     private long nextReassignmentNanos = System.nanoTime() + REASSIGNMENT_NANOS;
 
-    private volatile boolean isClosed;
-
     /**
      * Binds the socket and starts the gossip thread.
      *
@@ -98,7 +99,8 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             Proxy proxy,
             PresenceFollower presence,
             WriterFollower writers,
-            EventLog events)
+            EventLog events,
+            TaskSupervisor tasks)
             throws IOException {
         this.name = name;
         this.proxy = proxy;
@@ -115,7 +117,8 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
                             + ". Use an address of this machine and a free UDP port.",
                     e);
         }
-        thread = Thread.ofPlatform().daemon().name("headgate-gossip").start(this::run);
+        task = tasks.platformTask("gossip", new TickAndReceive());
+        task.wake();
     }
 
     /** Gossips with the nodes that {@link #presence} knows now. */
@@ -249,16 +252,26 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
         }
     }
 
-    private void run() {
-        long nextTickNanos = System.nanoTime();
-        var packet = new DatagramPacket(new byte[GossipCipher.MAX_BYTES], GossipCipher.MAX_BYTES);
-        while (!isClosed) {
+    private final class TickAndReceive implements SupervisedTask.Step {
+        private final DatagramPacket packet =
+                new DatagramPacket(new byte[GossipCipher.MAX_BYTES], GossipCipher.MAX_BYTES);
+        private long nextTickNanos = System.nanoTime();
+
+        @Override
+        public Duration run() {
             long nowNanos = System.nanoTime();
             if (nowNanos - nextTickNanos >= 0) {
                 nextTickNanos = nowNanos + Gossip.TICK_NANOS;
-                BackgroundSteps.run("gossip", () -> tick(nowNanos));
+                tick(nowNanos);
             }
             receive(packet, nextTickNanos - nowNanos);
+            return socket.isClosed() ? SupervisedTask.UNTIL_WOKEN : Duration.ZERO;
+        }
+
+        /** A failed tick or message is not repeated, and a pause would make the peers suspect this node. */
+        @Override
+        public Backoff backoff() {
+            return Backoff.NONE;
         }
     }
 
@@ -304,11 +317,9 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             socket.receive(packet);
             byte[] opened = secrets.decrypt(Arrays.copyOf(packet.getData(), packet.getLength()));
             if (WriterGossip.accepts(opened)) {
-                Map<String, WriterRecord> records = WriterGossip.decode(opened);
-                BackgroundSteps.run("gossip", () -> writers.heard(records));
+                writers.heard(WriterGossip.decode(opened));
             } else {
-                Message message = GossipCodec.decode(opened);
-                BackgroundSteps.run("gossip", () -> onMessage(message));
+                onMessage(GossipCodec.decode(opened));
             }
         } catch (SocketTimeoutException _) {
             // Time for the next tick.
@@ -326,12 +337,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
         socket.close();
-        try {
-            thread.join(TimeUnit.SECONDS.toMillis(5));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        task.finish(Duration.ofSeconds(5));
     }
 }

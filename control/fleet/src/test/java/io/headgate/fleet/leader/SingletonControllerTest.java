@@ -5,6 +5,8 @@ import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.headgate.base.task.TaskStatus;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigChange;
@@ -62,7 +64,7 @@ class SingletonControllerTest {
 
         Worker(Store store, String node) {
             this.store = store;
-            runner = new ControllerRunner<>(this, node);
+            runner = new ControllerRunner<>(this, node, new TaskSupervisor());
             lease = store.lease(Duration.ofMinutes(5));
         }
 
@@ -217,15 +219,20 @@ class SingletonControllerTest {
     }
 
     @Test
-    void aRefusalOrAMistakeEndsNothingElseAndALostStoreIsTold() {
+    void aBugIsReportedAsAFailingTaskAndAStoreFailureIsRethrown() {
         var refused = new ConfigRejectedException(List.of("no"));
         var lost = new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ true, "away");
         try (LeaseHold lease = store.lease(Duration.ofMinutes(5))) {
             var wrong = new Failing(List.of(refused, new IllegalStateException("wrong"), refused), new ArrayList<>());
-            new ControllerRunner<>(wrong, "n1").runOnce(sight(store), lease.id());
+            var tasks = new TaskSupervisor();
+            new ControllerRunner<>(wrong, "n1", tasks).runOnce(sight(store), lease.id());
             assertThat(wrong.tried).containsExactly(0, 1);
+            assertThat(tasks.status()).containsExactly(new TaskStatus("controller-failing", true, null, 1, "wrong"));
+            new ControllerRunner<>(new Failing(List.of(), List.of()), "n1", tasks).runOnce(sight(store), lease.id());
+            assertThat(tasks.status().getFirst().isFailing()).isFalse();
             var away = new Failing(List.of(lost), new ArrayList<>());
-            assertThatThrownBy(() -> new ControllerRunner<>(away, "n1").runOnce(sight(store), lease.id()))
+            assertThatThrownBy(() ->
+                            new ControllerRunner<>(away, "n1", new TaskSupervisor()).runOnce(sight(store), lease.id()))
                     .isSameAs(lost);
         }
     }

@@ -3,6 +3,7 @@ package io.headgate.fleet.leader;
 import static io.headgate.property.Generators.integers;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.objects.ConfigObjects;
 import io.headgate.configuration.yaml.ProblemCollector;
@@ -213,8 +214,12 @@ class SiteFailureDetectorTest {
                             new Attribution("", "me@here", ""));
             List<Decision> done = new ArrayList<>();
             var keepers = List.of(
-                    new ControllerRunner<>(new SiteFailoverController(() -> SiteEvidence.NONE, done::add), "w1"),
-                    new ControllerRunner<>(new SiteFailoverController(() -> SiteEvidence.NONE, done::add), "w2"));
+                    new ControllerRunner<>(
+                            new SiteFailoverController(() -> SiteEvidence.NONE, done::add), "w1", new TaskSupervisor()),
+                    new ControllerRunner<>(
+                            new SiteFailoverController(() -> SiteEvidence.NONE, done::add),
+                            "w2",
+                            new TaskSupervisor()));
             List<Long> leases = List.of(first.id(), second.id());
             long now = 0;
             for (List<NodeReport> nodes : List.of(

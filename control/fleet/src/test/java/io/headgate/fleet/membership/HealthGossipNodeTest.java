@@ -2,6 +2,7 @@ package io.headgate.fleet.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.NodeKeyring;
@@ -45,7 +46,7 @@ class HealthGossipNodeTest {
         List.of(ofA, ofB).forEach(each -> each.update(nodes -> nodes.reported(reports, 0)));
         var answer = new CompletableFuture<List<String>>();
         try (var proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
-                var a = new HealthGossipNode("a", east, secrets(), proxy, ofA, writers, events)) {
+                var a = new HealthGossipNode("a", east, secrets(), proxy, ofA, writers, events, new TaskSupervisor())) {
             ofA.listen(nodes -> {
                 if (nodes.deserted().contains("west")) {
                     answer.complete(CompletableFuture.supplyAsync(a::present)
@@ -54,7 +55,8 @@ class HealthGossipNodeTest {
                 }
             });
             a.updatePeers();
-            try (var b = new HealthGossipNode("b", west, secrets(), proxy, ofB, writers, events)) {
+            try (var b =
+                    new HealthGossipNode("b", west, secrets(), proxy, ofB, writers, events, new TaskSupervisor())) {
                 b.updatePeers();
                 Await.until(
                         "a hears b", () -> !ofA.read(SitePresence::remembered).isEmpty());

@@ -2,6 +2,7 @@ package io.headgate.autoscale.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.model.SiteDrain;
@@ -204,7 +205,7 @@ class HeldSiteTest {
             this.site = site;
             List<SingletonController<?>> loops = List.of(
                     new SiteFailoverController(() -> SiteEvidence.NONE, _ -> {}), new ScalingController(name, this));
-            visit = new ConfigSync(name, store, loops, new Random(1));
+            visit = new ConfigSync(name, store, loops, new Random(1), new TaskSupervisor());
         }
 
         /** As if its lease had run out. */

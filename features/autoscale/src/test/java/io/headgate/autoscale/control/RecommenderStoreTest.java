@@ -142,7 +142,8 @@ final class RecommenderStoreTest {
                             throw e.getCause();
                         }
                     });
-            sync = new ConfigSync(name, crashing, List.of(new ScalingController(name, this)), new Random(1));
+            sync = new ConfigSync(
+                    name, crashing, List.of(new ScalingController(name, this)), new Random(1), new TaskSupervisor());
         }
 
         boolean hasCrashed() {

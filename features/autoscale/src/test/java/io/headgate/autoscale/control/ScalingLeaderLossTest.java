@@ -3,6 +3,7 @@ package io.headgate.autoscale.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.autoscale.control.ScalingDecision.Stage;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.ConfigSync;
 import io.headgate.fleet.config.ConfigRevision;
 import io.headgate.fleet.membership.LocalConfigCopy;
@@ -91,7 +92,12 @@ class ScalingLeaderLossTest {
             this.name = name;
             this.callsLeft = callsLeft;
             var store = new MemberStore(member, Duration.ofSeconds(5));
-            visit = new ConfigSync(name, dying(store), List.of(new ScalingController(name, this)), new Random(1));
+            visit = new ConfigSync(
+                    name,
+                    dying(store),
+                    List.of(new ScalingController(name, this)),
+                    new Random(1),
+                    new TaskSupervisor());
         }
 
         private Store dying(Store store) {

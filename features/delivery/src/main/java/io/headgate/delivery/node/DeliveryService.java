@@ -1,7 +1,8 @@
 package io.headgate.delivery.node;
 
+import io.headgate.base.Attempt;
 import io.headgate.base.PrivateFiles;
-import io.headgate.base.task.BackgroundSteps;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent.Change;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
@@ -23,6 +24,7 @@ import io.headgate.store.Unavailable;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -182,7 +184,7 @@ final class DeliveryService implements AutoCloseable {
 
     void maintain() {
         if (mustOpenStore) {
-            mustOpenStore = !BackgroundSteps.run("opening the event store", store::open);
+            mustOpenStore = !attempt("open the event store", store::open);
         }
         if (sealer != null && sealer.haveKeysChanged()) {
             resolver.clear();
@@ -199,8 +201,18 @@ final class DeliveryService implements AutoCloseable {
     boolean retireIfUnused() {
         return active.delivery() == null
                 && topics.appliedAt().filter(monitor::wasEmptyAfter).isPresent()
-                && BackgroundSteps.run(
-                        "ending delivery", () -> Files.deleteIfExists(DeliveryComponent.marker(context)));
+                && attempt("end delivery", () -> Files.deleteIfExists(DeliveryComponent.marker(context)));
+    }
+
+    private boolean attempt(String action, TaskSupervisor.Work work) {
+        return context.tasks().attempt("delivery-store", () -> {
+            try {
+                work.run();
+            } catch (IOException e) {
+                // Unchecked, so that the supervisor logs it.
+                throw new UncheckedIOException("cannot " + action + ": " + Attempt.reason(e), e);
+            }
+        });
     }
 
     /** Adds the sealing keys to those that the certificates have reported, and returns the status of delivery. */

@@ -47,6 +47,33 @@ public final class TaskSupervisor {
                 }));
     }
 
+    /** Work that {@link #attempt} runs. If it fails, it must leave a state from which it can be repeated. */
+    @FunctionalInterface
+    public interface Work {
+        void run() throws Exception;
+    }
+
+    /**
+     * Runs work on the calling thread, for a task that shares its thread with others. Never throws. The task is listed
+     * from its first attempt on, and is failing until an attempt succeeds. The caller decides when to try again.
+     *
+     * @return whether the work succeeded
+     */
+    public boolean attempt(String name, Work work) {
+        TaskOutcomes named = outcomes(name);
+        named.opened(this);
+        try {
+            work.run();
+            named.succeeded(this);
+            return true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (Throwable failure) {
+            named.failed(this, failure);
+        }
+        return false;
+    }
+
     private TaskOutcomes outcomes(String name) {
         return outcomes.computeIfAbsent(name, TaskOutcomes::new);
     }

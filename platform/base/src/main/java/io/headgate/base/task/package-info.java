@@ -2,7 +2,7 @@
  * Background work that survives its own failures, and whose state operators can see.
  *
  * <p>A node has one {@code TaskSupervisor}. A feature asks it for a {@code SupervisedTask} to repeat a step, or for an
- * executor to run separate jobs, and closes what it got.
+ * executor to run separate jobs, and closes what it got. Work on an existing thread goes through {@code attempt}.
  *
  * {@snippet lang=java :
  * SupervisedTask task = supervisor.task("key-refresh", () -> {

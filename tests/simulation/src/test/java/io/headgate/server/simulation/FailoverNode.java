@@ -1,6 +1,7 @@
 package io.headgate.server.simulation;
 
 import io.headgate.balance.EndpointHealth;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.ConfigResult;
 import io.headgate.configuration.ConfigSource;
@@ -147,7 +148,11 @@ final class FailoverNode {
                 decision -> invariants.automationActed(this, decision));
         while (true) {
             try (var sync = new ConfigSync(
-                    name, new StrandStore(strand, environment, client), List.of(controller), environment.random())) {
+                    name,
+                    new StrandStore(strand, environment, client),
+                    List.of(controller),
+                    environment.random(),
+                    new TaskSupervisor())) {
                 while (true) {
                     synchronize(sync);
                     strand.sleep(environment, PERIOD);

@@ -2,6 +2,7 @@ package io.headgate.server.simulation;
 
 import io.headgate.balance.Balancer;
 import io.headgate.balance.TriedEndpoints;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigReloader;
 import io.headgate.configuration.ConfigResult;
@@ -175,7 +176,7 @@ final class FrontNode implements Node<ClusterMessage> {
     private void follow(Strand strand) {
         while (true) {
             try (var store = new StrandStore(strand, environment, ownStore::ask);
-                    var visit = new ConfigSync(name, store, loops, environment.random())) {
+                    var visit = new ConfigSync(name, store, loops, environment.random(), new TaskSupervisor())) {
                 while (true) {
                     LocalConfigCopy found = visit.newest(newest, null);
                     if (found != null && !found.equals(newest)) {

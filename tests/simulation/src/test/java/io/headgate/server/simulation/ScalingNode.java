@@ -73,7 +73,8 @@ final class ScalingNode implements Node<ClusterMessage> {
         LocalConfigCopy nothing = LocalConfigCopy.of(ConfigRevision.NONE, new TreeMap<>(), FleetSecrets.first(""));
         while (true) {
             try (var client = new StrandStore(strand, environment, store::ask);
-                    var visit = new ConfigSync(name, client, List.of(loop), environment.random())) {
+                    var visit =
+                            new ConfigSync(name, client, List.of(loop), environment.random(), new TaskSupervisor())) {
                 while (true) {
                     boolean _ = visit.report(report);
                     world.writeRequests(environment.self(), client, environment.wallMillis());
