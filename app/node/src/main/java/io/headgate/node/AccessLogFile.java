@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * Appends the access log to a file or to standard output on its own thread, so that a slow disk drops log lines and
  * never delays requests.
  *
- * <p>Batches wait in a bounded queue; when it is full they are dropped, counted and reported. A file that a log
- * rotation has moved away is opened anew by a reload.
+ * <p>Batches wait in a bounded queue; when it is full they are dropped, counted and reported. A reload reopens the file
+ * after log rotation has moved it.
  */
 public final class AccessLogFile implements AccessLog, AutoCloseable {
     /** Of up to about 40 KiB each. */
@@ -63,7 +63,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     private final LongAdder droppedLines;
     /** Not reported yet. */
     private final AtomicLong lostBatches = new AtomicLong();
-    /** Ends when the log is open, or whoever opens it does not wait any more. */
+    /** Completes when the log opens or fails to open, or when {@link #awaitOpen} times out. */
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     /** Written once, by the writer. */
     private volatile boolean isOpen;
@@ -90,8 +90,8 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     }
 
     /**
-     * Opens what the configuration names. What does not open soon, such as a pipe that nobody reads yet or a file on a
-     * disk that hangs, is waited for while lines wait or are lost.
+     * Opens the configured access log. If opening blocks, as for a pipe without a reader or a file on a hung disk, it
+     * continues in the background while lines are queued or dropped.
      *
      * @param droppedLines counts the lines that are not written
      * @throws IOException naming the file if it cannot be opened
@@ -279,7 +279,10 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
         }
     }
 
-    /** Writes what is waiting, then closes; what nobody takes for a while is lost. Standard output stays open. */
+    /**
+     * Writes the queued lines and closes the file. Lines not written within {@link #IO_TIMEOUT} are dropped. Standard
+     * output stays open.
+     */
     @Override
     public void close() {
         ending.countDown();

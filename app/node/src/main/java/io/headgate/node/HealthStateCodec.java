@@ -23,7 +23,7 @@ final class HealthStateCodec {
                 .toList();
     }
 
-    /** Lines that another version may have written otherwise are left out: checks find it anew. */
+    /** Skips unrecognized lines, which another version may have written: health checks determine that state again. */
     static Map<HealthPeers.Endpoint, EndpointHealth> of(List<String> lines) {
         Map<HealthPeers.Endpoint, EndpointHealth> found = new HashMap<>();
         for (String line : lines) {

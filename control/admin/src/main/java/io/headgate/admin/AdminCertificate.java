@@ -45,10 +45,10 @@ public final class AdminCertificate extends X509ExtendedKeyManager {
     }
 
     /**
-     * TLS for who asks.
+     * Creates the TLS context for a client of the admin API.
      *
-     * @param authority has to have signed the other's certificate; null: one that the machine trusts did
-     * @throws IOException if the file is not what it should be
+     * @param authority the CA that must have signed the server's certificate; null for the system's trusted CAs
+     * @throws IOException if the CA file is unreadable or invalid
      */
     public static SSLContext client(@Nullable Path authority) throws IOException {
         return JdkClientTls.context(TrustedCas.read(authority == null ? TrustedCas.SYSTEM : authority), null);

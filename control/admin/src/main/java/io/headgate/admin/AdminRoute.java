@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * One route of the admin API: its method, required role, parameters, response type and handler. {@link OpenApi}
  * generates its description from this.
  *
- * @param role needed where there are tokens; null: none, as for those who only ask whether the process lives
+ * @param role the role required if tokens are configured; null if none is required, as for liveness probes
  * @param summary a sentence without its full stop
- * @param parameters that the query may have
- * @param body what is sent along; null for nothing
- * @param answer what comes back as JSON; null if it is something else
+ * @param parameters the accepted query parameters
+ * @param body a description of the request body; null if there is none
+ * @param answer the type of the JSON response; null if the response is not JSON
  */
 public record AdminRoute(
         String method,

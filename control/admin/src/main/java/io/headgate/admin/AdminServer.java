@@ -43,10 +43,10 @@ import org.slf4j.LoggerFactory;
  * The HTTP server of the admin endpoint, with one virtual thread per request. One thread configures, starts and closes
  * it.
  *
- * <p>Without tokens it is on loopback, and whoever can open a socket on this machine may look; a web page that the
- * operator's browser has open may not. Such a page reaches loopback by a DNS name of its own that resolves there, so a
- * request whose Host is not loopback by itself is refused. With tokens only those who have one are answered, but for
- * the routes that need none; what they change, or would like to, is written down as events.
+ * <p>Without tokens, the server listens on loopback and any local process has read access, but a web page in the
+ * operator's browser must not. Such a page can reach loopback through its own DNS name (DNS rebinding), so the server
+ * rejects a request unless its Host header is literally a loopback host. With tokens, a request needs a valid one
+ * unless its route requires no role. Changes and attempted changes are logged as audit events.
  */
 public final class AdminServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
@@ -107,7 +107,7 @@ public final class AdminServer implements AutoCloseable {
     private final @Nullable AdminCertificate identity;
 
     private final ExecutorService threads;
-    /** Written by whoever configures, read by all requests. */
+    /** Written by the configuring thread, read by all request threads. */
     private volatile AdminConfig config;
 
     private boolean started;
@@ -124,13 +124,13 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * What was asked.
+     * A request to the admin API.
      *
-     * @param parameters of the query, which the route has
-     * @param accept the Accept field, null when there is none
-     * @param by whose token was shown; {@code anybody} without tokens
-     * @param role of that token; {@code read} without tokens
-     * @param body what was sent along
+     * @param parameters the query parameters, all of which the route declares
+     * @param accept the Accept header; null if there is none
+     * @param by the name of the presented token; {@code anybody} without tokens
+     * @param role the role of that token; {@code read} without tokens
+     * @param body the request body
      */
     @SuppressWarnings("ArrayRecordComponent") // read once
     public record Request(
@@ -345,7 +345,9 @@ public final class AdminServer implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    /** Accepts nobody any more, and ends when what is under way is answered. */
+    /**
+     * Stops accepting connections, waits up to {@link #LAST_ANSWERS_SECONDS} for requests in flight, and shuts down.
+     */
     void leave() {
         server.stop(LAST_ANSWERS_SECONDS);
         threads.shutdownNow();
@@ -407,7 +409,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /** RFC 9110, 12.5.3, but for weights other than 0: whoever names gzip can read it. */
+    /** Returns whether the client accepts gzip (RFC 9110, 12.5.3). All weights above 0 are treated alike. */
     private static boolean takesGzip(Headers headers) {
         return headers.getOrDefault("Accept-Encoding", List.of()).stream()
                 .flatMap(field -> Stream.of(field.split(",", -1)))

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The expiry time of a certificate that a node presents or trusts, or of a CRL.
  *
- * @param use who needs it first, such as {@code listener web}
- * @param due from when on it should have been renewed
+ * @param use the first component that uses it, such as {@code listener web}
+ * @param due the time from which renewal is overdue
  * @param end for a chain, the earliest expiry in it
  * @param chain null for a CA or a CRL
  */

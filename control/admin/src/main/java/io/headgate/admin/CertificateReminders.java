@@ -10,11 +10,11 @@ import java.util.Map;
 /**
  * Decides when to warn that a certificate is about to expire. Sans-I/O; confined to one thread.
  *
- * <p>Once when it is due for renewal, again whenever half of the time that was left then is over, and when it has
- * ended: few words for who renews in time, and more the closer the end comes.
+ * <p>It warns when renewal is due, again each time half of the remaining validity has passed, and on expiry. A timely
+ * renewal therefore causes few warnings, and they become more frequent as expiry approaches.
  */
 final class CertificateReminders {
-    /** So short before the end nobody is told again. */
+    /** No repeat warning is scheduled within this time before expiry. */
     private static final Duration LAST = Duration.ofHours(12);
 
     /** A file has another certificate when it is renewed. */

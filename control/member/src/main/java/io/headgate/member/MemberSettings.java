@@ -49,10 +49,11 @@ public record MemberSettings(
         EtcdRequestLimits limits) {
 
     /**
-     * Starts the member whose folder this is, or makes it.
+     * Starts the member stored in this directory, or creates it.
      *
-     * @param fatal told when it cannot go on: it has ended, and must not be started again in this process
-     * @throws IOException if the folder is another one's, an address cannot be had, or nobody lets it join
+     * @param fatal called on a fatal error: the member has stopped and must not be restarted in this process
+     * @throws IOException if the directory belongs to another member, an address cannot be bound, or no member accepts
+     *     the join request
      */
     public StoreMember start(Path folder, RunningMember.FatalHandler fatal) throws IOException {
         return StoreMember.start(

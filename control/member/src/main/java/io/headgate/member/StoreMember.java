@@ -135,7 +135,7 @@ public final class StoreMember implements AutoCloseable {
                     settings.clientTls() == null ? clients : clients.withTls(settings.clientTls()),
                     group,
                     sockets.serverChannel());
-            // Who was removed can do nothing for them any more.
+            // A removed member can no longer serve its clients.
             var _ = member.leaving()
                     .thenRunAsync(
                             server::dismissClients,

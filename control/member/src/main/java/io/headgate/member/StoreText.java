@@ -41,7 +41,7 @@ public final class StoreText {
         }
     }
 
-    /** For whoever runs a member that other machines reach and that knows none of them. */
+    /** The warning for a member that is reachable from other machines and does not authenticate its clients. */
     public static final String OPEN_TO_ANYBODY =
             "the store does not require client certificates from your own CA, so any client that reaches it can read"
                     + " and change everything, including the configuration and the nodes' secret. Start it with"

@@ -68,16 +68,17 @@ public record TlsFiles(
     }
 
     /**
-     * For a member's clients, who have to show certificates too if there is an authority; null without a certificate.
+     * Returns the TLS settings for a member's client listener; null without a certificate. Client certificates are
+     * required if a CA is configured.
      */
     public @Nullable EtcdServerTls forClients() {
         return certificate == null ? null : new EtcdServerTls(certificate, key == null ? certificate : key, authority);
     }
 
     /**
-     * Between members, who show one another their certificates. To be closed by the member.
+     * Loads the contexts for mutual TLS between members. The member must close the result.
      *
-     * @throws IOException naming the file that is not what it should be
+     * @throws IOException naming the file that is unreadable or invalid
      */
     FileReloader<PeerTls> betweenMembers() throws IOException {
         Path signing = authority;

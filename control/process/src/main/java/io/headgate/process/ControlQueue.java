@@ -44,7 +44,7 @@ public final class ControlQueue {
         return waiting.take();
     }
 
-    /** Waits for {@link Order#STOP} and leaves all others aside, at most {@code patience}. */
+    /** Waits at most {@code patience} for {@link Order#STOP}, and discards all other commands meanwhile. */
     public void awaitStop(Duration patience) throws InterruptedException {
         long endNanos = System.nanoTime() + patience.toNanos();
         @Nullable Order next;

@@ -48,8 +48,7 @@ public final class HandoverRequestListener implements AutoCloseable {
     private final HandoverCoordinator succession;
 
     /**
-     * Had by whoever is being answered. There is one handover at a time: who comes meanwhile is refused, and does not
-     * wait.
+     * Held while a request is handled. Only one handover runs at a time: a concurrent request is rejected, not queued.
      */
     private final Semaphore turn = new Semaphore(1);
 
@@ -59,7 +58,7 @@ public final class HandoverRequestListener implements AutoCloseable {
         this.succession = succession;
     }
 
-    /** Opens the desk of this process; gives null where it cannot have one, which only those miss who ask. */
+    /** Opens this process's handover socket. Returns null if that fails, which affects only handover requests. */
     public static @Nullable HandoverRequestListener open(HandoverCoordinator succession) {
         try {
             Path path = HandoverSocket.ofThisProcess();
@@ -121,7 +120,7 @@ public final class HandoverRequestListener implements AutoCloseable {
         }
     }
 
-    /** Whoever has asked and does not wait changes nothing. */
+    /** Sends a line to the client. A client that has disconnected does not affect the handover. */
     private static void say(SocketChannel asker, String line) {
         try {
             asker.write(ByteBuffer.wrap((line + "\n").getBytes(UTF_8)));
@@ -130,7 +129,7 @@ public final class HandoverRequestListener implements AutoCloseable {
         }
     }
 
-    /** Ends a handover that is under way, and waits until whoever asked has heard of it. */
+    /** Aborts a handover in progress, and waits a bounded time for the response to be sent to its client. */
     @Override
     public void close() {
         try {

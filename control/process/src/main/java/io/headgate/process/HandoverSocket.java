@@ -65,7 +65,7 @@ public final class HandoverSocket {
         return folder.resolve("handover-" + process);
     }
 
-    /** Who owns a file, by number: a service's user need not have a name. */
+    /** Returns the numeric user ID of a file's owner, because a service's user need not have a name. */
     static int user(Path file) throws IOException {
         return (int) Files.getAttribute(file, USER);
     }

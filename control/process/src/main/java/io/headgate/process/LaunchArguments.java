@@ -17,10 +17,10 @@ public final class LaunchArguments {
     private LaunchArguments() {}
 
     /**
-     * The command that starts the program anew.
+     * Returns the command that starts another instance of the program.
      *
-     * @param arguments of this one
-     * @throws IOException where the system does not say how java was started, and no launcher has
+     * @param arguments the arguments of this process
+     * @throws IOException if no launcher is set and the operating system does not expose the JVM's command line
      */
     static List<String> command(List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>();

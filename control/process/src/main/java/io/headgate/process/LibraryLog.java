@@ -23,7 +23,7 @@ public final class LibraryLog implements SLF4JServiceProvider {
     /** The version of SLF4J that this is written for. */
     private static final String API_VERSION = "2.0.99";
 
-    /** Null: the standard error. Written by who runs a node, read by any thread. */
+    /** Null to log to standard error. Written by the thread that runs the node, read by any thread. */
     private static volatile @Nullable EventLog events;
 
     private final Map<String, LibraryLogger> loggers = new ConcurrentHashMap<>();

@@ -83,7 +83,7 @@ final class LibraryLogger extends LegacyAbstractLogger {
         events.publish(NodeEvent.Kind.PROBLEM, message, fields);
     }
 
-    /** A message may quote what a stranger has sent. */
+    /** Formats a log line. The message is sanitized because it may quote input from an untrusted client. */
     private static String line(Level level, String message, @Nullable String trace) {
         return String.format(
                 "%s %-5s %s%s",

@@ -24,7 +24,7 @@ public final class MaintenanceThread implements AutoCloseable {
 
     private static final Duration HOLD_PATIENCE = Duration.ofSeconds(20);
 
-    /** Had by whoever may do something: the thread while it does a step, or who {@linkplain #hold holds} it. */
+    /** Held by the maintenance thread while it runs a step, or by the caller of {@link #hold}. */
     private final Semaphore turn = new Semaphore(1);
 
     private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();

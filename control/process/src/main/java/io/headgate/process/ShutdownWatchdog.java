@@ -17,11 +17,11 @@ public final class ShutdownWatchdog implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     /**
-     * Begins to count.
+     * Starts the countdown.
      *
-     * @param patience from now on
-     * @param waiting the thread that is to come to its end
-     * @param end ends the process, whatever its threads do
+     * @param patience the shutdown timeout, measured from now
+     * @param waiting the thread that is expected to finish shutting down
+     * @param end halts the process regardless of the state of its threads
      */
     public ShutdownWatchdog(Duration patience, Thread waiting, EventLog events, Runnable end) {
         Thread.ofPlatform().daemon().name("headgate-deadline").start(() -> {

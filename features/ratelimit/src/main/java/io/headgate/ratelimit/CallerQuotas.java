@@ -21,7 +21,7 @@ final class CallerQuotas {
     /** Of each period; others share a bucket. */
     private static final int KEYS = 100_000;
 
-    /** Those of which somebody has brought a quota. */
+    /** The token buckets of each period for which a caller has supplied a quota. */
     private final Map<ExternalLimitCheck.Period, TokenBuckets> tables = new ConcurrentHashMap<>();
 
     TokenBuckets buckets(ExternalLimitCheck.Period period, long nowNanos) {

@@ -104,8 +104,8 @@ final class CompiledRateLimit {
     }
 
     /**
-     * Whether something is counted that somebody else has: its client is not exempt. Makes its key of the values that
-     * it has for the parts of the key, in their order; {@code all} has none.
+     * Returns whether a request that an external proxy handles is counted, that is, its client is not exempt. Writes
+     * its key to {@code sink} from the values of the key's parts, in order; {@code all} has no value.
      */
     boolean counts(List<String> values, LimitKeySink sink) {
         return key.write(values, sink);

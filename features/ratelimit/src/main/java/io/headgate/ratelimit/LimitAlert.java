@@ -7,7 +7,7 @@ public sealed interface LimitAlert {
     /** One sentence. */
     String words();
 
-    /** It has refused somebody in every minute: it is too low, or somebody does not give up. */
+    /** The limit has rejected requests in each of the last minutes: it is too low, or a client keeps retrying. */
     record Saturated(String limit, int minutes) implements LimitAlert {
         @Override
         public String words() {
@@ -16,7 +16,7 @@ public sealed interface LimitAlert {
         }
     }
 
-    /** Nobody has been refused for a minute, after a long time. */
+    /** A previously saturated limit has rejected no request for a minute. */
     record Relieved(String limit) implements LimitAlert {
         @Override
         public String words() {

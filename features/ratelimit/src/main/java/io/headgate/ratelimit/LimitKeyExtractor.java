@@ -63,8 +63,8 @@ interface LimitKeyExtractor {
     }
 
     /**
-     * Gives {@code sink} what a request has whose part has this value: one that stands in a configuration, or that
-     * somebody says who has the request.
+     * Writes to {@code sink} the key data of a request whose {@code part} has this value. The value comes from the
+     * configuration or from the external proxy that handles the request.
      */
     static void written(KeyPart part, String value, LimitKeySink sink) {
         byte[] octets = value.getBytes(UTF_8);

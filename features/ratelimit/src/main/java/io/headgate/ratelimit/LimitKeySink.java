@@ -10,10 +10,10 @@ public interface LimitKeySink {
     /** What means the same in capitals. */
     void host(byte[] octets, int from, int to);
 
-    /** What anybody may read. */
+    /** Adds a value that is safe to display. */
     void text(byte[] octets, int from, int to);
 
-    /** What its owner proves who it is with, perhaps. */
+    /** Adds a value that may contain credentials. */
     void secret(byte[] octets, int from, int to);
 
     /** Makes the number of them that the key is counted by. Confined to one thread. */

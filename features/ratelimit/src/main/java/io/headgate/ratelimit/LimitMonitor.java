@@ -20,7 +20,7 @@ final class LimitMonitor {
 
     private static final class Seen {
         private Counts counts;
-        /** How many minutes in a row somebody has been refused. */
+        /** The number of consecutive minutes in which the limit has rejected a request. */
         private int minutes;
 
         private boolean isCrowded;

@@ -16,7 +16,7 @@ final class PriorityShares {
     private final PriorityPolicy precedence;
     /** Of the whole limit. */
     private final double perSecond;
-    /** By rank; null for those that get nothing, and for those that nobody keeps out. */
+    /** Indexed by rank; null for ranks without a guaranteed share, and for those with no higher priority above them. */
     private final @Nullable TokenBuckets[] buckets = new TokenBuckets[PriorityPolicy.RANKS];
 
     private PriorityShares(PriorityPolicy precedence, double perSecond, long nowNanos) {

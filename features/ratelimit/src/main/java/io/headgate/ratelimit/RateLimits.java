@@ -88,11 +88,11 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     /**
-     * No limits yet.
+     * Creates an instance without limits.
      *
-     * @param secret gives at least {@link SecretHash#SECRET_BYTES}, by which keys are hashed; nobody outside may know
-     *     them. Asked for when there is a limit: most nodes have none, and start without
-     * @param nanoTime monotonic nanoseconds, as the proxy has them
+     * @param secret supplies at least {@link SecretHash#SECRET_BYTES} bytes for hashing keys, which must stay
+     *     confidential. Called only once there is a limit: most nodes have none, and start without the secret
+     * @param nanoTime monotonic nanoseconds, from the same clock as the proxy's
      */
     public RateLimits(Supplier<byte[]> secret, LongSupplier nanoTime, TaskSupervisor tasks) {
         this.secret = secret;
@@ -277,8 +277,8 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     /**
-     * There are other nodes, with which this one keeps limits whose scope is global. To be called before the first
-     * configuration is compiled; whoever does keeps the node's shares of what this returns.
+     * Enables enforcing global limits together with other nodes. Must be called before the first configuration is
+     * compiled. The caller maintains this node's shares of the returned limits.
      */
     public GlobalLimits share() {
         isShared = true;
@@ -320,8 +320,8 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     /**
-     * Answers somebody who has requests elsewhere. Any thread, once a configuration with limits is in force; what this
-     * gives belongs to that thread.
+     * Starts a rate limit check for an external proxy. Any thread may call this once a configuration with limits is
+     * active; the result is confined to that thread.
      */
     public ExternalLimitCheck inquire(long nowNanos) {
         return new ExternalLimitCheck(

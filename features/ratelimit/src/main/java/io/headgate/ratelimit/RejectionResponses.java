@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Builds the HTTP responses for clients that exceed one quota. Thread-safe. A response is cached for each whole second
  * of waiting time up to a minute, so the clients that are rejected most often cost the least.
  *
- * <p>A client over its quota gets 429, {@code Retry-After} and the fields that the configuration wants; gRPC has a
- * status of its own. What a pool can take is nobody's quota, so its limit only says that there is too much to do.
+ * <p>A client over its quota gets 429, {@code Retry-After} and the configured headers; gRPC has its own status. A
+ * pool's capacity is not a client's quota, so its limit only reports overload.
  */
 final class RejectionResponses {
     private static final int KEPT = 61;
@@ -24,7 +24,7 @@ final class RejectionResponses {
     /** A day: a client should look again by then, whatever its limit was. */
     private static final long MOST_SECONDS = 86_400;
 
-    /** For limits that stand for what a pool can take, and for nobody's quota. */
+    /** The responses for limits that represent a pool's capacity rather than a client's quota. */
     static final RejectionResponses OVERLOADED =
             new RejectionResponses(new LimitResponses("overloaded", Feedback.NONE), Quota.BLOCKED);
 
@@ -80,7 +80,7 @@ final class RejectionResponses {
         return overloaded.with("retry-after", Long.toString(seconds));
     }
 
-    /** What a client over its quota is told in fields, for whoever answers it in this node's place. */
+    /** Returns the headers that an external proxy should send to a client that is over its quota. */
     List<Map.Entry<String, String>> fields(long waitNanos) {
         return responses.rejectionFields(exhausted(seconds(waitNanos)));
     }

@@ -52,7 +52,7 @@ final class RunningConcurrencyLimit {
         }
     }
 
-    /** Returns whether it can {@link #become} another version. A limit that gains or loses its key starts anew. */
+    /** Returns whether it can {@link #become} another version. A limit that gains or loses its key is recreated. */
     boolean canBecome(ConcurrencyLimitConfig next) {
         return (slots == null) == (next.perKey() == null);
     }
@@ -110,7 +110,7 @@ final class RunningConcurrencyLimit {
         if (endpointNanos == 0 && status == TIMED_OUT) {
             limit.answered(ConcurrencyLimit.NEVER, /* restNanos= */ 0, nowNanos);
         } else if (endpointNanos > 0 && status > 0 && status < 500 && status != 429) {
-            // Who fails or refuses does it sooner or later than who works.
+            // The latency of errors and rejections is not representative, so they are not sampled.
             limit.answered(endpointNanos, /* restNanos= */ 0, nowNanos);
         }
         limit.leave(rank);

@@ -89,7 +89,7 @@ final class RunningRateLimit {
         return nanos;
     }
 
-    /** Who goes first, if it stands for what a pool can take. */
+    /** Returns the priority shares, which apply if this limit represents a pool's capacity. */
     PriorityShares leastShares() {
         return leastShares;
     }

@@ -102,12 +102,13 @@ public final class ConfigApi implements NodeComponent {
     record Configuration(long revision, Object objects) {}
 
     /**
-     * Who changed what.
+     * An entry in the change history.
      *
-     * @param revision what the change made, or the newest one then if it was no change of the configuration
-     * @param changed objects that are as they are since then
-     * @param removed objects that it has taken away
-     * @param secret the number of the nodes' new secret; null if that was not changed
+     * @param revision the revision that the change created, or the latest one at the time if the configuration did not
+     *     change
+     * @param changed the objects that were last modified by this change
+     * @param removed the objects that this change removed
+     * @param secret the number of the nodes' new secret; null if the secret did not change
      */
     record Revision(
             long revision,
@@ -152,9 +153,9 @@ public final class ConfigApi implements NodeComponent {
     }
 
     /**
-     * Who serves what.
+     * The rollout status of a revision across the nodes.
      *
-     * @param isServed whether all that are there serve the revision that was asked for
+     * @param isServed whether all running nodes serve the requested revision
      * @param absent nodes that are lost or stopped
      */
     record Nodes(long revision, boolean isServed, List<NodeReport> nodes, List<NodeRegistry.Entry> absent) {

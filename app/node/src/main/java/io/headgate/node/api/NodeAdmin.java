@@ -205,7 +205,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         state = state.in(Phase.DRAINING);
     }
 
-    /** Whether somebody goes by what {@code /ready} says: it has been asked within the last minute. */
+    /** Returns whether a readiness probe is in use: {@code /ready} was requested within the last minute. */
     public boolean isWatched() {
         return lastReadinessCheck.isAfter(clock.instant().minus(WATCHED_FOR));
     }

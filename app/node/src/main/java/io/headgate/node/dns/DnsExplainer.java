@@ -38,12 +38,12 @@ import java.util.stream.Collectors;
  */
 public record DnsExplainer(
         Configuration frontDoor, SiteStates states, Map<DnsName, Map<String, SiteHealthTracker.View>> views) {
-    /** Who has done that is not said here, as a file may have. */
+    /** Names no author, because the drain may come from a configuration file. */
     private static final String DRAINED = "drained in the configuration; ";
 
     private static final IpPrefix ANYBODY = IpPrefix.parse("0.0.0.0/0");
 
-    /** Of a node that nobody asked: only what is in its file is known. */
+    /** Creates an explainer from the configuration alone, without querying a running node. */
     public static DnsExplainer ofFile(Configuration frontDoor) {
         var constraints = new SiteConstraints(
                 SiteHealthTracker.Host.writers(SiteHealthTracker.Host.of(frontDoor), Map.of()),
@@ -70,12 +70,12 @@ public record DnsExplainer(
     }
 
     /**
-     * The answer to one client.
+     * The DNS response to one client.
      *
-     * @param host as it stands in the configuration, without the last dot
-     * @param network everybody in it gets the same answer: the scope that resolvers are told
-     * @param sites in the order in which they suit the client
-     * @param outcome what is unusual about the answer, or empty
+     * @param host the name as configured, without the trailing dot
+     * @param network the scope reported to resolvers: all clients in it get the same response
+     * @param sites the sites in order of preference for the client
+     * @param outcome a note on anything unusual about the response, or empty
      */
     public record Explanation(
             String host,
@@ -88,12 +88,12 @@ public record DnsExplainer(
             String outcome) {}
 
     /**
-     * A site as a client gets it.
+     * A site's part in the responses to one client.
      *
      * @param state as in {@link DnsSiteRow}
-     * @param percent of answers that name it to who asks for IPv4 addresses, or for those of IPv6 if the host has no
-     *     others
-     * @param percentByType the same for each type of address that the host has, {@code A} and {@code AAAA}
+     * @param percent the percentage of {@code A} responses that include the site, or of {@code AAAA} responses if the
+     *     host has only IPv6 addresses
+     * @param percentByType the same for each of the host's record types, {@code A} and {@code AAAA}
      */
     public record Site(
             String site,
@@ -104,11 +104,12 @@ public record DnsExplainer(
             String reason) {}
 
     /**
-     * What clients in a network are answered.
+     * The DNS response to the clients in one network.
      *
-     * @param network {@code others} for clients in none that is listed
-     * @param answered sites, for who asks for IPv4 addresses, or for those of IPv6 if the host has no others
-     * @param answeredByType the same for each type of address that the host has, {@code A} and {@code AAAA}
+     * @param network {@code others} for clients outside all listed networks
+     * @param answered the sites in {@code A} responses, or in {@code AAAA} responses if the host has only IPv6
+     *     addresses
+     * @param answeredByType the same for each of the host's record types, {@code A} and {@code AAAA}
      */
     public record Network(
             String host,
@@ -280,7 +281,7 @@ public record DnsExplainer(
         List<Network> networks = new ArrayList<>();
         if (host.policy() instanceof SteeringPolicy.Nearest(var map, var sites)) {
             map.networks().forEach((network, _) -> networks.add(network(network.toString(), host, network)));
-            // Who is in no network has the order of the sites alone.
+            // For clients outside all listed networks, only the order of the sites applies.
             var others = new SteeredHost(
                     host.name(),
                     host.ttlSeconds(),

@@ -31,23 +31,24 @@ import org.jspecify.annotations.Nullable;
  * Decides from endpoint health at which sites a host is up, so that DNS sends clients there. Sans-I/O; confined to one
  * thread.
  *
- * <p>A host is up at a site unless one of its pools that has endpoints there has only dead ones: then part of what
- * clients want would come from elsewhere or not at all. A pool with no endpoint at the site does not matter, since it
- * is served from other sites in any case. Nor is it up where no node is left to come to.
+ * <p>A host is up at a site unless one of its pools has endpoints there and all of them are dead: some requests would
+ * then be served from another site or fail. A pool with no endpoint at the site does not matter, since it is served
+ * from other sites in any case. A host is also down at a site where no node responds.
  *
- * <p>An answer given is kept by resolvers for a while, so a site that comes and goes would only scatter clients.
- * Therefore what is seen has to hold on before it counts:
+ * <p>Resolvers cache responses, so a flapping site would only scatter clients. An observed change must therefore
+ * persist before it takes effect:
  *
  * <pre>
- *        dead or without a verdict for `fall`
+ *        dead or status pending for `fall`
  *   UP ────────────────────────────────────────▶ DOWN
  *    ▲                                             │
  *    └─────────────────────────────────────────────┘
  *      alive for `rise`; at once if it was never seen dead
  * </pre>
  *
- * <p>A host that is new begins as it is first seen, and up without a verdict. Only what is there when the node starts
- * begins down without one: nobody has been told of it yet, and what has not answered by then is most likely dead.
+ * <p>A new host starts in the state first observed, and up if its health status is pending. Only hosts that exist when
+ * the node starts begin down in that case: the node has not yet advertised them to any resolver, and an endpoint that
+ * has not responded by then is most likely dead.
  */
 public final class SiteHealthTracker {
     /** An endpoint as the data plane has it; draining ones take no new clients and count as dead. */

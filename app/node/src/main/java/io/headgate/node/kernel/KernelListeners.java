@@ -42,13 +42,13 @@ public final class KernelListeners implements NodeComponent {
     private final HealthFeed feed;
     private final EventLog events;
     private final KernelDataPlane plane;
-    /** Read by those who ask for the status, too. */
+    /** Also read by the threads that report the status. */
     private volatile Configured configured = new Configured(List.of(), Map.of(), List.of());
     /** Whether another process has the kernel forward until {@link #takeOver}. */
     private boolean waits;
     /**
-     * Whether rules that a killed process may have left are still to be looked for. Nft takes its time, so that whoever
-     * forwards nothing begins to serve before.
+     * Whether the check for rules left by a killed process is still pending. Running nft is slow, so a node without
+     * kernel listeners starts serving before the check.
      */
     private boolean mayHaveLeftovers = true;
     /** What the kernel's rules were last made of. */

@@ -30,7 +30,7 @@ final class SqlAuthenticator implements PgAuthenticator {
     private final EventLog events;
     private final DenialThrottle denials = new DenialThrottle();
 
-    /** Written by whoever configures, read by all connections. */
+    /** Written by the configuring thread, read by all connections. */
     private volatile Known known = new Known(List.of(), false);
 
     /** @param hasAuthority whether certificates are another way in */
@@ -46,7 +46,7 @@ final class SqlAuthenticator implements PgAuthenticator {
         this.events = events;
     }
 
-    /** Whoever connects from now on is judged by this. */
+    /** Sets the authentication settings for subsequent connections. */
     void know(@Nullable AdminConfig admin, boolean hasAuthority) {
         known = new Known(admin == null ? List.of() : admin.tokens(), hasAuthority);
     }
@@ -112,7 +112,7 @@ final class SqlAuthenticator implements PgAuthenticator {
         }
     }
 
-    /** What strangers try fills no log. */
+    /** Logs a rejected login, throttled so that untrusted clients cannot flood the log. */
     private void deny(Login login) {
         long untold = denials.add(System.nanoTime());
         if (untold >= 0) {

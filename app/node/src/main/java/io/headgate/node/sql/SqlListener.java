@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class SqlListener implements NodeComponent {
     private static final int BACKLOG = 100;
 
-    /** Cancellations that are passed on at a time: whoever sends one has proved nothing. */
+    /** The maximum number of cancel requests forwarded concurrently. Their senders are not authenticated. */
     private static final int MOST_PASSED_ON = 4;
 
     private final int node;
@@ -58,7 +58,7 @@ public final class SqlListener implements NodeComponent {
     /** Used before an address is bound. */
     private InheritedSockets handedOver = InheritedSockets.NONE;
 
-    /** Null while it answers nowhere. Written by whoever configures, read by any thread. */
+    /** Null while not listening. Written by the configuring thread, read by any thread. */
     private volatile @Nullable Served served;
 
     /** Null until the engine is loaded. Written under this object's monitor, read by any thread. */

@@ -41,7 +41,7 @@ public record NodeState(
 
     /** A configuration that was refused, and why, at most {@link #MAX_PROBLEMS} of it. */
     public record Rejected(Instant at, List<String> problems) {
-        /** A file can have a problem on every line; whoever wants them all asks {@code headgate check}. */
+        /** A file can have a problem on every line; {@code headgate check} reports them all. */
         public static final int MAX_PROBLEMS = 20;
 
         public Rejected {

@@ -58,11 +58,11 @@ import org.jspecify.annotations.Nullable;
  * Exposes a node's state as SQL tables and shares it with other nodes. {@link #all} returns the tables for the SQL
  * engine.
  *
- * <p>The command's thread begins and ends it; any thread may ask. Nobody has tables before somebody asks: until then
- * there are counters, and a history that begins after ten seconds.
+ * <p>The command's thread starts and stops this component; any thread may query it. Tables are created on first use.
+ * Until then there are only counters, and a metric history that starts after ten seconds.
  *
- * <p>Whoever has something new to show adds its relation to {@link NodeStatus}, and it is here; what is of the whole
- * fleet, as drills are, goes into {@link #ofStore}.
+ * <p>To expose new node state, add its relation to {@link NodeStatus}, which makes it a table here. Fleet-wide state,
+ * such as drills, belongs in {@link #ofStore}.
  */
 public final class NodeTables implements NodeComponent {
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(5);
@@ -89,13 +89,13 @@ public final class NodeTables implements NodeComponent {
     private record QueriedStatus(WeakReference<SystemTable.Request> query, WeakReference<NodeStatus> status) {}
 
     // Guarded by this object's monitor.
-    /** Null while nobody is answered. */
+    /** Null while this node does not serve peer queries. */
     private @Nullable PeerQueryServer server;
 
-    /** Null before somebody asks. */
+    /** Null until first use. */
     private @Nullable List<SystemTableDefinition> localTables;
 
-    /** Null before somebody asks. */
+    /** Null until first use. */
     private @Nullable SqlEngine engine;
 
     /**
@@ -290,10 +290,11 @@ public final class NodeTables implements NodeComponent {
     }
 
     /**
-     * Answers other nodes, by TCP where gossip has the same address by UDP, and tells them so. Without TLS it does on
-     * loopback only. What is in the way is an event: nobody needs it to serve.
+     * Serves queries from other nodes over TCP, on the address that gossip uses for UDP, and advertises that address.
+     * Without TLS, it listens only if that is a loopback address. A failure to listen is only logged as an event,
+     * because serving traffic does not depend on peer queries.
      *
-     * @param canceled told which statements of this node are to end
+     * @param canceled receives the keys of this node's statements that are to be canceled
      */
     public synchronized void servePeerQueries(Consumer<CancelKey> canceled) {
         InetSocketAddress address = node == null ? null : node.gossip();

@@ -26,7 +26,9 @@ public final class EmbeddedMember implements AutoCloseable {
     private final EventLog events;
     private final Runnable ended;
 
-    /** Why it has ended; null while it has not. Written once, by the member's loop or whoever removes it. */
+    /**
+     * The reason the member stopped; null until then. Written once, by the member's loop or the thread that removes it.
+     */
     private volatile @Nullable String end;
 
     /** Null before it is opened, and after it was closed. */

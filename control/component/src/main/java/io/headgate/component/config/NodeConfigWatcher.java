@@ -23,7 +23,7 @@ public final class NodeConfigWatcher {
     private final NodeFile atStart;
     private final FileChangeDetector seen;
 
-    /** Written by who loads it, read by any. */
+    /** Written by the thread that calls {@link #load}, read by any thread. */
     private volatile NodeFile now;
 
     /** @param seen what was opened when {@code atStart} was read */
@@ -35,7 +35,7 @@ public final class NodeConfigWatcher {
         now = atStart;
     }
 
-    /** Who the node is. */
+    /** Returns the node file as read at start-up, which determines the node's identity. */
     public NodeFile atStart() {
         return atStart;
     }
@@ -51,12 +51,12 @@ public final class NodeConfigWatcher {
     }
 
     /**
-     * Reads it again. Who may ask the node what holds at once, whatever becomes of the rest: a token that is gone from
-     * the file is gone.
+     * Reloads the node file. Its admin access rules apply immediately, even if other changes do not: a token that is
+     * removed from the file is revoked.
      *
-     * @param refusals told why, if the file is refused
-     * @param revision what stays in force then, 0 for nothing
-     * @return whether it was accepted
+     * @param refusals receives the reasons if the file is rejected
+     * @param revision the revision that stays active in that case; 0 if there is none
+     * @return whether the file was accepted
      */
     public boolean load(AdminEndpoint endpoint, ReloadListener refusals, long revision) {
         seen.forget();

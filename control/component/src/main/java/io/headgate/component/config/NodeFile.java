@@ -183,7 +183,7 @@ public record NodeFile(
         return value.object(section -> reader.store(section, /* member= */ null));
     }
 
-    /** Who a node is. */
+    /** The {@code node} section of the file. */
     private record Identity(
             String name,
             @Nullable String site,
@@ -396,7 +396,7 @@ public record NodeFile(
                     : value.error(Kind.FILE, "cannot read " + file + ". Check that the file exists and is readable.");
         }
 
-        /** It may be a network that nobody else is in. */
+        /** An unencrypted connection is only a warning, because the network may be private. */
         private static void warnOfPlainText(YamlSection section, StoreConnectionSettings access) {
             YamlValue endpoints = section.find("endpoints");
             if (endpoints != null && !access.isTls()) {
@@ -587,7 +587,7 @@ public record NodeFile(
         }
     }
 
-    /** Who the node is among those that share its configuration. */
+    /** Returns the node's identity among the nodes that share its configuration. */
     public NodeIdentity identity(StoreAddress client) {
         return new NodeIdentity(name, site, gossip, client);
     }

@@ -169,7 +169,7 @@ public final class SecretFile implements PersistenceSecretSource {
         }
     }
 
-    /** Whoever copies it by an editor or a shell leaves one behind it. */
+    /** Strips the trailing line ending that an editor or a shell adds when the secret is copied. */
     private static byte[] withoutLineEnd(byte[] secret) {
         boolean hasLineEnd = secret.length > LENGTH
                 && secret[secret.length - 1] == '\n'

@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RateLimitAcceptor extends ChannelDuplexHandler {
     /**
-     * Who may come.
+     * The conditions for accepting a connection.
      *
-     * @param tls null: in plain text
-     * @param clients null: from anywhere
-     * @param connections at a time
+     * @param tls null for plain text
+     * @param clients the allowed client networks; null allows all
+     * @param connections the maximum number of concurrent connections
      */
     record Admitted(@Nullable SslContext tls, @Nullable CidrSet clients, int connections) {}
 
-    /** Who does not agree on TLS is sent away. gRPC would write a stack trace for each. */
+    /** Closes connections whose TLS handshake fails. gRPC would log a stack trace for each. */
     @Sharable
     private static final class TlsFailures extends ChannelInboundHandlerAdapter {
         private final RateLimitListenerStats counts;

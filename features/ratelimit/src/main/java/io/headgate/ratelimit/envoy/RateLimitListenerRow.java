@@ -12,10 +12,10 @@ import io.headgate.telemetry.Relation;
 /**
  * The status and metrics that operators see of one listener of the Envoy rate limit service.
  *
- * @param turnedAway connections of those who may not ask, or that were too many
- * @param passed questions about requests that were within all limits
- * @param refused questions that could not be understood
- * @param unmatched descriptors that no limit is for
+ * @param turnedAway connections rejected because of their address, a TLS failure or the connection limit
+ * @param passed rate limit requests that were within all limits
+ * @param refused malformed rate limit requests
+ * @param unmatched descriptors that match no limit
  */
 public record RateLimitListenerRow(
         String name,

@@ -173,7 +173,7 @@ public final class RateLimitListeners implements AutoCloseable {
         }
     }
 
-    /** Who listens where a configuration says, under whatever name; null: nobody. */
+    /** Returns the server bound to the configured address, regardless of its name; null if there is none. */
     private @Nullable RateLimitServer at(ListenerConfig.RateLimit config) {
         for (RateLimitServer server : serving.values()) {
             if (server.fits(config)) {

@@ -55,11 +55,11 @@ final class RateLimitServer {
     private ListenerConfig.RateLimit config;
 
     /**
-     * Binds, and accepts nobody before {@link #open}.
+     * Binds the address, but accepts no connections until {@link #open}.
      *
-     * @param sockets that another process has bound to this address; none: it is free
-     * @param isShared whether the node's own data plane is still there, and leaves soon
-     * @throws IOException if the address cannot be had
+     * @param sockets the sockets that another process has bound to this address; empty if there are none to inherit
+     * @param isShared whether the node's own data plane still listens on the address and is about to release it
+     * @throws IOException if the address cannot be bound
      */
     RateLimitServer(
             ListenerConfig.RateLimit config,
@@ -136,9 +136,9 @@ final class RateLimitServer {
     }
 
     /**
-     * Another one that answers in the same way at the same place, after {@link #giveUp}.
+     * Starts a new server with the same configuration and address, after {@link #giveUp}.
      *
-     * @throws IOException if somebody else has the address by now
+     * @throws IOException if another socket has taken the address in the meantime
      */
     RateLimitServer again(EventLoopGroup loops, RateLimits limits) throws IOException {
         var next = new RateLimitServer(config, admitted, List.of(), /* isShared= */ false, loops, limits);
@@ -160,7 +160,7 @@ final class RateLimitServer {
         server.shutdown();
     }
 
-    /** As {@link #leave}; somebody else may have the address when this returns. */
+    /** Like {@link #leave}, but also waits until the address is free to be bound again. */
     void giveUp() {
         leave();
         channels.forEach(channel -> channel.closeFuture().awaitUninterruptibly());
