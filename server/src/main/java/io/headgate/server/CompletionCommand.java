@@ -73,7 +73,7 @@ final class CompletionCommand implements Callable<Integer> {
 
     private static void addFish(StringBuilder script, CommandLine command, String path) {
         String at = " -n '__headgate_at " + path + "'";
-        // Whoever has written a first file may want options still.
+        // Keep completing options after a positional argument, such as a file.
         String within = command.getSubcommands().isEmpty() ? " -n '__headgate_in " + path + "'" : at;
         command.getSubcommands().forEach((name, its) -> {
             if (!its.getCommandSpec().usageMessage().hidden()) {

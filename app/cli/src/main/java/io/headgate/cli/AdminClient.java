@@ -33,11 +33,11 @@ public final class AdminClient {
     private final int responseTimeoutMillis;
 
     /**
-     * Asks nobody yet.
+     * Creates a client without connecting.
      *
-     * @param tls null: in plain text
-     * @param token null: none is shown
-     * @throws IllegalArgumentException if others could read the token on its way: without TLS it stays on this machine
+     * @param tls null for plaintext
+     * @param token null to send no token
+     * @throws IllegalArgumentException if the token could be read in transit: without TLS it is sent only over loopback
      */
     public AdminClient(EndpointAddress address, @Nullable SSLContext tls, @Nullable String token) {
         this(token == null || tls != null ? address : onLoopback(address), tls, token, TIMEOUT_MILLIS);
@@ -93,9 +93,9 @@ public final class AdminClient {
     }
 
     /**
-     * Gets {@code path}, whatever its status.
+     * Sends a GET request for {@code path} and returns the response, whatever its status.
      *
-     * @throws IOException if nobody answers in time, or not in HTTP
+     * @throws IOException if no response arrives in time, or the response is not HTTP
      */
     public Reply get(String path) throws IOException {
         return ask("GET", path, /* json= */ null);

@@ -75,12 +75,12 @@ public final class ConfigCommit {
         return signed(message.isEmpty() ? otherwise : message);
     }
 
-    /** By who runs this, as far as the machine knows. */
+    /** Attributes a change to the current OS user, at the current time. */
     public static Attribution signed(String message) {
         return new Attribution(Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(), user(), message);
     }
 
-    /** Who runs this program, and where. */
+    /** Returns the current OS user and the host name, as {@code user@host}. */
     public static String user() {
         return System.getProperty("user.name", "") + "@" + HostName.local();
     }

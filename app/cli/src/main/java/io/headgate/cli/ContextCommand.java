@@ -23,7 +23,7 @@ public final class ContextCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Those of who runs this program. */
+    /** Reads the current user's store contexts. */
     static StoreContexts own() {
         return StoreContexts.read(StoreContexts.place(System.getenv(), System.getProperty("user.home", "")));
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class ProgressReporter implements AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(5);
 
-    /** After this somebody at a terminal wonders whether anything goes on. */
+    /** The delay before the first report on a terminal, where a longer silence looks like a hang. */
     private static final Duration SOON = Duration.ofSeconds(1);
 
     private static final Duration NEVER = Duration.ofDays(36_500);
@@ -20,7 +20,7 @@ public final class ProgressReporter implements AutoCloseable {
     private final CountDownLatch done = new CountDownLatch(1);
     private final Thread teller;
 
-    /** Written by who works, read by the thread that tells; empty until there is something to tell. */
+    /** Written by the working thread, read by the reporting thread. Supplies "" until there is progress to report. */
     private volatile Supplier<String> at = () -> "";
 
     /** @param first when it is told for the first time */

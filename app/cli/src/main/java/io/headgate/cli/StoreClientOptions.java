@@ -175,7 +175,7 @@ public final class StoreClientOptions {
         }
     }
 
-    /** Tells who watches what is waited for, until it is closed. */
+    /** Reports on a terminal what the command is waiting for, until the returned reporter is closed. */
     ProgressReporter waiting(Supplier<String> words) {
         return ProgressReporter.watched(spec, words);
     }
@@ -272,7 +272,9 @@ public final class StoreClientOptions {
         return access().endpoints();
     }
 
-    /** All endpoints together, for who wants a store and not a member. */
+    /**
+     * Returns the connection settings with all endpoints, for callers that need the store and not a specific member.
+     */
     public StoreConnectionSettings access() {
         StoreConnectionSettings known = access;
         if (known == null) {

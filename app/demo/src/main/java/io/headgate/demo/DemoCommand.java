@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
     private static final IntRange PORTS = new IntRange(0, 65_535);
-    /** With fewer, a short step would not show who carries what. */
+    /** At a lower rate, a short step would have too few requests to show how traffic is distributed. */
     private static final IntRange RATES = new IntRange(50, 5_000);
     /** In the shortest, a node has the time to start again. */
     private static final DurationBounds DURATIONS = new DurationBounds(Duration.ofSeconds(15), Duration.ofHours(1));

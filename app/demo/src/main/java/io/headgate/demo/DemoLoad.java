@@ -98,7 +98,7 @@ final class DemoLoad implements DemoClients {
     /** One connection. Confined to its thread. */
     private final class Client implements Runnable {
         private final StubResolver resolver;
-        /** Whether nobody answers for a backend that dies. */
+        /** Whether the client uses the TCP listener, where the proxy cannot retry a request if its backend dies. */
         private final boolean isPassedOn;
 
         private final boolean session;

@@ -30,7 +30,7 @@ public final class StubResolver {
     private final String name;
     private final Consumer<InetAddress> moved;
     private final DeferredCallbacks news = new DeferredCallbacks();
-    /** Who answered last is asked first. */
+    /** The index of the name server that responded last, which is queried first. */
     private int preferred;
 
     private InetAddress address;

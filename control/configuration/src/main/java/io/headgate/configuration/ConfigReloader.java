@@ -28,7 +28,7 @@ public final class ConfigReloader {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
 
     /**
-     * Whoever serves the configuration, and tells people about it. Called on the thread of the {@link
+     * Serves the configuration and reports reload results to operators. Called on the thread of the {@link
      * ConfigReloader}.
      */
     public interface Owner extends ReloadListener {

@@ -23,7 +23,7 @@ final class PrefetchingConfigSource implements ConfigSource {
     /** Null when it has been asked for. */
     private @Nullable CompletableFuture<Attempt<Reading>> first;
 
-    /** Begins to read {@code source}, which nobody else may use from now on. */
+    /** Starts reading {@code source} in the background. The caller must not use or share it afterwards. */
     PrefetchingConfigSource(ConfigSource source) {
         this.source = source;
         var reading = new CompletableFuture<Attempt<Reading>>();
@@ -53,7 +53,7 @@ final class PrefetchingConfigSource implements ConfigSource {
         first = null;
         if (begun != null && begun.join() instanceof Attempt.Made<Reading>(var reading)) {
             accepted.takeOver(reading.accepted());
-            // Told first, then compared: a change after that is one to whoever was told.
+            // Report the files before checking them, so that the caller detects any change after the check.
             reading.files().forEach(opening);
             if (!reading.seen().haveChanged()) {
                 return reading.result();

@@ -245,7 +245,10 @@ public final class Autoscaler implements AutoCloseable {
         doors.closeEmpty(next);
     }
 
-    /** Its pools are served, or those of before again: who has waited for a replica goes on if there is one. */
+    /**
+     * Called once the new pools, or the previous ones again, are served. Releases the queued requests of pools that
+     * have a ready replica.
+     */
     public void open(Configuration now) {
         served = now;
         doors.serve(now);
@@ -528,12 +531,12 @@ public final class Autoscaler implements AutoCloseable {
     }
 
     /**
-     * Has a target have a size for a while, whatever its load is.
+     * Overrides a target's size for a limited time, regardless of its load.
      *
-     * @param name of the target, or of a pool that no other target scales
-     * @param by who asks for it
-     * @return what was written down
-     * @throws IllegalArgumentException saying what is accepted
+     * @param name the name of the target, or of a pool that no other target scales
+     * @param by the user that requests the override
+     * @return the stored override
+     * @throws IllegalArgumentException if the name or size is invalid; the message states the accepted values
      * @throws IOException if the store cannot be reached
      */
     public Wanted want(String name, int size, Duration time, String by) throws IOException {

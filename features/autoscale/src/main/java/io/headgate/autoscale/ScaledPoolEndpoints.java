@@ -65,7 +65,7 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
     /** What a configuration scales, which was compiled last or is another one. */
     List<ScalingPlan> plans(Configuration now) {
         Candidate last = candidate;
-        // Nobody has asked for the endpoints of a configuration without pools.
+        // A configuration without pools never becomes the candidate, because of() is not called for it.
         return now.objects() == last.objects() ? last.plans() : ScalingPlan.of(now);
     }
 
@@ -102,8 +102,9 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
     }
 
     /**
-     * Of the endpoints that are listed for each replica there may be, those that are not there. Where health is checked
-     * new ones are in the pool at once, and get clients when they answer; elsewhere they wait for whoever starts them.
+     * Removes the listed endpoints of replicas that do not exist, and marks those being drained as leaving. With a
+     * health check, new replicas join the pool at once and receive traffic when they pass it. Without one, they join
+     * when the actuator reports that they have started.
      */
     private static void leaveOut(
             SequencedMap<EndpointAddress, EndpointConfig> all, ScalingPlan plan, ScalingDecision order) {
@@ -158,7 +159,7 @@ final class ScaledPoolEndpoints implements DynamicEndpoints {
                 .orElse(null);
     }
 
-    /** Whoever said so means its own machine. */
+    /** Returns whether the address is loopback, and so reachable only from the node that reported it. */
     private static boolean isLoopback(ReplicaEndpoint replica) {
         return replica.host().startsWith("127.") || replica.host().equals("0:0:0:0:0:0:0:1");
     }

@@ -151,8 +151,8 @@ public final class FleetTables {
     }
 
     /**
-     * One query's. The object that says who asks stands for it. Whoever has read a table has its rows: they are given
-     * away, so that a session that waits for its client keeps none.
+     * The peer results of one query, identified by its {@link SystemTable.Request} instance. Reading a table hands its
+     * rows to the caller and removes them here, so that a session that waits for its client retains none.
      */
     private static final class OfQuery {
         private final WeakReference<SystemTable.Request> asked;

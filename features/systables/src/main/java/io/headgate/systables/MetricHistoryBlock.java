@@ -16,9 +16,9 @@ import java.util.Map;
  *   number = (places since the last one that differs) * 4 + kind, difference
  * </pre>
  *
- * <p>All are written as Protocol Buffers write whole numbers, seven bits to a byte. By its kind a difference is one of
- * whole numbers, one of whole millionths, or all bits that differ: so every number comes back as it was. Places are
- * those in {@link #series}; who is not there has NaN.
+ * <p>All fields are Protocol Buffers varints, seven bits per byte. Depending on its kind, a difference is an integer, a
+ * whole number of millionths, or the XOR of the bits, so the encoding is lossless. Places are indexes into {@link
+ * #series}; an absent series has the value NaN.
  *
  * <p>Confined to one thread, apart from {@link View}.
  */
@@ -50,7 +50,7 @@ final class MetricHistoryBlock {
     private long lastMillis;
     private int newNames;
 
-    /** @param known who was there at the end of the block before: they keep their order */
+    /** @param known the series present at the end of the previous block, which keep their order */
     MetricHistoryBlock(long startMillis, List<MetricSeries> known) {
         this.startMillis = startMillis;
         lastMillis = startMillis;
@@ -156,7 +156,7 @@ final class MetricHistoryBlock {
         return lastMillis;
     }
 
-    /** Who is there after the last frame, in their order. */
+    /** Returns the series that have a value in the last frame, in index order. */
     List<MetricSeries> present() {
         List<MetricSeries> present = new ArrayList<>();
         for (int i = 0; i < series.size(); i++) {
@@ -186,7 +186,7 @@ final class MetricHistoryBlock {
     }
 
     /** What can be read while the block goes on. Immutable. */
-    @SuppressWarnings("ArrayRecordComponent") // nobody changes what is before length
+    @SuppressWarnings("ArrayRecordComponent") // the bytes before length are never modified
     record View(long startMillis, long lastMillis, List<MetricSeries> series, byte[] bytes, int length, int frames) {
         Reader reader() {
             return new Reader(this);

@@ -154,12 +154,12 @@ public final class MetricHistoryRecorder implements AutoCloseable {
         return time instanceof OffsetDateTime at ? at.toInstant().toEpochMilli() : otherwise;
     }
 
-    /** Only what is equal: texts between two others are compared by whoever asks, in the order that they have there. */
+    /** Applies only equality bounds. String ranges are left to the SQL engine, which uses its own collation. */
     private static boolean isWithin(@Nullable String value, Bound bound) {
         return bound.least() == null || !bound.least().equals(bound.most()) || Objects.equals(value, bound.least());
     }
 
-    /** When this returns nobody is asked for numbers any more. */
+    /** Stops sampling metrics, and waits up to {@link #PATIENCE} for a sample in progress. */
     @Override
     public void close() {
         task.close(PATIENCE);

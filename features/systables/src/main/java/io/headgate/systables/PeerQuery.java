@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * neither a certificate from the store's CA nor a process on the same machine is enough to get a response. The response
  * begins with the request's id, also sealed.
  *
- * @param id drawn at random
- * @param by the node that asks
- * @param parts what it wants to know
- * @param user who wants to know, as they have proved to that node
- * @param mayReadAll the role that they have there
- * @param cancellation what the node is to do beside answering; null: nothing
+ * @param id a random request id
+ * @param by the requesting node
+ * @param parts the requested tables and their bounds
+ * @param user the SQL user, as authenticated by the requesting node
+ * @param mayReadAll whether the user has the role {@code admin} on that node
+ * @param cancellation a statement that the receiving node must also cancel; null if none
  */
 record PeerQuery(
         String id,

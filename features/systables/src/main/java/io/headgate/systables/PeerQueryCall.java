@@ -95,7 +95,7 @@ final class PeerQueryCall {
         return new PeerQueryResult.Silent(node, "no response within " + patience.toSeconds() + " s");
     }
 
-    /** Nobody waits for it any more. */
+    /** Interrupts the call, because its result is no longer needed. */
     void giveUp() {
         thread.interrupt();
     }

@@ -31,9 +31,9 @@ public final class PeerQueryClient {
     private final Duration patience;
 
     /**
-     * Asks nobody yet.
+     * Creates a client without connecting to any node.
      *
-     * @param nodes as the store said last, with or without this one
+     * @param nodes supplies the nodes last read from the store, which may include this one
      */
     public PeerQueryClient(String self, Supplier<List<NodeReport>> nodes, FleetCipher seal, PeerQueryTls tls) {
         this(self, nodes, seal, tls, Duration.ofSeconds(1));

@@ -35,10 +35,10 @@ public final class PeerQueryServer implements AutoCloseable {
 
     private static final int BACKLOG = 64;
 
-    /** A node asks as soon as it is connected. Who has not by then gives its place to others. */
+    /** The timeout for the request, which a node sends as soon as it connects. A slower client loses its slot. */
     private static final Duration HEAD = Duration.ofSeconds(2);
 
-    /** Who has not taken its answer by then never will. */
+    /** The timeout for sending the response. A peer that has not read it by then is considered dead. */
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
     /** There may be no descriptors left, which takes a while. */
@@ -118,7 +118,7 @@ public final class PeerQueryServer implements AutoCloseable {
         }
     }
 
-    /** @param isNode whether who asks has proved to be one */
+    /** @param isNode whether the client has authenticated as a node */
     private static void limit(Thread answering, Socket asker, AtomicBoolean isNode) {
         try (asker) {
             boolean _ = answering.join(HEAD) || !isNode.get() || answering.join(LONGEST);
@@ -137,7 +137,7 @@ public final class PeerQueryServer implements AutoCloseable {
             isNode.set(true);
             answer(question, spoken);
         } catch (IOException | RuntimeException _) {
-            // A stranger, or a node that has gone; the other side says why it has no answer.
+            // An untrusted client, or a node that has disconnected. The requesting side reports the failure.
         } finally {
             places.release();
         }

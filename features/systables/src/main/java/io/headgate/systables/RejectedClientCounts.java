@@ -12,8 +12,8 @@ import java.util.Map;
  * is therefore counted once, and a flood from forged addresses can neither exhaust memory nor flush the preceding
  * minutes. The oldest minute is dropped when there are more than {@value #MOST} counts.
  *
- * <p>Rejected: a sketch, which would name the worst clients of a flood, but give each of them a count that may be too
- * high; limits keep their own {@code top_keys} of that kind. Confined to whoever guards it.
+ * <p>A sketch is not used: it would identify the heaviest clients of a flood, but could overestimate their counts.
+ * Limits keep their own {@code top_keys} of that kind. Not thread-safe: the owner must synchronize access.
  */
 final class RejectedClientCounts {
     static final int MOST = 16_384;

@@ -35,7 +35,7 @@ public final class RelationTables {
     /** A row, and the keys of what it is in. */
     private record Held<R>(SequencedMap<String, String> keys, R row) {}
 
-    /** Gives rows when somebody asks. */
+    /** Produces rows when a table is queried. */
     @FunctionalInterface
     private interface Rows<R> {
         Stream<Held<R>> of(Request request);

@@ -8,7 +8,7 @@ package io.headgate.systables;
  * @param secret which only that client was told
  */
 public record StatementCancellation(int process, int secret) {
-    /** Nobody reads a secret in a log. */
+    /** Omits the secret, so that it cannot appear in a log. */
     @Override
     public String toString() {
         return "Cancellation[process=" + process + "]";

@@ -70,7 +70,7 @@ record StoreAtRevision(Store store, long revision) implements Store {
         throw past();
     }
 
-    /** The store is whoever's it was. */
+    /** Does nothing: this view does not own the underlying store. */
     @Override
     public void close() {}
 }

@@ -8,8 +8,8 @@ import java.util.Map;
 /**
  * The name, SQL type and description of a system table's column.
  *
- * @param name in lower case, and no word that SQL keeps for itself: nobody needs quotes
- * @param help what it says, for people
+ * @param name in lower case and not a reserved SQL word, so that queries need not quote it
+ * @param help the human-readable description
  */
 public record SystemColumn(String name, SqlType type, String help) {
     /** Names of ours that SQL keeps for itself, and what stands in their place. */

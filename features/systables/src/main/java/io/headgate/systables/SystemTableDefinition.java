@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A SQL system table: its name, its documented columns, and the source that produces its rows when it is queried.
  *
- * @param told its columns, with what they say
- * @param searchableColumns columns whose bounds {@code source} goes by
- * @param source looked at when somebody asks
+ * @param told the columns, with their descriptions
+ * @param searchableColumns the columns whose bounds {@code source} uses to select rows
+ * @param source called when the table is queried
  */
 public record SystemTableDefinition(
         String name, String comment, List<SystemColumn> told, List<String> searchableColumns, Source source)

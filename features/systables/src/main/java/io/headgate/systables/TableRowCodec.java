@@ -39,7 +39,7 @@ final class TableRowCodec {
                 : null;
     }
 
-    /** @param table a name; nobody else begins a line with a brace */
+    /** @param table the table's name; only this header line begins with a brace */
     record Head(String table, List<String> columns) {
         static boolean isHead(String line) {
             return line.startsWith("{");

@@ -124,7 +124,7 @@ public final class CheckCommand implements Callable<Integer> {
                 && !(readShared(file) instanceof ConfigResult.Invalid(var left) && left.containsAll(errors));
     }
 
-    /** Who serves it may have another limit than this process, so it is no error here. */
+    /** Warns of too few file descriptors. This is not an error, because the serving process may have another limit. */
     private static void warnOfShortage(Configuration frontDoor, List<ConfigProblem> problems) {
         int listeners = frontDoor.listeners().size();
         String shortage = FileDescriptorGuard.shortage(listeners, listeners, FileDescriptorGuard.allowed());

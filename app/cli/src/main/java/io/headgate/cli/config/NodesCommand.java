@@ -102,7 +102,7 @@ public final class NodesCommand implements Callable<Integer> {
         return table.isEmpty() ? "" : "\n" + table.render();
     }
 
-    /** Who serves which version of a zone that nodes read from their own files; nothing without one. */
+    /** Renders which nodes serve which serial of each zone that is read from local files; empty if there is none. */
     private static String zones(List<NodeReport> nodes) {
         var bySerial = new TreeMap<String, SortedMap<Long, List<String>>>();
         for (NodeReport node : nodes) {

@@ -123,7 +123,7 @@ public enum CoordinationTable {
             return word;
         }
 
-        /** Whether it can be done with nobody else in reach. */
+        /** Returns whether the operation can complete while no other node is reachable. */
         public boolean goesOnAlone() {
             return this == NOTHING;
         }
@@ -192,7 +192,7 @@ public enum CoordinationTable {
         return how;
     }
 
-    /** What happens when nobody else can be reached. */
+    /** Returns a description of the operation's behaviour while no other node is reachable. */
     String alone() {
         return alone;
     }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The difference that another configuration would make to the DNS responses for one host.
  *
- * @param moves who would be answered another site; by demand if it is known, or else by network
- * @param movedPercent of the demand; null if none is known
- * @param nowMillis the mean round trip to the sites that are answered now; null if it is not known
- * @param thenMillis the same then
+ * @param moves the networks that would be sent to another site, sorted by demand if it is known, otherwise by network
+ * @param movedPercent the share of the demand that would move; null if the demand is unknown
+ * @param nowMillis the mean round-trip time to the sites in the current responses; null if unknown
+ * @param thenMillis the same mean under the other configuration
  */
 public record DnsMapChange(
         String host,
@@ -62,7 +62,9 @@ public record DnsMapChange(
             networks = host.policy() instanceof SteeringPolicy.Nearest(var map, var _) ? map.networks() : Map.of();
         }
 
-        /** What clients are answered who are in this network and in none that is narrower and in either map. */
+        /**
+         * Returns the sites that DNS selects for clients in this network, excluding any narrower network in either map.
+         */
         String of(IpPrefix network) {
             for (int length = network.length(); length >= 0; length--) {
                 List<String> order = networks.get(IpPrefix.around(network.address(), length));

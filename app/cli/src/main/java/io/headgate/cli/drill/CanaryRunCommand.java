@@ -168,7 +168,7 @@ final class CanaryRunCommand implements Callable<Integer> {
         }
     }
 
-    /** Until somebody or the time ends it, or the log can take no more. */
+    /** Waits until the command is stopped, its run time elapses, or the log can no longer be written. */
     private void await(Canary canary) throws InterruptedException {
         long beganNanos = System.nanoTime();
         while (canary.failure() == null

@@ -135,10 +135,11 @@ public final class DrillCommand implements Runnable {
     }
 
     /**
-     * Does something with the store that keeps a run's journal. Of a plan that names a configuration file that is one
-     * in a folder, which this process serves: so somebody can go on when it dies, and commands find the run meanwhile.
+     * Runs {@code work} with the store that holds a run's journal. If the plan names a configuration file, this process
+     * serves that store from a local directory, so that another runner can resume after a crash and other commands can
+     * find the run while it is in progress.
      *
-     * @param folder for copies and logs
+     * @param folder the directory for copies and logs
      */
     static int withJournal(DrillPlan plan, Path folder, StoreClientOptions client, StoreClientOptions.StoreWork work)
             throws InterruptedException {
@@ -182,7 +183,7 @@ public final class DrillCommand implements Runnable {
         return RehearsalDirectories.ofUser().standard();
     }
 
-    /** The words that run this program anew, with the options that this process has. */
+    /** Returns the command line that starts another Headgate process with this process's options. */
     static List<String> headgate() {
         String launcher = System.getProperty(LaunchArguments.LAUNCHER, "");
         return launcher.isEmpty() ? SelfCommand.words() : List.of(launcher);

@@ -66,7 +66,7 @@ final class DrillGuardCommand implements Callable<Integer> {
     private @Nullable Guarded guarded(DataStoreSpec.Postgres postgres) {
         PostgresServerSpec its = postgres.servers().get(site);
         Duration lease = postgres.guardLease();
-        // The plan says how the server is reached from elsewhere, and who else may start it.
+        // The plan's remote access and start and stop commands are for other machines; the fencing agent runs locally.
         return its == null || lease == null
                 ? null
                 : new Guarded(

@@ -96,7 +96,7 @@ final class DrillSignalCommand implements Callable<Integer> {
         });
     }
 
-    /** Why nobody would listen; null: somebody does. */
+    /** Returns the reason why the run would ignore the signal, or null if it would act on it. */
     private @Nullable String wrong(RunStatus standing) {
         if (standing.run().kind().equals(RunKind.REHEARSAL.word())) {
             return "drill " + standing.run().id() + " is a rehearsal. To end it, stop its process: "

@@ -59,7 +59,7 @@ final class L4PlanCommand implements Callable<Integer> {
     private String plan(Configuration frontDoor) throws IOException {
         String site =
                 frontDoor.sites().isEmpty() ? "" : frontDoor.sites().getFirst().name();
-        // Cookies of http listeners are signed by nobody here.
+        // A dummy secret is enough: printing the plan signs no cookies for HTTP listeners.
         var compiler = new SnapshotCompiler(site, PersistenceSecretSource.lasting(new byte[32]));
         var listeners = KernelListeners.compile(frontDoor, compiler.compile(frontDoor, /* revision= */ 1))
                 .listeners();

@@ -25,11 +25,12 @@ import java.util.regex.Pattern;
 /**
  * A private CA that signs the certificates with which nodes and store members authenticate one another.
  *
- * @param folder holds {@code ca.pem}, for everybody, and {@code authority.p12}, the key, for nobody
+ * @param folder the directory with the public certificate, {@code ca.pem}, and the private key, {@code authority.p12},
+ *     which must not be shared
  */
 record PrivateCa(Path folder) {
     private static final String ALIAS = "authority";
-    /** Whoever may read the file has the key. */
+    /** Not a secret: only the key store's file permissions protect the key. */
     private static final char[] PASSWORD = "not a secret".toCharArray();
 
     private static final int DAYS = 3650;

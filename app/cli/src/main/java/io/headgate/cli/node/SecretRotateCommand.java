@@ -150,7 +150,7 @@ final class SecretRotateCommand implements Callable<Integer> {
             if (isNow) {
                 return known.replace(drawn, signature.time(), signature.author());
             }
-            // Who was interrupted asks again.
+            // Running the command again after an interruption resumes the pending rotation.
             return known.next() != null
                     ? known
                     : withRoom(known).begin(drawn, signature.time(), signature.author(), keepOld);
@@ -161,8 +161,8 @@ final class SecretRotateCommand implements Callable<Integer> {
     }
 
     /**
-     * Takes the steps that are due, as nodes do, and says who has taken which, until all use the newest one or time is
-     * up.
+     * Performs the rotation steps that are due, as nodes do, and reports each node's progress, until all nodes use the
+     * newest secret or the timeout expires.
      */
     private int await(Store store, SecretRepository shared, FleetSecrets begun) throws InterruptedException {
         long number = begun.newest();

@@ -78,8 +78,8 @@ final class MemberOptions {
     }
 
     /**
-     * Who begins here, by name, and in which folder: the member that is named; if none is, and none has the usual name,
-     * all of the cluster, each in NAME.store.
+     * Returns the data directories of the initial members to create here, by member name. This is normally one member.
+     * If no name is given and the cluster does not list the default name, it is every member, each in NAME.store.
      */
     SortedMap<String, Path> founders() {
         Map<String, URI> all = cluster;
@@ -116,7 +116,7 @@ final class MemberOptions {
         }
     }
 
-    /** Adds what is wrong with the options for {@link #founders}, which nobody listens for yet. */
+    /** Adds the problems in the options for {@link #founders}. These members have no listeners to check yet. */
     void foundersProblems(List<String> problems) {
         nameProblems(problems);
         Map<String, URI> founders = cluster;

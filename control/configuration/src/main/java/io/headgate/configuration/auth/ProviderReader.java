@@ -31,7 +31,7 @@ final class ProviderReader {
 
     private ProviderReader() {}
 
-    /** Reads a URL whose responses nobody on the network can forge. */
+    /** Reads an HTTPS or loopback URL, so that its responses cannot be forged on the network. */
     static @Nullable URI url(YamlValue value) {
         URI url = HttpUrls.read(value, SECURE_URL);
         return url == null || HttpUrls.isHttps(url) || HttpUrls.isOnLoopback(url) ? url : value.wrong(SECURE_URL);

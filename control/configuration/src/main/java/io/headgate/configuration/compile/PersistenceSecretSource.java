@@ -18,7 +18,7 @@ public interface PersistenceSecretSource {
      */
     Supplier<List<CookieSecret>> secrets() throws IOException;
 
-    /** Looks whether there are others, where nobody else tells. Called every now and then. */
+    /** Polls for new secrets, if this source is not notified of changes. Called periodically. */
     default void follow() {}
 
     /** One that never changes; of 32 bytes. */

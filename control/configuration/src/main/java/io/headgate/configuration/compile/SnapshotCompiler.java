@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotCompiler {
     /**
-     * How long a compilation waits for names that nobody has looked for yet, for all of them together. Whoever answers
-     * later is used later: the rest of the configuration must not wait.
+     * The total time that a compilation waits for the first lookups of new host names. A name that resolves later takes
+     * effect later, so that it does not delay the rest of the configuration.
      */
     private static final Duration FIRST_LOOKS = Duration.ofMillis(300);
 

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
  * Guards against loading a half-written file: waits until a file has stopped changing, and checks afterwards that it is
  * still the same. Not thread-safe while files are added.
  *
- * <p>Half a zone is a zone. So a file that somebody writes into its place, instead of moving it there, must not be
- * taken before its end: one that takes the place of another version has to have stood still for a moment, and none may
- * have changed while it was read.
+ * <p>A truncated zone file can still be valid, so a file that is written in place, rather than renamed into place, must
+ * not be loaded before it is complete. A file that replaces an earlier version must have been unchanged for a short
+ * time, and no file may change while it is read.
  */
 public final class StableFiles {
     /** Longer than a program that writes pauses on a busy machine. */

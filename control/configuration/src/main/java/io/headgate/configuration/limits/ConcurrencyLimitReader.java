@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a concurrency limit from the configuration. */
 final class ConcurrencyLimitReader {
-    /** Statuses that come with {@code Retry-After} where somebody has too much to do. */
+    /** The statuses that an overloaded endpoint sends with {@code Retry-After}. */
     private static final List<Integer> OVERLOADED = List.of(429, 503);
 
     /**

@@ -27,7 +27,7 @@ public final class LimitReader {
             + " 1..10000000 and a period of at most 30d";
     private static final Pattern RATE = Pattern.compile("([0-9]{1,8})/([1-9][0-9]{0,6})?([smhd])");
 
-    /** In percent: enough that nobody takes the service for down. */
+    /** In percent: large enough that the service does not appear down to lower-priority clients. */
     static final int DEFAULT_MIN_SHARE = 5;
 
     private LimitReader() {}

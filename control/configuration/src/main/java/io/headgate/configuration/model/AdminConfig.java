@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of the admin API listener: its address, certificate and tokens.
  *
- * @param bind a loopback address, unless there are a certificate and tokens
- * @param certificate null: it speaks in plain text
- * @param tokens who may do what; none: whoever reaches it may look, and nobody change anything
+ * @param bind a loopback address, unless a certificate and tokens are configured
+ * @param certificate null for plaintext
+ * @param tokens the accepted tokens and their roles; if empty, every client that can connect has read-only access
  * @param console the settings of the web console
  */
 public record AdminConfig(
@@ -27,9 +27,9 @@ public record AdminConfig(
         Console console) {
 
     /**
-     * Somebody who may ask.
+     * A named admin API token and its role.
      *
-     * @param sha256 of the token, in hexadecimal digits: the configuration does not give it away
+     * @param sha256 the token's hash in hexadecimal, so that the configuration does not reveal the token
      */
     public record Token(String name, AdminRole role, String sha256) {
         /** As it stands in the configuration. */
@@ -80,7 +80,7 @@ public record AdminConfig(
         }
     }
 
-    /** For who may open a socket on this machine, to look. */
+    /** Returns a configuration without TLS or tokens, which gives every local process read-only access. */
     public static AdminConfig onLoopback(SourcePosition source, InetSocketAddress bind) {
         return new AdminConfig(source, bind, null, List.of(), Console.DEFAULT);
     }

@@ -17,7 +17,7 @@ public enum AdminRole implements ConfigKeyword {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether who has this role may do what needs that one. */
+    /** Returns whether this role permits the operations that require {@code needed}. */
     public boolean covers(AdminRole needed) {
         return compareTo(needed) >= 0;
     }

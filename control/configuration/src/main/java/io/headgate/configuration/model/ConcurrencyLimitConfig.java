@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a concurrency limit, which bounds the number of requests in flight.
  *
- * @param min the limit is never below, {@code 1..max}; equal to {@code max}: it is fixed
- * @param max and never above, {@code 1..1000000}
- * @param retryAfter statuses of endpoints whose {@code Retry-After} is obeyed, 429 and 503 or one of them
- * @param isShadow whether requests are counted, and nobody is refused
- * @param maxWait how long a request may wait for its turn instead of being refused; zero: not at all
- * @param maxWaiting how many may wait at a time, {@code 1..100000}
+ * @param min the limit's lower bound, {@code 1..max}; the limit is fixed if this equals {@code max}
+ * @param max the limit's upper bound, {@code 1..1000000}
+ * @param retryAfter the upstream statuses whose {@code Retry-After} is honoured: 429, 503 or both
+ * @param isShadow whether requests are only counted and never rejected
+ * @param maxWait how long a request may be queued instead of being rejected; zero disables queueing
+ * @param maxWaiting the maximum number of queued requests, {@code 1..100000}
  * @param perKey null if all requests count together
  */
 public record ConcurrencyLimitConfig(

@@ -300,12 +300,12 @@ public sealed interface ListenerConfig {
     }
 
     /**
-     * Connections.
+     * A listener that forwards TCP connections.
      *
-     * @param proxyProtocolFrom peers that begin with a PROXY header, which names the client; empty: nobody does
-     * @param headTimeout for what is read before an endpoint is chosen: a PROXY header, a ClientHello
-     * @param idleTimeout without a byte in either direction
-     * @param connections open at a time
+     * @param proxyProtocolFrom the peers that first send a PROXY header with the client's address; empty for none
+     * @param headTimeout the timeout for the data read before an endpoint is chosen: a PROXY header or a ClientHello
+     * @param idleTimeout the maximum time without a byte in either direction
+     * @param connections the maximum number of concurrent connections
      */
     record Tcp(
             SourcePosition source,
@@ -501,12 +501,12 @@ public sealed interface ListenerConfig {
     }
 
     /**
-     * Questions of proxies elsewhere, whether what they have is within limits: Envoys ask their rate limit service.
+     * A listener for Envoy's rate limit service, which external proxies query to check requests against limits.
      *
-     * @param tls null: it speaks in plain text
-     * @param trustedProxies the only ones that may ask; empty: everybody who can reach it
-     * @param connections open at a time
-     * @param descriptors what may be asked about, in the order of the file
+     * @param tls null for plaintext
+     * @param trustedProxies the only peers that may send requests; if empty, every peer that can connect may
+     * @param connections the maximum number of concurrent connections
+     * @param descriptors the descriptors that requests are matched against, in file order
      */
     record RateLimit(
             SourcePosition source,
@@ -559,7 +559,7 @@ public sealed interface ListenerConfig {
         public record Entry(String name, @Nullable String value) {}
     }
 
-    /** Who forwards a layer-4 listener's packets, and how. */
+    /** The component and method that forward a layer-4 listener's packets. */
     enum DataPlane implements ConfigKeyword {
         /** This process. */
         PROXY("proxy"),

@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  * The configuration of a rate limit: how many requests are admitted, per key or in total. Routes and pools refer to it
  * by name.
  *
- * @param quota of each key
- * @param key what tells one client from another, joined from all parts; at least one
- * @param scope who counts
- * @param away what a node does that cannot reach the store; of limits that all nodes keep together
- * @param overrides quotas of single keys, by what the file calls them; only where the key has one part
- * @param plans quotas of groups of keys; null if there are none. An override prevails
+ * @param quota the quota of each key
+ * @param key the parts that are joined to identify a client; at least one
+ * @param scope whether requests are counted per node or across all nodes
+ * @param away the behaviour of a node that cannot reach the store; applies only to global limits
+ * @param overrides quotas of individual keys, by the key as written in the file; only if the key has one part
+ * @param plans quotas of groups of keys; null if there are none. An override takes precedence
  * @param exempt clients that are not limited
- * @param count statuses of responses that count; empty: every request does
- * @param ban how long a key that is refused once gets nothing more; null: until there is something for it again
- * @param isShadow whether requests are counted, and nobody is refused
- * @param maxWait how long a request may be delayed instead of being refused; zero: not at all
- * @param maxWaiting how many may be delayed at a time, {@code 1..100000}
- * @param keys how many can be told apart, {@code 1..10000000}; more of them share a quota
- * @param minSharePercent where it stands for what a pool can take
+ * @param count the response statuses that count; if empty, every request counts
+ * @param ban how long a key is blocked after one rejection; if null, it is admitted again as its quota refills
+ * @param isShadow whether requests are only counted and never rejected
+ * @param maxWait how long a request may be delayed instead of being rejected; zero disables delaying
+ * @param maxWaiting the maximum number of concurrently delayed requests, {@code 1..100000}
+ * @param keys the maximum number of keys tracked separately, {@code 1..10000000}; further keys share a quota
+ * @param minSharePercent the share guaranteed to each lower priority; applies only to a limit on a pool's capacity
  */
 public record RateLimitConfig(
         SourcePosition source,
@@ -318,7 +318,7 @@ public record RateLimitConfig(
         }
     }
 
-    /** Who counts requests. */
+    /** The scope in which requests are counted. */
     public enum Scope implements ConfigKeyword {
         /** Each node by itself. */
         NODE("node"),

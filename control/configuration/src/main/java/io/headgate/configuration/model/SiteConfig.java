@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a site (a data centre).
  *
- * @param addresses what DNS answers for hosts that are served here; none when DNS never sends anybody here
- * @param drain since when and how DNS sends no new clients here unless there is nowhere else, or not all of them; null:
- *     it does send them
- * @param capacity new connections a second that it can bear, {@code 1..1000000000}; null: not known
- * @param isDrainAutomatic whether no operator or drill has asked for the drain. Has no YAML key.
+ * @param addresses the addresses that DNS returns for hosts served here; empty if DNS never sends clients here
+ * @param drain the schedule by which DNS stops sending all or some new clients here, unless no other site is available;
+ *     null if the site has no drain
+ * @param capacity the new connections per second that the site can handle, {@code 1..1000000000}; null if unknown
+ * @param isDrainAutomatic whether the drain was requested by neither an operator nor a drill. Has no YAML key.
  */
 public record SiteConfig(
         SourcePosition source,
@@ -34,7 +34,7 @@ public record SiteConfig(
         return new SiteConfig(source, name, addresses, next, capacity, isAutomatic);
     }
 
-    /** Whether it is given up until somebody says otherwise, and not only tried without a part of its clients. */
+    /** Returns whether the site has a drain of all clients with no expiry, as opposed to a partial or timed one. */
     public boolean isDrained() {
         return drain != null && drain.isWhole();
     }

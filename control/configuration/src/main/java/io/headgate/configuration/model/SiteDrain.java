@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * The schedule for draining all or some clients from a site: gradually from a start time or all at once, and optionally
  * for a limited time.
  *
- * @param since when it begins, by the clock of whoever asked for it
- * @param over how long it takes; zero: at once
- * @param percent of the clients that leave, {@code 1..100}
- * @param lasting how long after {@code since} they come back; null: when somebody says so
+ * @param since the start time, by the clock of the process that requested the drain
+ * @param over the time over which clients are moved away; zero for all at once
+ * @param percent the share of clients to move, {@code 1..100}
+ * @param lasting how long after {@code since} the clients return; null if the drain lasts until it is removed
  */
 public record SiteDrain(
         Instant since, Duration over, int percent, @Nullable Duration lasting) {
@@ -24,16 +24,18 @@ public record SiteDrain(
 
     public static final SiteDrain AT_ONCE = new SiteDrain(Instant.EPOCH, Duration.ZERO);
 
-    /** Resolvers keep answers for some seconds, so less would be as good as at once; nobody waits for longer. */
+    /**
+     * Resolvers cache responses for seconds, so a shorter drain is in effect immediate; a longer one is impractical.
+     */
     public static final DurationBounds OVER = new DurationBounds(Duration.ofSeconds(10), Duration.ofHours(24));
 
-    /** What is to last longer should be somebody's decision again. */
+    /** Bounds a timed drain: extending it further should take a new decision by an operator. */
     public static final DurationBounds LASTING = new DurationBounds(Duration.ofSeconds(10), Duration.ofDays(3));
 
     /** In how many steps clients leave. */
     private static final int STEPS = 100;
 
-    /** All clients, until somebody says otherwise. */
+    /** Creates a drain of all clients that lasts until it is removed. */
     public SiteDrain(Instant since, Duration over) {
         this(since, over, 100, null);
     }
@@ -48,9 +50,9 @@ public record SiteDrain(
     }
 
     /**
-     * A part of the clients, at once.
+     * Returns an immediate drain of a percentage of the clients.
      *
-     * @param lasting null: until somebody says otherwise
+     * @param lasting null if the drain lasts until it is removed
      */
     public static SiteDrain part(int percent, @Nullable Duration lasting) {
         return new SiteDrain(
@@ -60,7 +62,9 @@ public record SiteDrain(
                 lasting);
     }
 
-    /** Whether the site is given up until somebody says otherwise: others need not count on it. */
+    /**
+     * Returns whether the drain covers all clients and never expires, so that other sites need not rely on this one.
+     */
     public boolean isWhole() {
         return percent == 100 && lasting == null;
     }

@@ -22,8 +22,7 @@ public record SoaConfig(
         int expireSeconds,
         int negativeTtlSeconds) {
 
-    // Nothing is transferred, so that these three only have to look right to whoever checks a zone (RFC 1912,
-    // RIPE-203).
+    // There are no zone transfers, so these three values only need to satisfy zone checkers (RFC 1912, RIPE-203).
     public static final int DEFAULT_REFRESH_SECONDS = 7_200;
     public static final int DEFAULT_RETRY_SECONDS = 900;
     public static final int DEFAULT_EXPIRE_SECONDS = 1_209_600;

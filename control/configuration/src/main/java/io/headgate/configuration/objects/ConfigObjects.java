@@ -30,8 +30,8 @@ public final class ConfigObjects {
     private ConfigObjects() {}
 
     /**
-     * The objects of a document, each with its place in it. What is no mapping where objects have names is one object
-     * as a whole: whoever reads it will refuse it.
+     * Splits a document into its objects, each with its source position. A section that should be a mapping of named
+     * objects but is not becomes a single object, which the configuration reader later rejects.
      */
     public static SortedMap<ConfigObjectId, Member> split(Mapping document) {
         SortedMap<ConfigObjectId, Member> objects = new TreeMap<>();
@@ -80,7 +80,7 @@ public final class ConfigObjects {
         }
     }
 
-    /** Somebody else has written it, or it is nothing at all: then this says why. */
+    /** Parses text that is not JSON, as another tool may write it, as YAML. Throws with the problems if that fails. */
     private static Member yaml(String name, String text) {
         var problems = new ProblemCollector();
         YamlNode node = YamlReader.read(name, text, problems);

@@ -17,7 +17,7 @@ public final class BoundAddresses {
     private final Map<Integer, String> byPort = new HashMap<>();
     private final Map<Integer, String> byWildcardPort = new HashMap<>();
 
-    /** Takes the address; gives who took an overlapping one before, and its address, or null when nobody did. */
+    /** Claims the address. Returns the owner and address of an earlier overlapping claim, or null if there is none. */
     public @Nullable String take(String owner, InetSocketAddress address) {
         if (address.equals(SocketFile.ADDRESS)) {
             return null; // ListenerReader compares the paths of Unix sockets

@@ -116,8 +116,8 @@ final class DnsMapReader {
     }
 
     /**
-     * Warns of what sends nobody anywhere: a database without places, a map without them, and codes that the database
-     * has not.
+     * Warns of settings that steer no clients: a database without locations, a map without countries or continents, and
+     * codes that are not in the database.
      */
     private static void warnOfNowhere(YamlSection section, YamlValue database, GeoIpSiteMap places, Codes known) {
         if (known.isEmpty()) {

@@ -132,7 +132,9 @@ final class DnsRecordsReader {
         }
     }
 
-    /** One text, however long: where it is divided for the wire does not matter to anybody who reads it. */
+    /**
+     * Reads one TXT value and splits it into wire-format strings. Clients join them, so the boundaries do not matter.
+     */
     private static @Nullable RecordData texts(YamlValue value) {
         String text = value.text(TextRule.ANY);
         if (text == null) {

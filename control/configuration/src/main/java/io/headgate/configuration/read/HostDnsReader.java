@@ -32,7 +32,9 @@ final class HostDnsReader {
 
     private static final IntRange WEIGHT = new IntRange(0, SteeringPolicy.Weighted.MAX_WEIGHT);
 
-    /** A map that suits everybody alike. Made when a host wants one: most starts are without DNS. */
+    /**
+     * Holds an empty map, which treats all clients alike. Initialized lazily, because most processes run without DNS.
+     */
     private static final class NoMap {
         static final SiteMap MAP = SiteMap.of(Map.of(), List.of());
     }

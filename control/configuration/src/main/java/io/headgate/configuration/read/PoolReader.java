@@ -188,7 +188,7 @@ final class PoolReader {
                 .build();
     }
 
-    /** Refuses what cannot be done for those who use the pool. */
+    /** Rejects settings that are incompatible with the way the pool is used. */
     private void refuseMisfits(
             YamlSection section,
             String name,

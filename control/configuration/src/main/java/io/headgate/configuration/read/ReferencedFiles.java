@@ -58,13 +58,13 @@ public record ReferencedFiles(
 
     /** What to make of a file that is not there. */
     public enum Missing {
-        /** It is an error: who reads this serves it. */
+        /** A missing file is an error, because the process that reads the configuration also serves it. */
         REFUSED,
         /** The author is warned: it has to be where this will be served. */
         ELSEWHERE
     }
 
-    /** For who serves what it reads: a file that is not there is an error. */
+    /** Creates an instance for a process that serves the configuration it reads: a missing file is an error. */
     public ReferencedFiles(Path folder, Instant now, Consumer<Path> opening, ConfigCache accepted) {
         this(folder, now, opening, accepted, Missing.REFUSED, /* bounds= */ null, /* isFromOthers= */ false);
     }
@@ -140,7 +140,7 @@ public record ReferencedFiles(
             return value.error(Kind.FILE, path + " is a directory (expected: a file, or - for standard output)");
         }
         if (!Files.isWritable(Files.exists(path) ? path : parent)) {
-            // Whoever serves this may be another user than who checks it.
+            // Only a warning: the server may run as a different user than this check.
             value.warning(
                     Kind.FILE,
                     path + " is not writable by " + System.getProperty("user.name")
@@ -149,7 +149,7 @@ public record ReferencedFiles(
         return path;
     }
 
-    /** The machine's authorities matter: they are read anew when they change, or are there at last. */
+    /** Returns the system trust store, and registers its files so that they are reloaded when they change or appear. */
     Path systemAuthorities() {
         TrustedCas.systemFiles().forEach(opening);
         return TrustedCas.SYSTEM;

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 /** Collects the errors and warnings found while one configuration file is read. Used for one read. */
 public final class ProblemCollector {
 
-    /** Errors, and warnings, kept. More nobody reads, and a file of a million wrong keys must not fill the memory. */
+    /**
+     * The maximum number of errors kept, and likewise of warnings. More would go unread, and a file with a million
+     * invalid keys must not exhaust memory.
+     */
     public static final int MAX = 1_000;
 
     private static final int MAX_NAMES_SHOWN = 24;
@@ -34,7 +37,9 @@ public final class ProblemCollector {
         }
     }
 
-    /** The nearest of some names; none once enough errors are kept, since then nobody would see them. */
+    /**
+     * Returns the names closest to {@code word}; none once the error limit is reached, as they would not be reported.
+     */
     List<String> nearest(String word, Collection<String> names) {
         return errors.size() < MAX ? SpellingSuggestions.to(word, names) : List.of();
     }

@@ -38,7 +38,7 @@ public final class TextFile {
             return new SourcePosition(file, at.line(), at.column());
         }
 
-        /** The message without its line, for who shows the place. */
+        /** Returns the message without the line number, for callers that report the position themselves. */
         String problem() {
             return problem;
         }

@@ -49,7 +49,7 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
         }
     }
 
-    /** The same value, of which somebody else is told what is wrong. */
+    /** Returns the same value, but reporting its problems to another collector. */
     public YamlValue toldTo(ProblemCollector others) {
         return new YamlValue(node, path, others);
     }
@@ -91,7 +91,7 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
         if (!(node instanceof Scalar scalar) || scalar.kind() != ScalarKind.INTEGER) {
             return wrongType("a whole number, " + range);
         }
-        // Hexadecimal and octal are YAML, but nobody means them here.
+        // Hexadecimal and octal are valid YAML, but almost certainly a mistake here.
         boolean readable = scalar.text().length() <= 10
                 && !scalar.text().startsWith("0x")
                 && !scalar.text().startsWith("0o");
@@ -360,7 +360,7 @@ public record YamlValue(YamlNode node, String path, ProblemCollector problems) {
         return withSpacesTold(DisplayText.text(beginning)) + (isWhole ? "" : "...");
     }
 
-    /** Nobody sees that a space is another one than the usual, and that may be all that is wrong. */
+    /** Escapes unusual space characters, which look like ordinary spaces and may be the only error in a value. */
     private static String withSpacesTold(String text) {
         return OTHER_SPACE
                 .matcher(text)

@@ -47,7 +47,7 @@ final class ActivationQueue {
     private final LongAdder refused = new LongAdder();
     private final LongAdder overQuota = new LongAdder();
 
-    /** Written by whoever serves the configuration, read by event loops. */
+    /** Written by the threads that apply configuration and health changes, read by event loops. */
     private volatile boolean isOpen;
 
     /** Whether the pool was set to zero externally, so that no request can wake it. Written like {@link #isOpen}. */
@@ -89,7 +89,7 @@ final class ActivationQueue {
         rules = Rules.of(name, sleep);
     }
 
-    /** What {@link io.headgate.proxy.Proxy#admit} calls those who wait. */
+    /** Returns the name that identifies the queue to {@link io.headgate.proxy.Proxy#admit}. */
     static String queue(String name) {
         return "scaling." + name;
     }
@@ -194,7 +194,7 @@ final class ActivationQueue {
         return false;
     }
 
-    /** Comes when the limits have room, and there is somebody to go to. */
+    /** Holds a queued request until the limits have room and the queue is open, paused or abandoned. */
     private final class OpenTurn implements QueueTurn {
         private final QueueTurn limits;
 

@@ -48,7 +48,7 @@ public final class ActivationQueues implements FilterProvider {
     /** Null before there is one. */
     private @Nullable Proxy proxy;
 
-    /** @param called told when somebody waits at a closed door; must not wait */
+    /** @param called run when a request waits in a closed queue; must not block */
     public ActivationQueues(Runnable called) {
         this.called = called;
     }
@@ -147,7 +147,7 @@ public final class ActivationQueues implements FilterProvider {
                 _ -> new ActivationQueue(config.pool(), site, config.sleep(), called));
     }
 
-    /** These pools are about to be served: doors close of those that will have nobody. */
+    /** Closes the queues that will have no available replica. Called before {@code next} is served. */
     public synchronized void closeEmpty(Configuration next) {
         Map<String, List<ActivationQueue>> byPool =
                 doors.values().stream().collect(Collectors.groupingBy(ActivationQueue::pool));
@@ -198,8 +198,8 @@ public final class ActivationQueues implements FilterProvider {
     }
 
     /**
-     * Opens the doors of pools that have somebody who serves, and lets those in who wait. Not for an event loop; behind
-     * the workers, when they hear of health.
+     * Opens the queues of pools that have a ready replica, and releases their waiting requests. Must not run on an
+     * event loop. On a health update, it must run after the workers are notified.
      */
     public void openReady() {
         Proxy to = connected();
@@ -207,7 +207,7 @@ public final class ActivationQueues implements FilterProvider {
             return;
         }
         for (ActivationQueue door : openAll(to)) {
-            // Behind whoever saw the door closed: each loop does one thing at a time.
+            // Each event loop runs tasks serially, so this runs after any request that saw the queue closed is queued.
             to.admit(ActivationQueue.queue(door.name()), Integer.MAX_VALUE);
         }
     }
@@ -292,7 +292,7 @@ public final class ActivationQueues implements FilterProvider {
     public boolean areWell(String pool, @Nullable String site, int replicas) {
         Proxy at = connected();
         PoolConfig its = served(pool);
-        // Without a check new ones come into the pool when whoever starts them says that they are there.
+        // Without a health check, new replicas join the pool when the actuator reports that they have started.
         return at != null && its != null && (its.health() == null || well(at, its, site, replicas) == replicas);
     }
 

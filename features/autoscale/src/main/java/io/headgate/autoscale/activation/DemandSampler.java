@@ -38,10 +38,10 @@ public final class DemandSampler {
     private boolean wasWaitedFor;
 
     /**
-     * Does nothing before {@link #start}.
+     * Creates a sampler that is idle until {@link #start}.
      *
-     * @param news has a permit when somebody waits at a door
-     * @param isShort told that requests wait or are refused; must not wait
+     * @param news receives a permit when a request waits in an activation queue
+     * @param isShort run when requests are waiting or being rejected; must not block
      */
     public DemandSampler(
             ActivationQueues doors, InstantSource clock, Semaphore news, Runnable isShort, TaskSupervisor tasks) {

@@ -30,12 +30,12 @@ public final class CommandActuator implements Actuator {
     private @Nullable ScalingCommandRun run;
 
     /**
-     * Does nothing yet.
+     * Creates the actuator without running a command.
      *
-     * @param folder where programs and files of the command are looked for
-     * @param isReady whether the replicas of an order serve, as far as anybody can tell
+     * @param folder the directory against which the command's programs and files are resolved
+     * @param isReady tests whether a decision's replicas are serving, as far as that can be determined
      * @param readyReplicas the smallest size that keeps every healthy replica; null if their health is unknown
-     * @param changed told when a command has ended; must not wait
+     * @param changed run when a command has exited; must not block
      */
     public CommandActuator(
             ScalingPlan plan,

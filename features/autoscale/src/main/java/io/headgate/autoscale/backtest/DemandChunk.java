@@ -13,7 +13,7 @@ import java.util.Arrays;
  * minute.
  */
 final class DemandChunk {
-    /** Most blocks fit most sizes, so nobody has to look into them. */
+    /** Minutes per block. Most blocks peak below most sizes, so their individual minutes need not be scanned. */
     static final int BLOCK = 32;
 
     private final long first;
@@ -88,7 +88,7 @@ final class DemandChunk {
         return first + demand.length;
     }
 
-    /** The first minute from which on, in steps of so many minutes, somebody looks. */
+    /** Returns the first evaluation minute at or after this chunk's start: a multiple of {@code everyMinutes}. */
     long firstLook(int everyMinutes) {
         return Math.ceilDiv(first, everyMinutes) * everyMinutes;
     }

@@ -13,7 +13,7 @@ final class ControlledTarget {
     private final long token;
     private final TargetSizer demand;
 
-    /** Null before there is somebody to ask. */
+    /** Null until a usage source is available. */
     private @Nullable UsagePoller measurer;
 
     private long keptMillis;
@@ -43,9 +43,9 @@ final class ControlledTarget {
     }
 
     /**
-     * Hears what replicas use, if there is news.
+     * Passes the replicas' usage to the sizer, if there is a new reading.
      *
-     * @param source gives null while there is nobody to ask
+     * @param source returns null while no usage source is available
      */
     void measure(Supplier<@Nullable UsageSource> source, Instant now, TaskSupervisor tasks) {
         UsagePoller its = measurer;

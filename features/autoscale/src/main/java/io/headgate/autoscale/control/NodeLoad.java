@@ -6,7 +6,7 @@ import java.util.TreeMap;
 /**
  * The request load of all scaled pools on one node, as stored under the node's lease.
  *
- * @param process by which two runs of a node are told apart: their counters begin anew
+ * @param process distinguishes two runs of a node, because a restart resets its counters
  * @param pools untied load by the pool's name, and tied load by {@link PoolLoad#tiedName}
  */
 record NodeLoad(long process, Map<String, PoolLoad> pools) {

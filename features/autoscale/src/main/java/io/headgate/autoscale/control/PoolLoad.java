@@ -27,7 +27,7 @@ public record PoolLoad(
         long refused,
         long overQuota,
         long waiting) {
-    /** How many are kept: whoever has the turn next finds what the last one had not stored yet. */
+    /** The number of minutes kept, so that a new leader can recover those that the previous one had not stored yet. */
     public static final int MINUTES = 10;
 
     /** What is worth telling at once: a quarter more or less. */

@@ -17,15 +17,15 @@ import java.util.function.Consumer;
  * Defines the store keys and value encodings of autoscaling. Stateless.
  *
  * <ul>
- *   <li>{@code /headgate/scaling/sizes/orders/TARGET}: the {@link ScalingDecision} in force, written by whoever has the
- *       turn.
- *   <li>{@code /headgate/scaling/sizes/wishes/TARGET}: a {@link ManualOverride}, written by whoever was asked.
+ *   <li>{@code /headgate/scaling/sizes/orders/TARGET}: the active {@link ScalingDecision}, written by the leader.
+ *   <li>{@code /headgate/scaling/sizes/wishes/TARGET}: a {@link ManualOverride}, written by the process that handles
+ *       the request.
  *   <li>{@code /headgate/scaling/sizes/resumes/TARGET}: a {@link ResumeRequest}, until the leader takes it.
  *   <li>{@code /headgate/scaling/sizes/problems/TARGET}: why the leader cannot make the first decision.
- *   <li>{@code /headgate/scaling/sizes/replicas/TARGET/NODE}: where a node runs replicas, under its lease.
+ *   <li>{@code /headgate/scaling/sizes/replicas/TARGET/NODE}: a node's replica addresses, under its lease.
  *   <li>{@code /headgate/scaling/sizes/calls/NODE}: since when requests wait there for a pool to wake, under its lease.
  *   <li>{@code /headgate/scaling/demand/nodes/NODE}: a {@link NodeLoad}, under the node's lease.
- *   <li>{@code /headgate/scaling/demand/targets/TARGET}: what the recommender knows, written by whoever has the turn.
+ *   <li>{@code /headgate/scaling/demand/targets/TARGET}: the recommender's state, written by the leader.
  *   <li>{@code /headgate/scaling/demand/forecasts/TARGET}: a snapshot of the forecast, written by the leader.
  * </ul>
  */
@@ -44,7 +44,7 @@ public final class ScalingKeys {
 
     public static final KeyRange ALL = KeyRange.prefix(Bytes.of(ROOT));
 
-    /** What every node goes by. It changes when a size does, or when somebody waits. */
+    /** The keys that every node follows. They change when a size does, or when requests wait for a pool to wake. */
     static final KeyRange SIZES = KeyRange.prefix(Bytes.of(SIZES_ROOT));
 
     static final KeyRange NODES = KeyRange.prefix(Bytes.of(NODES_ROOT));
@@ -140,9 +140,9 @@ public final class ScalingKeys {
     }
 
     /**
-     * What stands there. What nobody can read is as if it were not there, or one such value would end all scaling.
+     * Decodes a stored value. An invalid value is treated as absent, so that it cannot stop all autoscaling.
      *
-     * @param problems told if it cannot be read
+     * @param problems receives a message if the value is invalid
      */
     static <T> Optional<T> read(KeyValue found, Class<T> type, Consumer<String> problems) {
         return switch (Attempt.at(() -> Json.read(found.value().toArray(), type))) {

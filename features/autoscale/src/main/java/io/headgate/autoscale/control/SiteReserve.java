@@ -33,7 +33,7 @@ final class SiteReserve {
         pool.forEach((name, target) -> target.peaks(nowMillis)
                 .forEach((resource, peak) ->
                         peaks.computeIfAbsent(resource, _ -> new TreeMap<>()).put(name, peak)));
-        // Of a site whose load is not known nobody can say what would come from there.
+        // If a site's load is unknown, so is the load that would fail over from it: skip that resource.
         peaks.values().removeIf(its -> its.size() < pool.size());
         Map<ScalingResource, Map<String, Double>> loads = new TreeMap<>();
         peaks.forEach((resource, its) -> loads.put(resource, FailoverReserve.loads(its)));

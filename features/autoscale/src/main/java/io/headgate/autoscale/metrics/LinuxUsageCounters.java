@@ -35,8 +35,9 @@ final class LinuxUsageCounters {
     }
 
     /**
-     * The same, but that a process with a control group for itself, such as {@code systemd-run --scope} makes, is
-     * looked at by that: it counts also what is no longer known as the process's own, and who of them was killed.
+     * Returns the replicas, replacing each process that has a cgroup of its own, such as {@code systemd-run --scope}
+     * creates, with that cgroup. The cgroup also accounts for processes that can no longer be traced to the replica,
+     * and counts OOM kills among its processes.
      */
     Map<String, LocalReplica> byGroups(Map<String, LocalReplica> replicas) {
         Map<String, Path> groups = new TreeMap<>();
@@ -49,7 +50,7 @@ final class LinuxUsageCounters {
                 }
             }
         } catch (IOException _) {
-            return replicas; // somebody has ended, or has no groups: the next look tells
+            return replicas; // a process has exited or has no cgroups; the next poll checks again
         }
         Map<String, LocalReplica> placed = new TreeMap<>(replicas);
         groups.forEach((name, group) -> {
@@ -88,9 +89,9 @@ final class LinuxUsageCounters {
         double used = number(folder.resolve("cpu.stat"), "usage_usec") / 1e6;
         double bytes = Double.parseDouble(
                 Files.readString(folder.resolve("memory.current")).strip());
-        // Pages of files that nobody has touched for long are given back before anybody is killed.
+        // The kernel reclaims inactive file pages before it OOM-kills a process.
         double idle = number(folder.resolve("memory.stat"), "inactive_file");
-        // A folder of the same name that was made anew is another file.
+        // A directory that is recreated under the same name has a different file key.
         Object key = Files.readAttributes(folder, BasicFileAttributes.class).fileKey();
         return new CounterSample(
                 String.valueOf(key), used, Math.max(0, bytes - idle), kills(folder), kills(folder.resolve("..")));
@@ -160,7 +161,7 @@ final class LinuxUsageCounters {
         return 0;
     }
 
-    /** The control group that it shares with whoever started it. */
+    /** Returns the cgroup directory of a process, which it may share with its parent. */
     private Path group(String process) throws IOException {
         for (String line : Files.readAllLines(processes.resolve(process + "/cgroup"))) {
             if (line.startsWith("0::/")) {
@@ -170,7 +171,7 @@ final class LinuxUsageCounters {
         return groups;
     }
 
-    /** 0 where nobody counts them, as in the group of all. */
+    /** Returns the cgroup's OOM kill count, or 0 if it has no such counter, as in the root cgroup. */
     private static long kills(Path group) throws IOException {
         Path events = group.resolve("memory.events");
         return Files.exists(events) ? (long) number(events, "oom_kill") : 0;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes the usage of local replicas from consecutive readings of their counters. Sans-I/O; confined to its owner.
  *
- * <p>Counters begin anew when a replica does, so they are compared only with those of the same run. Memory is known at
- * each look, processor time only from the second one of a run.
+ * <p>Counters reset when a replica restarts, so they are compared only within one run. Every sample yields memory
+ * usage; CPU usage is available only from the second sample of a run.
  */
 final class LocalUsageMeter {
     /** Processor time is counted in hundredths of a second: over a shorter time they would look like whole cores. */
@@ -26,13 +26,13 @@ final class LocalUsageMeter {
     private final Map<String, Seen> seen = new TreeMap<>();
 
     /**
-     * One look.
+     * One reading of a replica's counters.
      *
-     * @param run changes when the replica was started anew
-     * @param cpuSeconds that this run has used; they fall if a part of it ended unseen
-     * @param bytes in use
-     * @param kills for lack of memory, in this run
-     * @param killsAround the same in the control group around it, which outlives the run
+     * @param run changes when the replica restarts
+     * @param cpuSeconds the CPU time of this run; decreases if one of its processes exits without being accounted for
+     * @param bytes the memory in use
+     * @param kills the OOM kills in this run
+     * @param killsAround the OOM kills in the enclosing cgroup, which outlives the run
      */
     record CounterSample(String run, double cpuSeconds, double bytes, long kills, long killsAround) {}
 
@@ -85,7 +85,7 @@ final class LocalUsageMeter {
         return Seen.first(look, nowMillis);
     }
 
-    /** Who was killed may have been started anew since, with counters of its own. */
+    /** Detects an OOM kill between two samples. The replica may have restarted since the kill, with new counters. */
     private static boolean isKilled(CounterSample before, CounterSample now) {
         return now.run().equals(before.run())
                 ? now.kills() > before.kills()

@@ -23,7 +23,7 @@ public final class ScalingApi {
     public static final String RELEASE = "/v1/scale/release";
     public static final String RESUME = "/v1/scale/resume";
 
-    /** A longer one belongs into the configuration, where everybody sees it. */
+    /** Bounds an override's duration. A longer one belongs in the configuration, where all operators can see it. */
     public static final DurationBounds TIME = new DurationBounds(Duration.ofMinutes(1), Duration.ofDays(30));
 
     private static final Parameter POOL = Parameter.required(

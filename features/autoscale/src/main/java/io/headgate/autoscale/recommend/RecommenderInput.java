@@ -29,7 +29,7 @@ public sealed interface RecommenderInput {
         }
     }
 
-    /** The target has this size, whoever changed it. */
+    /** The target now has this size, whether the autoscaler or an external change set it. */
     record Resized(double size) implements Fact {}
 
     /** What the target has to be able to bear if another site is lost, as a size; see {@link FailoverReserve}. */

@@ -17,14 +17,14 @@ public record RequestCounts(long admitted, long refused, long waiting, long over
         }
     }
 
-    /** Whether somebody found no capacity. */
+    /** Returns whether any request was rejected or queued for lack of capacity. */
     boolean isShort() {
         return refused + waiting > 0;
     }
 
     /**
-     * What they would use if all had been admitted, by what was used: one that is turned away would have cost as much
-     * as one that is not. Infinite when nobody knows what one costs.
+     * Extrapolates from {@code used} to the usage if all requests had been admitted, assuming that a rejected or queued
+     * request costs as much as an admitted one. Returns infinity if there are such requests and that cost is unknown.
      */
     double demand(double used) {
         if (!isShort()) {

@@ -4,8 +4,8 @@ package io.headgate.autoscale.recommend;
 public enum ScalingResource {
     /** Cores in use. */
     CPU,
-    /** Requests in progress, for targets whose processors nobody measures. */
+    /** Requests in flight, for targets whose CPU usage is not measured. */
     REQUESTS,
-    /** Bytes in use. It has headroom instead of watermarks: who runs out of it is killed, not slow. */
+    /** Bytes in use. Sized with headroom instead of watermarks: a replica that runs out is killed, not slowed. */
     MEMORY
 }

@@ -31,7 +31,7 @@ public enum WindowMergeRule {
         NEITHER
     }
 
-    /** {@link #values} makes a copy for whoever asks. */
+    /** Cached, because {@link #values} copies the array on every call. */
     private static final WindowMergeRule[] ROWS = values();
 
     private final Pick pick;
