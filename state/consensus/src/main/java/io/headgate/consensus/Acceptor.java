@@ -22,7 +22,7 @@ final class Acceptor {
 
     private final PaxosSettings.Limits limits;
     private final Outbox outbox;
-    private final boolean isForgetful;
+    private final boolean hasAmnesia;
 
     final VoteLog log;
     final MembershipHistory memberships;
@@ -60,14 +60,14 @@ final class Acceptor {
         this.limits = limits;
         this.outbox = outbox;
         HardState state = recovered.hardState();
-        isForgetful = state.isForgetful();
+        hasAmnesia = state.hasAmnesia();
         promised = state.promised();
         logBallot = state.logBallot();
         opening = state.opening();
         log = new VoteLog(recovered.logStart());
         log.retain(recovered.retained());
         memberships = new MembershipHistory(recovered.membership());
-        if (!isForgetful) {
+        if (!hasAmnesia) {
             recovered.votes().stream()
                     .filter(vote -> vote.slot() > recovered.compactedThrough())
                     .forEach(this::recover);
@@ -88,8 +88,8 @@ final class Acceptor {
         }
     }
 
-    boolean isForgetful() {
-        return isForgetful;
+    boolean hasAmnesia() {
+        return hasAmnesia;
     }
 
     Ballot promised() {
@@ -125,7 +125,7 @@ final class Acceptor {
     }
 
     HardState hardState() {
-        return new HardState(promised, logBallot, opening, chosenThrough, isForgetful);
+        return new HardState(promised, logBallot, opening, chosenThrough, hasAmnesia);
     }
 
     /** Promises a higher ballot. */

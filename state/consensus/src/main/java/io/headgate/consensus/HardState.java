@@ -8,9 +8,9 @@ package io.headgate.consensus;
  * @param opening the slot of that opening entry, 0 if there was none; every vote from there on in a ballot below
  *     {@code logBallot} is dead: it was not chosen and never will be
  * @param chosenThrough a lower bound on the commit index: all slots through this one are chosen
- * @param isForgetful whether the member has ever lost this state; see {@link RecoveredState#forgetful}
+ * @param hasAmnesia whether the member has ever lost this state; see {@link RecoveredState#withAmnesia}
  */
-public record HardState(Ballot promised, Ballot logBallot, long opening, long chosenThrough, boolean isForgetful) {
+public record HardState(Ballot promised, Ballot logBallot, long opening, long chosenThrough, boolean hasAmnesia) {
     /** The state of a member that has never made a promise. */
     public static final HardState INITIAL = new HardState(Ballot.NONE, Ballot.NONE, 0, 0, false);
 

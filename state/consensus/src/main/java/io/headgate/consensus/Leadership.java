@@ -62,7 +62,7 @@ final class Leadership {
     private boolean isStandNowSent;
     private long transferEndNanos;
 
-    /** Whether a transfer has sent {@link PaxosMessage.StandNow}, which rules out further leases in this ballot. */
+    /** Whether a transfer has sent {@link PaxosMessage.TimeoutNow}, which rules out further leases in this ballot. */
     private boolean isReleased;
 
     /** The entries last sent in this step, reused for followers with the same next slot. */
@@ -137,7 +137,7 @@ final class Leadership {
         }
     }
 
-    /** Starts a leadership transfer. The target is sent {@link PaxosMessage.StandNow} once it has the whole log. */
+    /** Starts a leadership transfer. The target is sent {@link PaxosMessage.TimeoutNow} once it has the whole log. */
     void transfer(long to, long nowNanos) {
         if (transferTo != 0 || to == self || !membership.isVoter(to)) {
             outbox.effect(new PaxosEffect.TransferEnded(to, /* isDone= */ to == self));
@@ -400,7 +400,7 @@ final class Leadership {
         peers.stream()
                 .filter(peer -> membership.isVoter(peer.id))
                 .max(Comparator.comparingLong(peer -> peer.matched))
-                .ifPresent(peer -> outbox.send(peer.id, new PaxosMessage.StandNow(ballot)));
+                .ifPresent(peer -> outbox.send(peer.id, new PaxosMessage.TimeoutNow(ballot)));
     }
 
     private boolean isQuorumActive() {
@@ -418,7 +418,7 @@ final class Leadership {
             isReleased = true;
             hasLease = false;
             isStandNowSent = true;
-            outbox.send(peer.id, new PaxosMessage.StandNow(ballot));
+            outbox.send(peer.id, new PaxosMessage.TimeoutNow(ballot));
         }
     }
 

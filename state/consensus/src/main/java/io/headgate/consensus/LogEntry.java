@@ -15,8 +15,8 @@ public record LogEntry(long slot, Ballot ballot, EntryKind kind, Payload payload
     }
 
     /** Returns a stand-in for a chosen entry that is only on disk. The shell reads its kind and payload to send it. */
-    public static LogEntry shelved(long slot, Ballot ballot, int payloadBytes) {
-        return new LogEntry(slot, ballot, EntryKind.COMMANDS, Payload.shelved(payloadBytes));
+    public static LogEntry evicted(long slot, Ballot ballot, int payloadBytes) {
+        return new LogEntry(slot, ballot, EntryKind.COMMANDS, Payload.evicted(payloadBytes));
     }
 
     static LogEntry noop(long slot, Ballot ballot) {

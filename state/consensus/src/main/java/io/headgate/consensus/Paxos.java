@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  *
  * A persisted entry that cannot be read is a {@link FaultyVote}. It is reported to candidates as faulty
  * ({@link Candidacy}), never as absent, and is repaired by the next leader's entries. Lost promises cannot be repaired;
- * see {@link RecoveredState#forgetful}.
+ * see {@link RecoveredState#withAmnesia}.
  */
 public final class Paxos {
     private final long self;
@@ -204,7 +204,7 @@ public final class Paxos {
                 acceptor.log.last(),
                 acceptor.log.compactedThrough(),
                 acceptor.log.firstFaulty(),
-                acceptor.isForgetful(),
+                acceptor.hasAmnesia(),
                 acceptor.memberships.latest());
     }
 
@@ -251,7 +251,7 @@ public final class Paxos {
             }
             case PaxosInput.Compacted(var through) -> compacted(through);
             case PaxosInput.Checkpointed(var through) -> acceptor.log.checkpointed(through);
-            case PaxosInput.Shelved(var through) -> shelved(through);
+            case PaxosInput.Evicted(var through) -> evicted(through);
             case PaxosInput.SnapshotRead(var to, var part) -> {
                 if (leadership == null || !leadership.snapshotRead(to, part)) {
                     outbox.send(to, new PaxosMessage.Part(acceptor.promised(), part));
@@ -274,18 +274,18 @@ public final class Paxos {
         }
     }
 
-    private void shelved(long through) {
+    private void evicted(long through) {
         if (through > emittedThrough) {
-            throw new IllegalArgumentException("shelved: " + through + " (expected: up to " + emittedThrough + ")");
+            throw new IllegalArgumentException("evicted: " + through + " (expected: up to " + emittedThrough + ")");
         }
-        acceptor.log.shelve(through);
+        acceptor.log.evict(through);
     }
 
     private void receive(long from, PaxosMessage message, long nowNanos) {
         highestRound = Math.max(highestRound, message.ballot().round());
         switch (message) {
             case PaxosMessage.PreVote preVote -> preVote(from, preVote, nowNanos);
-            case PaxosMessage.PreVoteAnswer answer -> preVoteAnswer(from, answer, nowNanos);
+            case PaxosMessage.PreVoteResponse answer -> preVoteAnswer(from, answer, nowNanos);
             case PaxosMessage.Prepare prepare -> prepare(from, prepare, nowNanos);
             case PaxosMessage.Promise promise -> promise(from, promise, nowNanos);
             case PaxosMessage.Reject reject -> rejected(reject, nowNanos);
@@ -298,7 +298,7 @@ public final class Paxos {
             case PaxosMessage.Fetch fetch -> catchUp.handleFetch(from, fetch);
             case PaxosMessage.Learn learn -> learn(from, learn);
             case PaxosMessage.Part part -> receivePart(from, part.part(), nowNanos);
-            case PaxosMessage.StandNow standNow -> standNow(standNow, nowNanos);
+            case PaxosMessage.TimeoutNow standNow -> standNow(standNow, nowNanos);
             case PaxosMessage.Install install -> install(from, install, nowNanos);
             case PaxosMessage.Stored stored -> {
                 if (leadership != null) {
@@ -316,21 +316,21 @@ public final class Paxos {
     }
 
     private void preVote(long from, PaxosMessage.PreVote asked, long nowNanos) {
-        boolean isGranted = !acceptor.isForgetful()
+        boolean isGranted = !acceptor.hasAmnesia()
                 && asked.ballot().isAbove(acceptor.promised())
                 && asked.from() > acceptor.log.compactedThrough()
                 && !isStickyToLeader(Ballot.NONE, nowNanos);
         outbox.sendAfter(
                 acceptor.promiseSequence(),
                 from,
-                new PaxosMessage.PreVoteAnswer(
+                new PaxosMessage.PreVoteResponse(
                         asked.ballot(), isGranted, acceptor.promised(), acceptor.chosenThrough()));
     }
 
     private void prepare(long from, PaxosMessage.Prepare asked, long nowNanos) {
         Ballot ballot = asked.ballot();
         boolean isTooFarBehind = asked.from() <= acceptor.log.compactedThrough();
-        if (acceptor.isForgetful() || isTooFarBehind || ballot.equals(acceptor.following())) {
+        if (acceptor.hasAmnesia() || isTooFarBehind || ballot.equals(acceptor.following())) {
             return;
         }
         if (acceptor.promised().isAbove(ballot)) {
@@ -423,7 +423,7 @@ public final class Paxos {
         ackedThrough = acceptor.durableMatched();
         outbox.send(
                 leader,
-                new PaxosMessage.Voted(acceptor.following(), ackedThrough, resendFrom, round, !acceptor.isForgetful()));
+                new PaxosMessage.Voted(acceptor.following(), ackedThrough, resendFrom, round, !acceptor.hasAmnesia()));
         resendFrom = 0;
     }
 
@@ -477,10 +477,10 @@ public final class Paxos {
     // Candidate.
 
     private boolean mayCampaign() {
-        return !acceptor.isForgetful() && acceptor.memberships.latest().isVoter(self);
+        return !acceptor.hasAmnesia() && acceptor.memberships.latest().isVoter(self);
     }
 
-    private void standNow(PaxosMessage.StandNow request, long nowNanos) {
+    private void standNow(PaxosMessage.TimeoutNow request, long nowNanos) {
         if (role == Role.FOLLOWER && request.ballot().equals(acceptor.following()) && leader != 0 && mayCampaign()) {
             resetCampaign(nowNanos);
             becomeCandidate(request.ballot(), nowNanos);
@@ -515,7 +515,7 @@ public final class Paxos {
         }
     }
 
-    private void preVoteAnswer(long from, PaxosMessage.PreVoteAnswer answer, long nowNanos) {
+    private void preVoteAnswer(long from, PaxosMessage.PreVoteResponse answer, long nowNanos) {
         highestRound = Math.max(highestRound, answer.promised().round());
         if (leader == 0 && role != Role.CANDIDATE && answer.chosenThrough() > acceptor.chosenThrough()) {
             catchUp.fetchFrom(from);

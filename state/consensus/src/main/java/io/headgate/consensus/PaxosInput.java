@@ -38,17 +38,17 @@ public sealed interface PaxosInput {
 
     /**
      * A checkpoint that covers the log up to this slot is durable, but the entries are retained for lagging members. A
-     * start does not read them, so those that are {@linkplain Shelved shelved} stop counting against {@code logBytes}.
+     * start does not read them, so those that are {@linkplain Evicted evicted} stop counting against {@code logBytes}.
      */
     record Checkpointed(long throughSlot) implements PaxosInput {}
 
     /**
      * Reports that the shell can read the entries through this slot from disk, so their commands are evicted from
-     * memory. They must have been emitted as chosen. Later messages may contain {@linkplain Payload#isShelved shelved}
+     * memory. They must have been emitted as chosen. Later messages may contain {@linkplain Payload#isEvicted evicted}
      * entries. The shell loads their payloads before sending; if it cannot, it drops the message and writes a
      * checkpoint.
      */
-    record Shelved(long throughSlot) implements PaxosInput {}
+    record Evicted(long throughSlot) implements PaxosInput {}
 
     /** Proposes the next membership, at the leader. Produces the same effects as {@link Propose}. */
     record ChangeMembership(long tag, MembershipEntry next) implements PaxosInput {

@@ -18,7 +18,7 @@ public sealed interface PaxosMessage {
      * @param promised the sender's promise, which a candidate's ballot must exceed
      * @param chosenThrough the sender's commit index, up to which a lagging pre-candidate can {@link Fetch}
      */
-    record PreVoteAnswer(Ballot ballot, boolean isGranted, Ballot promised, long chosenThrough)
+    record PreVoteResponse(Ballot ballot, boolean isGranted, Ballot promised, long chosenThrough)
             implements PaxosMessage {}
 
     /**
@@ -76,7 +76,7 @@ public sealed interface PaxosMessage {
      *
      * @param wanted the slot from which to resend, if an {@link Accept} would have left a gap; otherwise 0
      * @param round the highest heartbeat round received
-     * @param counts false if the sender must not count towards a quorum; see {@link RecoveredState#forgetful}
+     * @param counts false if the sender must not count towards a quorum; see {@link RecoveredState#withAmnesia}
      */
     record Voted(Ballot ballot, long through, long wanted, long round, boolean counts) implements PaxosMessage {}
 
@@ -98,8 +98,8 @@ public sealed interface PaxosMessage {
     /** The response to {@link Fetch} if the requested entries have been compacted: a snapshot part. */
     record Part(Ballot ballot, SnapshotPart part) implements PaxosMessage {}
 
-    /** Makes the target of a leadership transfer campaign immediately, like Raft's TimeoutNow. */
-    record StandNow(Ballot ballot) implements PaxosMessage {}
+    /** Makes the target of a leadership transfer campaign immediately, as in Raft. */
+    record TimeoutNow(Ballot ballot) implements PaxosMessage {}
 
     /** A part of the leader's checkpoint; {@code opening} as in {@link Accept}. */
     record Install(Ballot ballot, long opening, SnapshotPart part) implements PaxosMessage {}

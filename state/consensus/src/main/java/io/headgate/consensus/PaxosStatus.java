@@ -10,7 +10,7 @@ package io.headgate.consensus;
  * @param lastSlot the last slot with a vote
  * @param compactedThrough the last slot that compaction has removed from the log
  * @param firstFaulty the first slot whose entry is unreadable and not repaired yet; 0 if there is none
- * @param isForgetful see {@link RecoveredState#forgetful}
+ * @param hasAmnesia see {@link RecoveredState#withAmnesia}
  */
 public record PaxosStatus(
         long self,
@@ -23,7 +23,7 @@ public record PaxosStatus(
         long lastSlot,
         long compactedThrough,
         long firstFaulty,
-        boolean isForgetful,
+        boolean hasAmnesia,
         Membership membership) {
     /** A member's role in the protocol. */
     public enum Role {

@@ -9,7 +9,7 @@ public final class Payload {
     /** The empty payload. */
     public static final Payload EMPTY = new Payload(new byte[0], 0);
 
-    /** Null if the payload is shelved. */
+    /** Null if the payload is evicted. */
     private final byte @Nullable [] bytes;
 
     private final int size;
@@ -30,16 +30,16 @@ public final class Payload {
     }
 
     /** Returns a placeholder with only the size, for a payload that is evicted from memory. */
-    Payload shelved() {
+    Payload evicted() {
         return new Payload(null, size);
     }
 
-    static Payload shelved(int size) {
+    static Payload evicted(int size) {
         return new Payload(null, size);
     }
 
-    /** Returns whether the bytes are only on disk; see {@link PaxosInput.Shelved}. */
-    public boolean isShelved() {
+    /** Returns whether the bytes are only on disk; see {@link PaxosInput.Evicted}. */
+    public boolean isEvicted() {
         return bytes == null;
     }
 
@@ -63,6 +63,6 @@ public final class Payload {
 
     @Override
     public String toString() {
-        return size + (bytes == null ? " bytes, shelved" : " bytes");
+        return size + (bytes == null ? " bytes, evicted" : " bytes");
     }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  * @param membership as of that slot; {@link Membership#NONE} for a joining member that has none yet
  * @param votes in the order of their slots, each slot once; those the checkpoint covers may be left out
  * @param retained the chosen entries that end at {@code compactedThrough}, without gaps, which the member can still
- *     send to lagging members. They are {@linkplain LogEntry#shelved shelved}
+ *     send to lagging members. They are {@linkplain LogEntry#evicted evicted}
  */
 public record RecoveredState(
         HardState hardState, long compactedThrough, Membership membership, List<Vote> votes, List<LogEntry> retained) {
@@ -63,7 +63,7 @@ public record RecoveredState(
      * must never promise, vote or campaign again under this id. Its votes are dropped for the same reason. It acts as a
      * learner, across restarts, until it is removed and rejoins with an empty disk and a new id.
      */
-    public static RecoveredState forgetful(long compactedThrough, Membership membership) {
+    public static RecoveredState withAmnesia(long compactedThrough, Membership membership) {
         return new RecoveredState(
                 new HardState(Ballot.NONE, Ballot.NONE, 0, 0, true), compactedThrough, membership, List.of());
     }

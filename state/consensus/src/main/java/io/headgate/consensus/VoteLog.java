@@ -22,12 +22,12 @@ final class VoteLog {
     private long intactThrough;
 
     /** No entry up to this slot has commands in memory. */
-    private long shelvedThrough;
+    private long evictedThrough;
 
-    /** A start reads no entry up to this slot. At most {@link #shelvedThrough}. */
+    /** A start reads no entry up to this slot. At most {@link #evictedThrough}. */
     private long checkpointedThrough;
 
-    /** The weight of the entries after {@link #checkpointedThrough}, shelved or not: a start reads them all. */
+    /** The weight of the entries after {@link #checkpointedThrough}, evicted or not: a start reads them all. */
     private long bytes;
 
     VoteLog(long compactedThrough) {
@@ -119,27 +119,27 @@ final class VoteLog {
     }
 
     /** Evicts the commands of the chosen entries through a slot. Memberships stay, because the protocol reads them. */
-    void shelve(long through) {
-        for (long slot = Math.max(shelvedThrough, compactedThrough) + 1; slot <= through; slot++) {
+    void evict(long through) {
+        for (long slot = Math.max(evictedThrough, compactedThrough) + 1; slot <= through; slot++) {
             LogEntry entry = entry(slot);
             if (entry.kind() == EntryKind.COMMANDS) {
                 ring[index(slot)] = new LogEntry(
-                        slot, entry.ballot(), entry.kind(), entry.payload().shelved());
+                        slot, entry.ballot(), entry.kind(), entry.payload().evicted());
             }
         }
-        shelvedThrough = Math.max(shelvedThrough, through);
+        evictedThrough = Math.max(evictedThrough, through);
     }
 
-    /** Fills an empty log with shelved entries that a checkpoint covers. */
+    /** Fills an empty log with evicted entries that a checkpoint covers. */
     void retain(List<LogEntry> entries) {
-        shelvedThrough = compactedThrough + entries.size();
-        checkpointedThrough = shelvedThrough;
+        evictedThrough = compactedThrough + entries.size();
+        checkpointedThrough = evictedThrough;
         entries.forEach(this::set);
     }
 
-    /** Stops counting the shelved entries up to a slot. */
+    /** Stops counting the evicted entries up to a slot. */
     void checkpointed(long through) {
-        long end = Math.min(through, shelvedThrough);
+        long end = Math.min(through, evictedThrough);
         for (long slot = Math.max(checkpointedThrough, compactedThrough) + 1; slot <= end; slot++) {
             bytes -= weight(ring[index(slot)]);
         }

@@ -12,8 +12,8 @@
  *   <li>A phase 1 quorum <i>elects</i>, and a phase 2 quorum <i>decides</i>.
  *   <li>The <i>opening entry</i> is the no-op that a new leader appends after the entries that it recovered in phase 1.
  *   <li>A <i>dead</i> vote can never be chosen ({@code HardState}); a <i>faulty</i> vote cannot be read from disk.
- *   <li>A <i>forgetful</i> member has lost its durable state (amnesia).
- *   <li>A <i>shelved</i> entry's payload has been evicted from memory and is only on disk.
+ *   <li>A member with <i>amnesia</i> has lost its durable state.
+ *   <li>An <i>evicted</i> entry's payload is only on disk.
  *   <li>A <i>checkpoint</i> is a durable copy of the applied state, called a <i>snapshot</i> when it is transferred.
  *   <li>The <i>shell</i> is the caller, which performs all I/O.
  * </ul>
@@ -31,10 +31,10 @@
  *   <li>Periodically write a checkpoint of the applied state and report it with {@code PaxosInput.Compacted}. Retain
  *       some entries before it for lagging members.
  *   <li>To free the memory of entries before that checkpoint, report those that can be read from disk with
- *       {@code PaxosInput.Shelved}.
+ *       {@code PaxosInput.Evicted}.
  *   <li>Never restart a member under the same id with less on its disk than it had. A member that has lost its disk
  *       joins under a new id ({@code Membership.nextId}). Until then, one that has lost its promises starts from
- *       {@code RecoveredState.forgetful}.
+ *       {@code RecoveredState.withAmnesia}.
  * </ol>
  *
  * <pre>{@code

@@ -92,7 +92,7 @@ final class ClusterNode implements Node<Wire> {
     private void begin(Journal.Found found) {
         load(found.checkpoint());
         witness.durable(id, found.recovered().votes());
-        if (found.recovered().hardState().isForgetful()) {
+        if (found.recovered().hardState().hasAmnesia()) {
             environment.probes().reachable("promises forgotten");
         }
         paxos = new Paxos(id, plan.settings(), found.recovered(), environment.random(), environment.nanoTime());

@@ -108,7 +108,7 @@ final class Journal {
         RecoveredState recovered;
         if (isCheckpointLost) {
             checkpoint = Checkpoint.none(Membership.NONE);
-            recovered = RecoveredState.forgetful(0, Membership.NONE);
+            recovered = RecoveredState.withAmnesia(0, Membership.NONE);
         } else {
             votes.headMap(checkpoint.slot, true).clear();
             recovered = new RecoveredState(state, checkpoint.slot, checkpoint.membership, List.copyOf(votes.values()));
@@ -277,7 +277,7 @@ final class Journal {
 
     private static String text(HardState state) {
         return state.promised() + "." + state.logBallot() + "." + state.opening() + "." + state.chosenThrough() + "."
-                + (state.isForgetful() ? 1 : 0);
+                + (state.hasAmnesia() ? 1 : 0);
     }
 
     private static HardState hardState(String text) {

@@ -117,7 +117,7 @@ final class PaxosSafetyChecker {
                         !promise.ballot().isAbove(journal.durablePromise()),
                         "promises are durable before they are told",
                         () -> "member " + member + ": " + promise + ", durable " + journal.durablePromise());
-                probes.always(!status.isForgetful(), "who has forgotten its promises makes none");
+                probes.always(!status.hasAmnesia(), "who has forgotten its promises makes none");
             }
             case PaxosMessage.Prepare prepare ->
                 probes.always(

@@ -48,7 +48,7 @@ final class ScriptedCluster {
         final Set<Long> rotten = new TreeSet<>();
         final Deque<PaxosEffect.Persist> writes = new ArrayDeque<>();
         HardState state = HardState.INITIAL;
-        boolean isForgetful;
+        boolean hasAmnesia;
         long compacted;
         Membership membership;
 
@@ -61,8 +61,8 @@ final class ScriptedCluster {
         }
 
         RecoveredState recovered() {
-            if (isForgetful) {
-                return RecoveredState.forgetful(compacted, membership);
+            if (hasAmnesia) {
+                return RecoveredState.withAmnesia(compacted, membership);
             }
             List<Vote> readable = votes.values().stream()
                     .map(vote -> rotten.contains(vote.slot()) ? new FaultyVote(vote.slot(), vote.ballot()) : vote)
@@ -136,7 +136,7 @@ final class ScriptedCluster {
                 start(member);
             }
             case "rot" -> member.rotten.add(id(words, 2));
-            case "forget" -> member.isForgetful = true;
+            case "forget" -> member.hasAmnesia = true;
             case "compact" -> compact(member, id(words, 2));
             default -> throw new IllegalArgumentException("command: " + String.join(" ", words));
         }
@@ -267,7 +267,7 @@ final class ScriptedCluster {
         return name + " " + message.ballot()
                 + switch (message) {
                     case PaxosMessage.PreVote preVote -> " from " + preVote.from();
-                    case PaxosMessage.PreVoteAnswer answer ->
+                    case PaxosMessage.PreVoteResponse answer ->
                         answer.isGranted() ? " yes" : " no, promised " + answer.promised();
                     case PaxosMessage.Prepare prepare -> " from " + prepare.from();
                     case PaxosMessage.Promise promise -> " votes " + text(promise.votes());
@@ -280,8 +280,10 @@ final class ScriptedCluster {
                                 + " round " + voted.round() + (voted.counts() ? "" : ", does not count");
                     case PaxosMessage.Fetch fetch -> " from " + fetch.from();
                     case PaxosMessage.Learn learn -> " " + text(learn.entries());
-                    case PaxosMessage.Part _, PaxosMessage.StandNow _, PaxosMessage.Install _, PaxosMessage.Stored _ ->
-                        "";
+                    case PaxosMessage.Part _,
+                            PaxosMessage.TimeoutNow _,
+                            PaxosMessage.Install _,
+                            PaxosMessage.Stored _ -> "";
                 };
     }
 

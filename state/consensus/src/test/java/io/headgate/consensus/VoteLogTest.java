@@ -82,7 +82,7 @@ final class VoteLogTest {
     }
 
     @Test
-    void whatIsShelvedKeepsAllButItsCommands() {
+    void whatIsEvictedKeepsAllButItsCommands() {
         var log = new VoteLog(0);
         var ballot = new Ballot(1, 1);
         var payload = Payload.of(new byte[] {1, 2, 3});
@@ -91,10 +91,10 @@ final class VoteLogTest {
         log.set(new LogEntry(3, ballot, EntryKind.COMMANDS, payload));
         long bytes = log.bytes();
 
-        log.shelve(2);
+        log.evict(2);
 
-        assertThat(log.entry(1)).isEqualTo(new LogEntry(1, ballot, EntryKind.COMMANDS, payload.shelved()));
-        assertThat(log.entry(1).payload().isShelved()).isTrue();
+        assertThat(log.entry(1)).isEqualTo(new LogEntry(1, ballot, EntryKind.COMMANDS, payload.evicted()));
+        assertThat(log.entry(1).payload().isEvicted()).isTrue();
         assertThat(log.entry(2).payload()).isSameAs(payload);
         assertThat(log.entry(3).payload()).isSameAs(payload);
         assertThat(log.bytes()).isEqualTo(bytes);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the payloads of applied entries back from disk, into the messages for lagging members. Applied entries are kept
- * on disk only ({@link PaxosInput.Shelved}), because until the next checkpoint they would double the heap that each put
+ * on disk only ({@link PaxosInput.Evicted}), because until the next checkpoint they would double the heap that each put
  * uses, and few are needed again. Confined to the replica's thread.
  */
 final class AppliedEntryReader {
@@ -22,21 +22,21 @@ final class AppliedEntryReader {
         this.disk = disk;
     }
 
-    /** Returns the message with its shelved payloads loaded, or null if one of them cannot be read. */
+    /** Returns the message with its evicted payloads loaded, or null if one of them cannot be read. */
     @Nullable
     PaxosMessage fill(PaxosMessage message) {
-        if (message instanceof PaxosMessage.Accept it && hasShelved(it.entries())) {
+        if (message instanceof PaxosMessage.Accept it && hasEvicted(it.entries())) {
             List<LogEntry> entries = fill(it.entries(), LogEntry.class);
             return entries == null
                     ? null
                     : new PaxosMessage.Accept(
                             it.ballot(), it.opening(), it.chosenThrough(), it.round(), it.first(), entries);
         }
-        if (message instanceof PaxosMessage.Learn it && hasShelved(it.entries())) {
+        if (message instanceof PaxosMessage.Learn it && hasEvicted(it.entries())) {
             List<LogEntry> entries = fill(it.entries(), LogEntry.class);
             return entries == null ? null : new PaxosMessage.Learn(it.ballot(), entries, it.chosenThrough());
         }
-        if (message instanceof PaxosMessage.Promise it && hasShelved(it.votes())) {
+        if (message instanceof PaxosMessage.Promise it && hasEvicted(it.votes())) {
             List<Vote> votes = fill(it.votes(), Vote.class);
             return votes == null
                     ? null
@@ -53,9 +53,9 @@ final class AppliedEntryReader {
         return message;
     }
 
-    private static boolean hasShelved(List<? extends Vote> votes) {
+    private static boolean hasEvicted(List<? extends Vote> votes) {
         for (Vote vote : votes) {
-            if (vote instanceof LogEntry entry && entry.payload().isShelved()) {
+            if (vote instanceof LogEntry entry && entry.payload().isEvicted()) {
                 return true;
             }
         }
@@ -65,7 +65,7 @@ final class AppliedEntryReader {
     private <V extends Vote> @Nullable List<V> fill(List<V> votes, Class<V> type) {
         List<V> filled = new ArrayList<>(votes.size());
         for (V vote : votes) {
-            if (vote instanceof LogEntry entry && entry.payload().isShelved()) {
+            if (vote instanceof LogEntry entry && entry.payload().isEvicted()) {
                 LogEntry read = disk.apply(entry);
                 if (read == null) {
                     return null;

@@ -10,8 +10,8 @@ import io.headgate.consensus.Payload;
 import io.headgate.consensus.QuorumSystem;
 import io.headgate.replica.protocol.DirectoryCodec;
 import io.headgate.replica.protocol.MemberDirectoryEntry;
-import io.headgate.replica.protocol.PeerMessage.Answer;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
+import io.headgate.replica.protocol.PeerMessage.ResponseBody;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.Command;
 import io.headgate.store.LeaseClock;
@@ -65,46 +65,47 @@ final class LeaderRequestHandler {
     private final TreeMap<Long, Change> proposed = new TreeMap<>();
 
     /** The membership changes that wait for one in progress, which an earlier leader may have proposed. */
-    private final List<PutOff> deferred = new ArrayList<>();
+    private final List<DeferredChange> deferred = new ArrayList<>();
 
     /** The requests that wait for a directory entry to be applied. */
-    private final Map<MemberDirectoryEntry, Consumer<Answer>> announced = new LinkedHashMap<>();
+    private final Map<MemberDirectoryEntry, Consumer<ResponseBody>> announced = new LinkedHashMap<>();
 
-    private final Map<AskName, Remembered> remembered = new LinkedHashMap<>();
-    private @Nullable Consumer<Answer> transfer;
+    private final Map<RequestId, CachedResponse> remembered = new LinkedHashMap<>();
+    private @Nullable Consumer<ResponseBody> transfer;
     private long transferTo;
 
     /** Identifies a request by its sender and the sender's request id. */
-    record AskName(long from, long id) {}
+    record RequestId(long from, long id) {}
 
-    private record Confirmed(Question request, Consumer<Answer> responder) {}
+    private record Confirmed(RequestBody request, Consumer<ResponseBody> responder) {}
 
-    private record PutOff(MembershipChange requested, Consumer<Answer> responder) {}
+    private record DeferredChange(MembershipChange requested, Consumer<ResponseBody> responder) {}
 
     /**
      * A proposed membership change.
      *
      * @param requested the client's request; null for an automatic promotion
      */
-    private record Change(@Nullable MembershipChange requested, MembershipEntry next, Consumer<Answer> responder) {
-        Change(@Nullable MembershipChange requested, Membership next, Consumer<Answer> responder) {
+    private record Change(
+            @Nullable MembershipChange requested, MembershipEntry next, Consumer<ResponseBody> responder) {
+        Change(@Nullable MembershipChange requested, Membership next, Consumer<ResponseBody> responder) {
             this(requested, new MembershipEntry(next, Payload.EMPTY), responder);
         }
     }
 
-    private static final class Remembered implements Consumer<Answer> {
-        Consumer<Answer> responder;
+    private static final class CachedResponse implements Consumer<ResponseBody> {
+        Consumer<ResponseBody> responder;
 
         @Nullable
-        Answer answer;
+        ResponseBody response;
 
-        Remembered(Consumer<Answer> responder) {
+        CachedResponse(Consumer<ResponseBody> responder) {
             this.responder = responder;
         }
 
         @Override
-        public void accept(Answer given) {
-            answer = given;
+        public void accept(ResponseBody given) {
+            response = given;
             responder.accept(given);
         }
     }
@@ -151,29 +152,29 @@ final class LeaderRequestHandler {
     }
 
     /** Handles a request. This member must be the leader. */
-    void handle(AppliedState state, AskName requestId, Question request, Consumer<Answer> responder) {
+    void handle(AppliedState state, RequestId requestId, RequestBody request, Consumer<ResponseBody> responder) {
         switch (request) {
-            case Question.ReadIndex _, Question.KeepAlive _, Question.TimeToLive _ -> {
+            case RequestBody.ReadIndex _, RequestBody.KeepAlive _, RequestBody.TimeToLive _ -> {
                 long tag = tags.next();
                 reads.put(tag, new Confirmed(request, responder));
                 consensus.accept(new PaxosInput.Read(tag, requestId.from));
             }
-            case Question.Change(var change) -> once(requestId, responder, once -> change(state, change, once));
-            case Question.Transfer(var to) -> once(requestId, responder, once -> transfer(state, to, once));
+            case RequestBody.Change(var change) -> once(requestId, responder, once -> change(state, change, once));
+            case RequestBody.Transfer(var to) -> once(requestId, responder, once -> transfer(state, to, once));
         }
     }
 
     /** Executes a mutating request once. Retries receive the response of that execution. */
-    private void once(AskName requestId, Consumer<Answer> responder, Consumer<Consumer<Answer>> action) {
-        Remembered before = remembered.get(requestId);
+    private void once(RequestId requestId, Consumer<ResponseBody> responder, Consumer<Consumer<ResponseBody>> action) {
+        CachedResponse before = remembered.get(requestId);
         if (before != null) {
             before.responder = responder;
-            if (before.answer != null) {
-                responder.accept(before.answer);
+            if (before.response != null) {
+                responder.accept(before.response);
             }
             return;
         }
-        Remembered now = new Remembered(responder);
+        CachedResponse now = new CachedResponse(responder);
         remembered.put(requestId, now);
         if (remembered.size() > MAX_REMEMBERED) {
             remembered.remove(remembered.keySet().iterator().next());
@@ -186,7 +187,7 @@ final class LeaderRequestHandler {
     /** Returns whether the response to a confirmed request depends on the entries that were chosen before it. */
     boolean needsAppliedState(long tag) {
         Confirmed confirmed = reads.get(tag);
-        return confirmed != null && !(confirmed.request instanceof Question.ReadIndex);
+        return confirmed != null && !(confirmed.request instanceof RequestBody.ReadIndex);
     }
 
     /** Replaces the leases' deadlines, after the applied state was replaced. */
@@ -200,16 +201,16 @@ final class LeaderRequestHandler {
             return;
         }
         long value = switch (confirmed.request) {
-            case Question.KeepAlive(var lease) -> leases.renew(lease, nowNanos);
-            case Question.TimeToLive(var lease) -> leases.timeToLive(lease, nowNanos);
-            case Question.ReadIndex _, Question.Change _, Question.Transfer _ -> 0;
+            case RequestBody.KeepAlive(var lease) -> leases.renew(lease, nowNanos);
+            case RequestBody.TimeToLive(var lease) -> leases.timeToLive(lease, nowNanos);
+            case RequestBody.ReadIndex _, RequestBody.Change _, RequestBody.Transfer _ -> 0;
         };
-        confirmed.responder.accept(new Answer.Done(slot, value));
+        confirmed.responder.accept(new ResponseBody.Done(slot, value));
     }
 
     // Membership changes.
 
-    private void change(AppliedState state, MembershipChange change, Consumer<Answer> responder) {
+    private void change(AppliedState state, MembershipChange change, Consumer<ResponseBody> responder) {
         Membership now = state.membership();
         switch (change) {
             case MembershipChange.Add(var peerUrls, var learner) -> {
@@ -296,7 +297,7 @@ final class LeaderRequestHandler {
         consensus.accept(new PaxosInput.ChangeMembership(tag, change.next));
     }
 
-    private void announce(MemberDirectoryEntry entry, Consumer<Answer> responder) {
+    private void announce(MemberDirectoryEntry entry, Consumer<ResponseBody> responder) {
         announced.put(entry, responder);
         directory.accept(entry);
     }
@@ -327,12 +328,12 @@ final class LeaderRequestHandler {
                 .anyMatch(member -> member.peerUrls().stream().anyMatch(peerUrls::contains));
     }
 
-    private static Answer unknown(long member) {
+    private static ResponseBody unknown(long member) {
         return refused(ChangeRefused.Reason.UNKNOWN_MEMBER, "member " + Long.toHexString(member));
     }
 
-    private static Answer refused(ChangeRefused.Reason reason, String why) {
-        return new Answer.Refused(reason, why);
+    private static ResponseBody refused(ChangeRefused.Reason reason, String why) {
+        return new ResponseBody.Refused(reason, why);
     }
 
     // Paxos effects.
@@ -376,15 +377,15 @@ final class LeaderRequestHandler {
             return; // periodic maintenance retries the promotion
         }
         if (deferred.size() < MAX_DEFERRED_CHANGES) {
-            deferred.add(new PutOff(requested, change.responder));
+            deferred.add(new DeferredChange(requested, change.responder));
         } else {
             change.responder.accept(
                     failed(Unavailable.Reason.OVERLOADED, MAX_DEFERRED_CHANGES + " membership changes are pending"));
         }
     }
 
-    private static Answer failed(Unavailable.Reason reason, String why) {
-        return new Answer.Failed(reason, /* definite= */ true, why);
+    private static ResponseBody failed(Unavailable.Reason reason, String why) {
+        return new ResponseBody.Failed(reason, /* definite= */ true, why);
     }
 
     /** Records that an entry was applied. */
@@ -393,23 +394,23 @@ final class LeaderRequestHandler {
         if (change != null
                 && entry.kind() == EntryKind.MEMBERSHIP
                 && change.next.equals(MembershipEntry.of(entry.payload()))) {
-            change.responder.accept(new Answer.Done(entry.slot(), 0));
+            change.responder.accept(new ResponseBody.Done(entry.slot(), 0));
         }
     }
 
     /** Retries the membership changes that wait for another one. The state has the newest chosen membership. */
     void retryChanges(AppliedState state) {
         if (!deferred.isEmpty()) {
-            List<PutOff> again = List.copyOf(deferred);
+            List<DeferredChange> again = List.copyOf(deferred);
             deferred.clear();
             again.forEach(each -> retry(state, each));
         }
     }
 
     /** Completes a deferred change if it has been applied in the meantime, and otherwise proposes it again. */
-    private void retry(AppliedState state, PutOff change) {
+    private void retry(AppliedState state, DeferredChange change) {
         if (isApplied(change.requested, state)) {
-            change.responder.accept(new Answer.Done(state.slot(), 0));
+            change.responder.accept(new ResponseBody.Done(state.slot(), 0));
         } else {
             change(state, change.requested, change.responder);
         }
@@ -432,15 +433,15 @@ final class LeaderRequestHandler {
 
     /** Completes the request, if any, that waits for this directory entry to be applied. */
     void announced(long slot, MemberDirectoryEntry entry) {
-        Consumer<Answer> responder = announced.remove(entry);
+        Consumer<ResponseBody> responder = announced.remove(entry);
         if (responder != null) {
-            responder.accept(new Answer.Done(slot, 0));
+            responder.accept(new ResponseBody.Done(slot, 0));
         }
     }
 
     // Leadership transfer.
 
-    private void transfer(AppliedState state, long to, Consumer<Answer> responder) {
+    private void transfer(AppliedState state, long to, Consumer<ResponseBody> responder) {
         if (transfer != null) {
             responder.accept(failed(
                     Unavailable.Reason.OVERLOADED,
@@ -460,11 +461,11 @@ final class LeaderRequestHandler {
         if (transfer == null || to != transferTo) {
             return;
         }
-        Consumer<Answer> responder = transfer;
+        Consumer<ResponseBody> responder = transfer;
         transfer = null;
         responder.accept(
                 isDone
-                        ? new Answer.Done(0, 0)
+                        ? new ResponseBody.Done(0, 0)
                         : failed(
                                 Unavailable.Reason.TIMEOUT,
                                 "member " + Long.toHexString(to) + " did not become the leader in time"));

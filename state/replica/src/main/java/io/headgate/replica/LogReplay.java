@@ -34,9 +34,9 @@ final class LogReplay {
                 ? identity.others().isEmpty() && !identity.isJoining()
                 : state.membership().voters().equals(Set.of(identity.memberId()));
         String remedy = isAlone ? REMEDY_ALONE : REMEDY_IN_CLUSTER;
-        if (start.isForgetful() && state.slot() == 0) {
+        if (start.hasAmnesia() && state.slot() == 0) {
             damage = STATE_LOST;
-        } else if (start.isForgetful()) {
+        } else if (start.hasAmnesia()) {
             damage = "the member's files are damaged or incomplete, so it may lack writes that it has acknowledged. "
                     + remedy;
         } else if (start.firstFaulty() != 0) {

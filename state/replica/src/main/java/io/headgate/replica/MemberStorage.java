@@ -351,13 +351,13 @@ final class MemberStorage {
             DurableLog log, LogRecovery recovery, long checkpointSlot, Membership membership, List<LogEntry> retained) {
         if (!(recovery.hardStates().get(CONSENSUS) instanceof HardStateValue.Intact(var value))
                 || recovery.truncatedThrough() > checkpointSlot) {
-            return RecoveredState.forgetful(checkpointSlot, membership);
+            return RecoveredState.withAmnesia(checkpointSlot, membership);
         }
         io.headgate.consensus.HardState state = VoteCodec.decodeHardState(value);
         TreeMap<Long, Vote> votes = new TreeMap<>();
         for (FaultyRange range : recovery.faultyRanges()) {
             if (range.highestSlot() - range.lowestSlot() > MAX_FAULTY_SLOTS) {
-                return RecoveredState.forgetful(checkpointSlot, membership);
+                return RecoveredState.withAmnesia(checkpointSlot, membership);
             }
             for (long slot = Math.max(range.lowestSlot(), checkpointSlot + 1); slot <= range.highestSlot(); slot++) {
                 votes.put(slot, new FaultyVote(slot, faultyBallot(range.highestBallot(), state.promised())));
@@ -389,7 +389,7 @@ final class MemberStorage {
         long bytes = 0;
         long end = Math.max(Math.max(logStart, log.truncatedThrough()), checkpointSlot - MAX_RETAINED_ENTRIES);
         for (long slot = checkpointSlot; slot > end && bytes < maxBytes && log.payloadBytes(slot) >= 0; slot--) {
-            entries.add(LogEntry.shelved(slot, VoteCodec.decodeBallot(log.ballot(slot)), log.payloadBytes(slot)));
+            entries.add(LogEntry.evicted(slot, VoteCodec.decodeBallot(log.ballot(slot)), log.payloadBytes(slot)));
             bytes += entries.getLast().weightBytes();
         }
         return entries.reversed();

@@ -48,11 +48,11 @@ import org.slf4j.LoggerFactory;
  * and receives on those that the peers open. A connection starts with a {@link PeerHandshake}. A message that cannot be
  * sent immediately is dropped; senders that need a response retry.
  *
- * <p>Every member sends {@link PeerMessage.Hears} to each peer twice a second, which reveals silence at both ends of a
- * connection. The receiver closes it when nothing arrives. The sender replaces it when the peer's reports, which arrive
- * on the opposite connection, stop listing the sender. So a fault in one direction replaces both connections.
- * Acknowledgements on the same connection would avoid that, but release 0.3.0 closes a connection that carries them.
- * {@code TCP_USER_TIMEOUT} needs epoll, and misses a proxy that acknowledges data without forwarding it.
+ * <p>Every member sends {@link PeerMessage.Reachability} to each peer twice a second, which reveals silence at both
+ * ends of a connection. The receiver closes it when nothing arrives. The sender replaces it when the peer's reports,
+ * which arrive on the opposite connection, stop listing the sender. So a fault in one direction replaces both
+ * connections. Acknowledgements on the same connection would avoid that, but release 0.3.0 closes a connection that
+ * carries them. {@code TCP_USER_TIMEOUT} needs epoll, and misses a proxy that acknowledges data without forwarding it.
  *
  * <p>Confined to one event loop, on which all channels are registered.
  */
@@ -317,7 +317,7 @@ final class PeerNetwork implements AutoCloseable {
                             opened.pipeline()
                                     .addLast(new LengthFieldBasedFrameDecoder(
                                             MAX_REPLY_BYTES, 0, Integer.BYTES, 0, Integer.BYTES))
-                                    .addLast(new Speaker(Peer.this));
+                                    .addLast(new OutboundHandler(Peer.this));
                         }
                     })
                     .connect(target);
@@ -386,7 +386,7 @@ final class PeerNetwork implements AutoCloseable {
                 PeerCodec.encode(message, frame);
                 channel.write(frame);
                 unflushed = true;
-                if (message instanceof PeerMessage.Hears) { // twice a second
+                if (message instanceof PeerMessage.Reachability) { // twice a second
                     stats.sampleRoundTrip(channel);
                 }
             } else {
@@ -412,11 +412,11 @@ final class PeerNetwork implements AutoCloseable {
     }
 
     /** Handles an outbound connection, on which the only valid incoming message is {@link PeerMessage.Removed}. */
-    private final class Speaker extends ChannelInboundHandlerAdapter {
+    private final class OutboundHandler extends ChannelInboundHandlerAdapter {
         private final Peer peer;
         private boolean hasEnded;
 
-        Speaker(Peer peer) {
+        OutboundHandler(Peer peer) {
             this.peer = peer;
         }
 
@@ -479,9 +479,9 @@ final class PeerNetwork implements AutoCloseable {
             Peer peer = peers.get(from);
             if (peer != null) {
                 peer.hasMessage = true;
-                if (message instanceof PeerMessage.Hears hears) {
+                if (message instanceof PeerMessage.Reachability reachability) {
                     peer.hasReport = true;
-                    if (hears.members().contains(handshake.from())) {
+                    if (reachability.members().contains(handshake.from())) {
                         peer.silentSeconds = 0;
                     }
                 }

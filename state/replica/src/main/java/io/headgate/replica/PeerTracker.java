@@ -32,14 +32,14 @@ final class PeerTracker {
     private final long silenceNanos;
 
     /** The newest format that each member has reported, and the time of its last report. */
-    private final Map<Long, Known> supportedFormats = new TreeMap<>();
+    private final Map<Long, ReportedFormat> supportedFormats = new TreeMap<>();
 
     /** As of the last {@link #broadcastStatus}. */
     private boolean quorumHasLogSpace = true;
 
     private boolean canStoreGrow = true;
 
-    private record Known(int format, long atNanos) {}
+    private record ReportedFormat(int format, long atNanos) {}
 
     /**
      * Creates a tracker and connects to the initially configured peers.
@@ -86,18 +86,18 @@ final class PeerTracker {
         long now = environment.nanoTime();
         routes.heard(from, now);
         switch (message) {
-            case PeerMessage.Hears(var members, var reached, var format) -> {
+            case PeerMessage.Reachability(var members, var reached, var format) -> {
                 routes.recordReport(from, members, reached);
-                supportedFormats.put(from, new Known(format, now));
+                supportedFormats.put(from, new ReportedFormat(format, now));
             }
             case PeerMessage.Full() -> logSpace.recordFull(from, now);
             case PeerMessage.PagesFull() -> pageSpace.recordFull(from, now);
-            case PeerMessage.Detour(var sender, var to, var inner)
+            case PeerMessage.Relayed(var sender, var to, var inner)
             when to == identity.memberId() -> {
                 routes.recordRelayed(sender, now);
                 handler.accept(sender, inner);
             }
-            case PeerMessage.Detour(var sender, var to, var _) -> {
+            case PeerMessage.Relayed(var sender, var to, var _) -> {
                 if (sender == from) {
                     environment.send(to, message);
                     scheduleStep.run();
@@ -105,8 +105,8 @@ final class PeerTracker {
             }
             case PeerMessage.Consensus _,
                     PeerMessage.Forward _,
-                    PeerMessage.Ask _,
-                    PeerMessage.Tell _,
+                    PeerMessage.LeaderRequest _,
+                    PeerMessage.LeaderResponse _,
                     PeerMessage.FetchState _,
                     PeerMessage.FetchedState _,
                     PeerMessage.Removed _ -> handler.accept(from, message);
@@ -117,7 +117,7 @@ final class PeerTracker {
     void send(long to, PeerMessage message) {
         routes.relayFor(to, environment.nanoTime())
                 .ifPresentOrElse(
-                        by -> environment.send(by, new PeerMessage.Detour(identity.memberId(), to, message)),
+                        by -> environment.send(by, new PeerMessage.Relayed(identity.memberId(), to, message)),
                         () -> environment.send(to, message));
     }
 
@@ -132,9 +132,10 @@ final class PeerTracker {
         }
         quorumHasLogSpace = logSpace.quorumHasSpace(state.membership(), now);
         canStoreGrow = pageSpace.quorumHasSpace(state.membership(), now);
-        PeerMessage hears = new PeerMessage.Hears(routes.heard(now), routes.reached(now), environment.newestFormat());
+        PeerMessage reachability =
+                new PeerMessage.Reachability(routes.heard(now), routes.reached(now), environment.newestFormat());
         for (long member : others(state)) {
-            environment.send(member, hears);
+            environment.send(member, reachability);
             if (isFull) {
                 environment.send(member, new PeerMessage.Full());
             }
@@ -169,7 +170,7 @@ final class PeerTracker {
     }
 
     private boolean supports(long member, int format, long nowNanos) {
-        Known reported = supportedFormats.get(member);
+        ReportedFormat reported = supportedFormats.get(member);
         return reported != null && reported.format >= format && nowNanos - reported.atNanos <= silenceNanos;
     }
 

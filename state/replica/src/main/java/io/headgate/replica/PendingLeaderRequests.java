@@ -1,7 +1,7 @@
 package io.headgate.replica;
 
-import io.headgate.replica.protocol.PeerMessage.Answer;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
+import io.headgate.replica.protocol.PeerMessage.ResponseBody;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.Unavailable;
 import java.util.ArrayList;
@@ -41,12 +41,12 @@ final class PendingLeaderRequests {
     }
 
     private static final class Open {
-        final Question request;
+        final RequestBody request;
         final long deadlineNanos;
         final CompletableFuture<Long> future;
-        Answer.@Nullable Done done;
+        ResponseBody.@Nullable Done done;
 
-        Open(Question request, long deadlineNanos, CompletableFuture<Long> future) {
+        Open(RequestBody request, long deadlineNanos, CompletableFuture<Long> future) {
             this.request = request;
             this.deadlineNanos = deadlineNanos;
             this.future = future;
@@ -59,7 +59,7 @@ final class PendingLeaderRequests {
      * @param future completes with the response's value
      * @return the id, or 0 if too many requests are pending, in which case the future has failed
      */
-    long add(Question request, long deadlineNanos, CompletableFuture<Long> future) {
+    long add(RequestBody request, long deadlineNanos, CompletableFuture<Long> future) {
         if (open.size() >= MAX_PENDING) {
             future.completeExceptionally(Unavailable.answer(
                     Unavailable.Reason.OVERLOADED,
@@ -72,8 +72,8 @@ final class PendingLeaderRequests {
     }
 
     /** Returns the requests that have no response yet, in id order. */
-    Map<Long, Question> unanswered() {
-        Map<Long, Question> unanswered = new LinkedHashMap<>();
+    Map<Long, RequestBody> unanswered() {
+        Map<Long, RequestBody> unanswered = new LinkedHashMap<>();
         open.forEach((id, each) -> unanswered.put(id, each.request));
         return unanswered;
     }
@@ -83,18 +83,18 @@ final class PendingLeaderRequests {
     }
 
     /** Handles the leader's response, or ignores it if the request is no longer pending. */
-    void handleResponse(long id, Answer answer, long appliedSlot) {
+    void handleResponse(long id, ResponseBody response, long appliedSlot) {
         Open request = open.remove(id);
         if (request == null) {
             return;
         }
-        switch (answer) {
-            case Answer.Failed(var reason, var definite, var why) ->
+        switch (response) {
+            case ResponseBody.Failed(var reason, var definite, var why) ->
                 request.future.completeExceptionally(Unavailable.answer(reason, definite, why));
-            case Answer.Refused(var reason, var why) ->
+            case ResponseBody.Refused(var reason, var why) ->
                 request.future.completeExceptionally(new ChangeRefused(reason, why));
-            case Answer.Done done when done.slot() <= appliedSlot -> request.future.complete(done.value());
-            case Answer.Done done -> {
+            case ResponseBody.Done done when done.slot() <= appliedSlot -> request.future.complete(done.value());
+            case ResponseBody.Done done -> {
                 request.done = done;
                 answered.add(request);
             }
@@ -105,7 +105,8 @@ final class PendingLeaderRequests {
     Set<Long> unapplied(AppliedState state) {
         Set<Long> unapplied = new TreeSet<>();
         open.forEach((id, each) -> {
-            if (each.request instanceof Question.Change(var change) && !LeaderRequestHandler.isApplied(change, state)) {
+            if (each.request instanceof RequestBody.Change(var change)
+                    && !LeaderRequestHandler.isApplied(change, state)) {
                 unapplied.add(id);
             }
         });
@@ -162,10 +163,10 @@ final class PendingLeaderRequests {
     }
 
     /** Returns whether a request has no side effects, so that any failure of it is definite. */
-    private static boolean isReadOnly(Question request) {
+    private static boolean isReadOnly(RequestBody request) {
         return switch (request) {
-            case Question.ReadIndex _, Question.TimeToLive _ -> true;
-            case Question.KeepAlive _, Question.Change _, Question.Transfer _ -> false;
+            case RequestBody.ReadIndex _, RequestBody.TimeToLive _ -> true;
+            case RequestBody.KeepAlive _, RequestBody.Change _, RequestBody.Transfer _ -> false;
         };
     }
 }

@@ -20,8 +20,8 @@ import io.headgate.replica.protocol.CommandBatch.Content;
 import io.headgate.replica.protocol.DirectoryCodec;
 import io.headgate.replica.protocol.MemberDirectoryEntry;
 import io.headgate.replica.protocol.PeerMessage;
-import io.headgate.replica.protocol.PeerMessage.Answer;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
+import io.headgate.replica.protocol.PeerMessage.ResponseBody;
 import io.headgate.store.Command;
 import io.headgate.store.CommandCodec;
 import io.headgate.store.Keyspace;
@@ -100,7 +100,7 @@ final class Replica {
     private final MemberEnvironment environment;
     private final Paxos paxos;
     private final MemberStorage storage;
-    private final AppliedEntryReader appliedEntries = new AppliedEntryReader(this::readShelved);
+    private final AppliedEntryReader appliedEntries = new AppliedEntryReader(this::readEvicted);
     private final ApplyQueue queue = new ApplyQueue(this::mustWaitToApply);
     private final EntryApplier applier;
     private final StatePersistence persistence;
@@ -404,19 +404,19 @@ final class Replica {
                 && membership.isVoter(identity.memberId());
     }
 
-    CompletableFuture<Long> requestFromLeader(Question question) {
+    CompletableFuture<Long> requestFromLeader(RequestBody request) {
         if (!stopReason.isEmpty()) {
             return CompletableFuture.failedFuture(stoppedError());
         }
         CompletableFuture<Long> future = new CompletableFuture<>();
-        requestFromLeader(question, future);
+        requestFromLeader(request, future);
         return future;
     }
 
-    private void requestFromLeader(Question question, CompletableFuture<Long> future) {
-        long id = pendingRequests.add(question, deadlineNanos(), future);
+    private void requestFromLeader(RequestBody request, CompletableFuture<Long> future) {
+        long id = pendingRequests.add(request, deadlineNanos(), future);
         if (id != 0) {
-            put(id, question);
+            put(id, request);
         }
     }
 
@@ -467,7 +467,7 @@ final class Replica {
             problems.add(REMOVED);
         }
         PaxosStatus consensus = paxos.status();
-        if (consensus.isForgetful() && replay.clientRejection().isEmpty()) {
+        if (consensus.hasAmnesia() && replay.clientRejection().isEmpty()) {
             problems.add(
                     "the member has lost its durable state and does not vote. Replace it with headgate store member"
                             + " replace.");
@@ -593,7 +593,7 @@ final class Replica {
 
     /** A removed leader may still send a response, and any removed member may report this member's own removal. */
     private static boolean isAllowedFromRemoved(PeerMessage message) {
-        return message instanceof PeerMessage.Tell || message instanceof PeerMessage.Removed;
+        return message instanceof PeerMessage.LeaderResponse || message instanceof PeerMessage.Removed;
     }
 
     /** Handles a message addressed to this member, whether direct or relayed. */
@@ -601,17 +601,18 @@ final class Replica {
         switch (message) {
             case PeerMessage.Consensus(var inner) -> input(new PaxosInput.Received(from, inner));
             case PeerMessage.Forward(var name, var contents) -> proposals.forwarded(from, name, contents);
-            case PeerMessage.Ask(var id, var question) ->
+            case PeerMessage.LeaderRequest(var id, var request) ->
                 handleAsLeader(
-                        new LeaderRequestHandler.AskName(from, id),
-                        question,
-                        answer -> peers.send(from, new PeerMessage.Tell(id, answer)));
-            case PeerMessage.Tell(var id, var answer) -> pendingRequests.handleResponse(id, answer, state.slot());
+                        new LeaderRequestHandler.RequestId(from, id),
+                        request,
+                        response -> peers.send(from, new PeerMessage.LeaderResponse(id, response)));
+            case PeerMessage.LeaderResponse(var id, var response) ->
+                pendingRequests.handleResponse(id, response, state.slot());
             case PeerMessage.FetchState request -> persistence.fetch(from, request);
             case PeerMessage.FetchedState(var part) -> persistence.fetched(from, part);
             case PeerMessage.Removed() -> leave("according to member " + from);
             // PeerTracker handles these, and they are never relayed.
-            case PeerMessage.Hears _, PeerMessage.Full _, PeerMessage.PagesFull _, PeerMessage.Detour _ -> {}
+            case PeerMessage.Reachability _, PeerMessage.Full _, PeerMessage.PagesFull _, PeerMessage.Relayed _ -> {}
         }
         scheduleStep();
     }
@@ -663,7 +664,7 @@ final class Replica {
             if (isAlone()) {
                 var _ = pendingRead.thenRun(() -> canReadLocally = isAlone());
             }
-            requestFromLeader(new Question.ReadIndex(), pendingRead);
+            requestFromLeader(new RequestBody.ReadIndex(), pendingRead);
         }
         if (mayCloseBatch()) {
             batches.close(deadlineNanos());
@@ -674,7 +675,7 @@ final class Replica {
             inputs.add(new PaxosInput.Tick());
         }
         if (storage.hasWrittenAll()) {
-            inputs.add(new PaxosInput.Shelved(Math.min(state.slot(), applier.chosenSlot())));
+            inputs.add(new PaxosInput.Evicted(Math.min(state.slot(), applier.chosenSlot())));
         }
         List<PaxosInput> step = inputs;
         inputs = new ArrayList<>();
@@ -732,7 +733,7 @@ final class Replica {
     }
 
     /** Reads an entry from disk. If it is unreadable, starts a checkpoint, which lagging members receive instead. */
-    private @Nullable LogEntry readShelved(LogEntry entry) {
+    private @Nullable LogEntry readEvicted(LogEntry entry) {
         LogEntry read = storage.read(entry);
         if (read == null && !storage.isTruncated(entry.slot())) {
             persistence.replaceUnreadable(entry.slot());
@@ -915,23 +916,24 @@ final class Replica {
         return leader == identity.memberId();
     }
 
-    private void handleAsLeader(LeaderRequestHandler.AskName name, Question question, Consumer<Answer> responder) {
-        if (question instanceof Question.Change && !applier.isMembershipCurrent()) {
-            queue.add(() -> handleAsLeader(name, question, responder));
+    private void handleAsLeader(
+            LeaderRequestHandler.RequestId name, RequestBody request, Consumer<ResponseBody> responder) {
+        if (request instanceof RequestBody.Change && !applier.isMembershipCurrent()) {
+            queue.add(() -> handleAsLeader(name, request, responder));
         } else if (leads()) {
-            leaderRequests.handle(state, name, question, responder);
+            leaderRequests.handle(state, name, request, responder);
             scheduleStep();
         }
     }
 
-    private void put(long id, Question question) {
+    private void put(long id, RequestBody request) {
         if (leads()) {
-            handleAsLeader(new LeaderRequestHandler.AskName(identity.memberId(), id), question, answer -> {
-                pendingRequests.handleResponse(id, answer, state.slot());
+            handleAsLeader(new LeaderRequestHandler.RequestId(identity.memberId(), id), request, response -> {
+                pendingRequests.handleResponse(id, response, state.slot());
                 scheduleStep();
             });
         } else if (leader != 0) {
-            peers.send(leader, new PeerMessage.Ask(id, question));
+            peers.send(leader, new PeerMessage.LeaderRequest(id, request));
             scheduleStep();
         }
     }
@@ -966,7 +968,7 @@ final class Replica {
      */
     private void publish() {
         if (state.correctedEntry(identity.self(), disk).isPresent()) {
-            var _ = requestFromLeader(new Question.ReadIndex())
+            var _ = requestFromLeader(new RequestBody.ReadIndex())
                     .thenRun(() -> state.correctedEntry(identity.self(), disk).ifPresent(this::announce));
         }
     }

@@ -267,7 +267,7 @@ final class ReplicaLoader {
                     new RecoveredState(promised, 0, Membership.NONE, List.of()),
                     emptyState());
         } else {
-            start(log, recovery, checkpoints, RecoveredState.forgetful(0, Membership.NONE), emptyState());
+            start(log, recovery, checkpoints, RecoveredState.withAmnesia(0, Membership.NONE), emptyState());
         }
     }
 
@@ -287,7 +287,7 @@ final class ReplicaLoader {
             case io.headgate.log.HardStateValue.Intact(var value) -> VoteCodec.decodeHardState(value);
             case io.headgate.log.HardStateValue.Faulty() -> null;
         };
-        boolean hasVoted = state == null || !state.logBallot().equals(Ballot.NONE) || state.isForgetful();
+        boolean hasVoted = state == null || !state.logBallot().equals(Ballot.NONE) || state.hasAmnesia();
         return isUnused && !hasVoted ? state : null;
     }
 

@@ -12,7 +12,7 @@ import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.CommandBatch;
 import io.headgate.replica.protocol.PeerHandshake;
 import io.headgate.replica.protocol.PeerMessage;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.replica.protocol.ReleaseTooOldException;
 import io.headgate.store.Alarm;
 import io.headgate.store.BackupWriter;
@@ -174,12 +174,12 @@ public final class RunningMember implements EventMember, AutoCloseable {
 
     @Override
     public CompletableFuture<Long> keepAlive(long lease) {
-        return onLoop(() -> replica.requestFromLeader(new Question.KeepAlive(lease)));
+        return onLoop(() -> replica.requestFromLeader(new RequestBody.KeepAlive(lease)));
     }
 
     @Override
     public CompletableFuture<Long> timeToLive(long lease) {
-        return onLoop(() -> replica.requestFromLeader(new Question.TimeToLive(lease)));
+        return onLoop(() -> replica.requestFromLeader(new RequestBody.TimeToLive(lease)));
     }
 
     @Override
@@ -190,12 +190,13 @@ public final class RunningMember implements EventMember, AutoCloseable {
     @Override
     public CompletableFuture<List<MemberInfo>> change(MembershipChange change) {
         return onLoop(
-                () -> replica.requestFromLeader(new Question.Change(change)).thenApply(done -> replica.members()));
+                () -> replica.requestFromLeader(new RequestBody.Change(change)).thenApply(done -> replica.members()));
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(long to) {
-        return onLoop(() -> replica.requestFromLeader(new Question.Transfer(to)).thenAccept(done -> {}));
+        return onLoop(
+                () -> replica.requestFromLeader(new RequestBody.Transfer(to)).thenAccept(done -> {}));
     }
 
     @Override
@@ -226,7 +227,7 @@ public final class RunningMember implements EventMember, AutoCloseable {
     /** A member that has lost its state does not know its role. One that is joining starts as a learner. */
     private static boolean isLearner(PaxosStatus consensus) {
         boolean hasLostMembership =
-                consensus.isForgetful() && consensus.membership().voters().isEmpty();
+                consensus.hasAmnesia() && consensus.membership().voters().isEmpty();
         return !hasLostMembership && !consensus.membership().isVoter(consensus.self());
     }
 

@@ -57,7 +57,7 @@ final class StartupDamage {
         }
         // A member that has lost its votes has to be replaced, and no checkpoint changes that.
         boolean hasAllEntries =
-                hasReplayed && consensus.leader() != 0 && consensus.firstFaulty() == 0 && !consensus.isForgetful();
+                hasReplayed && consensus.leader() != 0 && consensus.firstFaulty() == 0 && !consensus.hasAmnesia();
         long now = environment.nanoTime();
         if (hasAllEntries && now - nextCheckpointNanos >= 0) {
             if (!hasRetiredSegments) {

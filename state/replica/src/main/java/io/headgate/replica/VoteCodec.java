@@ -29,7 +29,7 @@ final class VoteCodec {
         return new Ballot(number >>> MEMBER_BITS, number & MemberIdentity.MAX_MEMBER_ID);
     }
 
-    /** Format 1: format 1 byte · promised 16 · log's ballot 16 · opening 8 · chosen through 8 · forgetful 1. */
+    /** Format 1: format 1 byte · promised 16 · log's ballot 16 · opening 8 · chosen through 8 · amnesia 1. */
     static ByteBuffer encode(HardState state) {
         return ByteBuffer.allocate(HARD_STATE_BYTES)
                 .put(FORMAT)
@@ -39,7 +39,7 @@ final class VoteCodec {
                 .putLong(state.logBallot().member())
                 .putLong(state.opening())
                 .putLong(state.chosenThrough())
-                .put((byte) (state.isForgetful() ? 1 : 0))
+                .put((byte) (state.hasAmnesia() ? 1 : 0))
                 .flip();
     }
 

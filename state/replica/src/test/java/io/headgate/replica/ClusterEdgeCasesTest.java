@@ -8,7 +8,7 @@ import io.headgate.consensus.LogEntry;
 import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.replica.ManualCluster.Member;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;
@@ -178,8 +178,8 @@ final class ClusterEdgeCasesTest {
         cluster.run(two, three);
         assertThat(two.replica().keyspace().leaseIds()).isEmpty();
 
-        CompletableFuture<Long> renewal = one.replica().requestFromLeader(new Question.KeepAlive(lease));
-        CompletableFuture<Long> look = one.replica().requestFromLeader(new Question.TimeToLive(lease));
+        CompletableFuture<Long> renewal = one.replica().requestFromLeader(new RequestBody.KeepAlive(lease));
+        CompletableFuture<Long> look = one.replica().requestFromLeader(new RequestBody.TimeToLive(lease));
         cluster.run(one);
         assertThat(renewal).isNotDone();
         assertThat(look).isNotDone();
@@ -206,8 +206,8 @@ final class ClusterEdgeCasesTest {
         cluster.run(two);
         assertThat(two.consensus().chosenThrough()).isEqualTo(slot);
 
-        two.receive(one, new PaxosMessage.PreVoteAnswer(asked, /* isGranted= */ true, asked, 0));
-        two.receive(three, new PaxosMessage.PreVoteAnswer(asked, /* isGranted= */ true, asked, 0));
+        two.receive(one, new PaxosMessage.PreVoteResponse(asked, /* isGranted= */ true, asked, 0));
+        two.receive(three, new PaxosMessage.PreVoteResponse(asked, /* isGranted= */ true, asked, 0));
         cluster.run(two);
         assertThat(two.consensus().hardState().promised()).isEqualTo(later);
 
@@ -223,7 +223,7 @@ final class ClusterEdgeCasesTest {
         assertThat(granted).isCompleted();
         cluster.pass(1_500, two, three);
         Member leader = two.leads() ? two : three;
-        CompletableFuture<Long> renewed = leader.replica().requestFromLeader(new Question.KeepAlive(7));
+        CompletableFuture<Long> renewed = leader.replica().requestFromLeader(new RequestBody.KeepAlive(7));
         cluster.pass(1_000, two, three);
         assertThat(renewed).isCompletedWithValue(2L);
 
@@ -231,7 +231,7 @@ final class ClusterEdgeCasesTest {
         cluster.drop();
         cluster.run(one);
         cluster.pass(ELECTION_MILLIS, one, two, three);
-        CompletableFuture<Long> left = leader.replica().requestFromLeader(new Question.KeepAlive(7));
+        CompletableFuture<Long> left = leader.replica().requestFromLeader(new RequestBody.KeepAlive(7));
         cluster.run(one, two, three);
         assertThat(left).isCompletedWithValue(2L);
     }
@@ -290,7 +290,7 @@ final class ClusterEdgeCasesTest {
         two.disk.lose(name -> name.matches(names));
         two.failPower();
         cluster.run(two);
-        assertThat(two.consensus().isForgetful()).isTrue();
+        assertThat(two.consensus().hasAmnesia()).isTrue();
 
         memberTwoHasNoVote();
     }
@@ -322,7 +322,7 @@ final class ClusterEdgeCasesTest {
         Member four = cluster.member(4);
         long before = two.consensus().lastSlot();
         CompletableFuture<Long> asked = two.replica()
-                .requestFromLeader(new Question.Change(new MembershipChange.Add(List.of(four.url()), false)));
+                .requestFromLeader(new RequestBody.Change(new MembershipChange.Add(List.of(four.url()), false)));
         while (two.consensus().lastSlot() == before) {
             cluster.step(one, two, three);
         }
@@ -341,12 +341,12 @@ final class ClusterEdgeCasesTest {
         for (MembershipChange change : List.of(
                 new MembershipChange.Add(List.of("manual://elsewhere"), /* learner= */ true),
                 new MembershipChange.Update(4, List.of(cluster.member(4).url())))) {
-            CompletableFuture<Long> done = one.replica().requestFromLeader(new Question.Change(change));
+            CompletableFuture<Long> done = one.replica().requestFromLeader(new RequestBody.Change(change));
             cluster.run(one, two);
             assertThat(done).isCompleted();
         }
         CompletableFuture<Long> promoted =
-                one.replica().requestFromLeader(new Question.Change(new MembershipChange.Promote(4)));
+                one.replica().requestFromLeader(new RequestBody.Change(new MembershipChange.Promote(4)));
         cluster.run(one, two);
         assertThat(promoted).isCompletedExceptionally();
 
@@ -360,13 +360,13 @@ final class ClusterEdgeCasesTest {
     void aLeaseIsRenewedRightAfterItsGrantAndNotAfterItsRevocation() {
         var _ = one.replica().submit(new Command.GrantLease(7, 60));
         cluster.run(one, three);
-        CompletableFuture<Long> granted = two.replica().requestFromLeader(new Question.KeepAlive(7));
+        CompletableFuture<Long> granted = two.replica().requestFromLeader(new RequestBody.KeepAlive(7));
         cluster.pass(50, one, two, three);
         assertThat(granted).isCompletedWithValue(60L);
 
         var _ = one.replica().submit(new Command.RevokeLease(7));
         cluster.run(one, three);
-        CompletableFuture<Long> revoked = two.replica().requestFromLeader(new Question.KeepAlive(7));
+        CompletableFuture<Long> revoked = two.replica().requestFromLeader(new RequestBody.KeepAlive(7));
         cluster.pass(50, one, two, three);
         assertThat(revoked).isCompletedWithValue(0L);
     }
@@ -377,7 +377,7 @@ final class ClusterEdgeCasesTest {
         var _ = one.replica().submit(new Command.GrantLease(7, 60));
         cluster.run(one, two, three);
 
-        CompletableFuture<Long> seconds = three.replica().requestFromLeader(new Question.TimeToLive(7));
+        CompletableFuture<Long> seconds = three.replica().requestFromLeader(new RequestBody.TimeToLive(7));
         cluster.pass(2 * ELECTION_MILLIS, two, three);
 
         assertThat(seconds).isCompletedWithValueMatching(left -> left >= 59);
@@ -388,7 +388,7 @@ final class ClusterEdgeCasesTest {
     void whoJoinsMayLoseItsPowerAtAnyMoment() {
         Member four = cluster.member(4);
         var _ = one.replica()
-                .requestFromLeader(new Question.Change(new MembershipChange.Add(List.of(four.url()), false)));
+                .requestFromLeader(new RequestBody.Change(new MembershipChange.Add(List.of(four.url()), false)));
         cluster.pass(10, one, two, three);
         four.start();
         boolean isVoter = false;
@@ -406,7 +406,7 @@ final class ClusterEdgeCasesTest {
             }
             four.failPower();
             cluster.run(four);
-            assertThat(four.consensus().isForgetful())
+            assertThat(four.consensus().hasAmnesia())
                     .as("after %s steps", steps)
                     .isFalse();
             assertThat(four.consensus().hardState().promised())
@@ -428,7 +428,7 @@ final class ClusterEdgeCasesTest {
         founder.disk.lose(name -> name.startsWith("checkpoint"));
         founder.failPower();
         fresh.run(founder);
-        assertThat(founder.consensus().isForgetful()).isTrue();
+        assertThat(founder.consensus().hasAmnesia()).isTrue();
     }
 
     @Test
@@ -446,7 +446,7 @@ final class ClusterEdgeCasesTest {
                 .isEqualTo(first.replica().keyspace().revision());
 
         var _ = first.replica()
-                .requestFromLeader(new Question.Change(new MembershipChange.Add(List.of(second.url()), false)));
+                .requestFromLeader(new RequestBody.Change(new MembershipChange.Add(List.of(second.url()), false)));
         young.pass(10, first);
         assertThat(first.replica().localReadIndex()).isZero();
         second.start();

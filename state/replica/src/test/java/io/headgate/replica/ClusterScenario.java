@@ -149,7 +149,7 @@ abstract class ClusterScenario<O, R> implements Scenario<ClusterMessage, O, R> {
 
     /** A member's turn has ended. */
     void turned(int node, Replica.View view, Probes probes) {
-        probes.sometimes(view.consensus().isForgetful(), "a forgetful member follows");
+        probes.sometimes(view.consensus().hasAmnesia(), "a forgetful member follows");
         probes.sometimes(view.isDiskFull(), "a full disk refuses entries");
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.replica.ManualCluster.Member;
 import io.headgate.replica.protocol.ClusterFormats;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;
@@ -319,9 +319,7 @@ final class ClusterStorageTest {
 
             two.failPower();
             cluster.run(two);
-            assertThat(two.consensus().isForgetful())
-                    .as("after %s syncs", syncs)
-                    .isFalse();
+            assertThat(two.consensus().hasAmnesia()).as("after %s syncs", syncs).isFalse();
             assertThat(two.consensus().lastSlot()).isGreaterThan(before);
             cluster.pass(ELECTION_MILLIS, one, two, three);
             assertThat(value(two)).isEqualTo("beside checkpoint " + syncs);
@@ -343,7 +341,7 @@ final class ClusterStorageTest {
         assertThat(checkpoint).isCompleted();
         Member four = cluster.member(4);
         var _ = one.replica()
-                .requestFromLeader(new Question.Change(new MembershipChange.Add(List.of(four.url()), true)));
+                .requestFromLeader(new RequestBody.Change(new MembershipChange.Add(List.of(four.url()), true)));
         cluster.run(one, two, three);
 
         cluster.repeatAll();

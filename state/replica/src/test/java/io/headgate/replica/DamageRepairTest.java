@@ -134,7 +134,7 @@ final class DamageRepairTest {
 
         assertRepaired(cluster, two, cluster.member(1));
         assertThat(two.replica().keyspace().leaseIds()).containsExactly(9L);
-        assertThat(two.consensus().isForgetful()).isFalse();
+        assertThat(two.consensus().hasAmnesia()).isFalse();
     }
 
     private static boolean opens(Member member) {

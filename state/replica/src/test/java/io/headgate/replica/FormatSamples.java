@@ -17,8 +17,8 @@ import io.headgate.replica.protocol.MemberDirectoryEntry;
 import io.headgate.replica.protocol.PeerCodec;
 import io.headgate.replica.protocol.PeerHandshake;
 import io.headgate.replica.protocol.PeerMessage;
-import io.headgate.replica.protocol.PeerMessage.Answer;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
+import io.headgate.replica.protocol.PeerMessage.ResponseBody;
 import io.headgate.store.Alarm;
 import io.headgate.store.Bytes;
 import io.headgate.store.ChangeRefused;
@@ -66,36 +66,37 @@ final class FormatSamples {
 
     static final List<PeerMessage> MESSAGES = List.of(
             consensus(new PaxosMessage.PreVote(BALLOT, 3)),
-            consensus(new PaxosMessage.PreVoteAnswer(BALLOT, true, new Ballot(8, 1), 11)),
+            consensus(new PaxosMessage.PreVoteResponse(BALLOT, true, new Ballot(8, 1), 11)),
             consensus(new PaxosMessage.Prepare(BALLOT, 3, new Ballot(6, 1))),
             consensus(new PaxosMessage.Promise(
                     BALLOT, 3, 6, 9, new Ballot(4, 3), 2, 1, List.of(ENTRY, new FaultyVote(6, new Ballot(5, 1))))),
             consensus(new PaxosMessage.Reject(BALLOT, new Ballot(9, 3))),
             consensus(new PaxosMessage.Accept(BALLOT, 2, 4, 17, 5, List.of(ENTRY, NOOP, CHANGE))),
             consensus(new PaxosMessage.Voted(BALLOT, 5, 3, 17, true)),
-            consensus(new PaxosMessage.StandNow(BALLOT)),
+            consensus(new PaxosMessage.TimeoutNow(BALLOT)),
             consensus(new PaxosMessage.Install(BALLOT, 2, PART)),
             consensus(new PaxosMessage.Stored(BALLOT, 9, 7)),
             consensus(new PaxosMessage.Fetch(BALLOT, 4, 9, 2)),
             consensus(new PaxosMessage.Learn(BALLOT, List.of(ENTRY), 8)),
             consensus(new PaxosMessage.Part(BALLOT, PART)),
             new PeerMessage.Forward(NAME, BYTES),
-            new PeerMessage.Ask(4, new Question.ReadIndex()),
-            new PeerMessage.Ask(4, new Question.KeepAlive(-5)),
-            new PeerMessage.Ask(4, new Question.TimeToLive(6)),
-            new PeerMessage.Ask(4, new Question.Transfer(3)),
-            new PeerMessage.Ask(
-                    4, new Question.Change(new MembershipChange.Add(List.of("http://a:1", "http://b:2"), true))),
-            new PeerMessage.Ask(4, new Question.Change(new MembershipChange.Remove(3))),
-            new PeerMessage.Ask(4, new Question.Change(new MembershipChange.Update(3, List.of("http://ä:1")))),
-            new PeerMessage.Ask(4, new Question.Change(new MembershipChange.Promote(3))),
-            new PeerMessage.Tell(4, new Answer.Done(8, -1)),
-            new PeerMessage.Tell(4, new Answer.Failed(Unavailable.Reason.OVERLOADED, true, "too much")),
-            new PeerMessage.Tell(4, new Answer.Refused(ChangeRefused.Reason.NOT_CAUGHT_UP, "not yet")),
-            new PeerMessage.Hears(Set.of(1L, 3L), Set.of(3L)),
+            new PeerMessage.LeaderRequest(4, new RequestBody.ReadIndex()),
+            new PeerMessage.LeaderRequest(4, new RequestBody.KeepAlive(-5)),
+            new PeerMessage.LeaderRequest(4, new RequestBody.TimeToLive(6)),
+            new PeerMessage.LeaderRequest(4, new RequestBody.Transfer(3)),
+            new PeerMessage.LeaderRequest(
+                    4, new RequestBody.Change(new MembershipChange.Add(List.of("http://a:1", "http://b:2"), true))),
+            new PeerMessage.LeaderRequest(4, new RequestBody.Change(new MembershipChange.Remove(3))),
+            new PeerMessage.LeaderRequest(
+                    4, new RequestBody.Change(new MembershipChange.Update(3, List.of("http://ä:1")))),
+            new PeerMessage.LeaderRequest(4, new RequestBody.Change(new MembershipChange.Promote(3))),
+            new PeerMessage.LeaderResponse(4, new ResponseBody.Done(8, -1)),
+            new PeerMessage.LeaderResponse(4, new ResponseBody.Failed(Unavailable.Reason.OVERLOADED, true, "too much")),
+            new PeerMessage.LeaderResponse(4, new ResponseBody.Refused(ChangeRefused.Reason.NOT_CAUGHT_UP, "not yet")),
+            new PeerMessage.Reachability(Set.of(1L, 3L), Set.of(3L)),
             new PeerMessage.Removed(),
             new PeerMessage.Full(),
-            new PeerMessage.Detour(1, 3, consensus(new PaxosMessage.StandNow(BALLOT))));
+            new PeerMessage.Relayed(1, 3, consensus(new PaxosMessage.TimeoutNow(BALLOT))));
 
     static final List<Content> CONTENTS = List.of(
             new Content.ForStore(new Command.Execute(Operation.Put.of(KEY, Bytes.of("value")))),
@@ -114,7 +115,7 @@ final class FormatSamples {
 
     /** What a kind of message or content may consist of, each of some kind. */
     private static final Set<Class<?>> FAMILIES =
-            Set.of(PaxosMessage.class, Question.class, Answer.class, MembershipChange.class, Command.class);
+            Set.of(PaxosMessage.class, RequestBody.class, ResponseBody.class, MembershipChange.class, Command.class);
 
     private FormatSamples() {}
 
@@ -163,7 +164,7 @@ final class FormatSamples {
         all.put("greeting", read(greeting));
         MESSAGES.forEach(message -> all.put(kind(message), bytes(message)));
         // A member that nobody looks for: so a later release says which format it knows.
-        all.put("knows-1", bytes(new PeerMessage.Hears(Set.of(1L, 3L, (1L << 32) + 1), Set.of(3L))));
+        all.put("knows-1", bytes(new PeerMessage.Reachability(Set.of(1L, 3L, (1L << 32) + 1), Set.of(3L))));
         all.put("batch", BatchCodec.join(NAME, 4, BatchCodec.encodeContents(CONTENTS)));
         all.put("hard-state", array(VoteCodec.encode(new HardState(BALLOT, new Ballot(6, 1), 4, 3, true))));
         all.put("state", state());

@@ -81,13 +81,13 @@ final class FormatSamplesTest {
     @Test
     void whichFormatAMemberKnowsIsSaidInWordsOfFormatZero() {
         ByteBuf frame = Unpooled.buffer();
-        PeerCodec.encode(new PeerMessage.Hears(Set.of(1L, 3L), Set.of(3L), /* knows= */ 1), frame);
+        PeerCodec.encode(new PeerMessage.Reachability(Set.of(1L, 3L), Set.of(3L), /* knows= */ 1), frame);
         byte[] bytes = new byte[frame.readableBytes()];
         frame.getBytes(frame.readerIndex(), bytes);
 
         assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(recorded().get("knows-1"));
         frame.skipBytes(Integer.BYTES);
-        assertThat(PeerCodec.decode(frame)).isEqualTo(new PeerMessage.Hears(Set.of(1L, 3L), Set.of(3L), 1));
+        assertThat(PeerCodec.decode(frame)).isEqualTo(new PeerMessage.Reachability(Set.of(1L, 3L), Set.of(3L), 1));
     }
 
     /** Who adds a kind adds it here, and so sees what {@link ClusterFormats} says of it. */

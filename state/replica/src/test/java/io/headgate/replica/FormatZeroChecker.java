@@ -32,7 +32,7 @@ final class FormatZeroChecker {
 
     private static Stream<Payload> batches(PeerMessage message) {
         return switch (message) {
-            case PeerMessage.Detour(var _, var _, var inner) -> batches(inner);
+            case PeerMessage.Relayed(var _, var _, var inner) -> batches(inner);
             case PeerMessage.Forward(var _, var contents) -> {
                 byte[] bytes = new byte[contents.size()];
                 contents.buffer().get(bytes);

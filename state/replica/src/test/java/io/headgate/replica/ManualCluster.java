@@ -97,7 +97,7 @@ final class ManualCluster {
     /** Removes the responses in flight to a member, and returns a task that delivers them late. */
     Runnable delayResponses(Member to) {
         List<Parcel> delayed = network.stream()
-                .filter(parcel -> parcel.to == to.id && parcel.message instanceof PeerMessage.Tell)
+                .filter(parcel -> parcel.to == to.id && parcel.message instanceof PeerMessage.LeaderResponse)
                 .toList();
         if (delayed.isEmpty()) {
             throw new IllegalStateException("no response is in flight to member " + to.id);

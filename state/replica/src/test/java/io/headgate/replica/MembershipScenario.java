@@ -426,7 +426,7 @@ public class MembershipScenario extends ClusterScenario<MembershipScenario.Step,
         super.turned(node, view, probes);
         electorate.applied(view);
         PaxosStatus status = view.consensus();
-        if (status.isForgetful()) {
+        if (status.hasAmnesia()) {
             forgetful.put(node, status.self());
         }
         probes.always(

@@ -72,7 +72,7 @@ class PeerNetworkTest {
                 var silent = new Socket(one.address.getAddress(), one.address.getPort())) {
             ByteBuf frame = Unpooled.buffer();
             PeerCodec.encode(new PeerHandshake(1, 2, 1, 1), frame);
-            PeerCodec.encode(new PeerMessage.Hears(Set.of(), Set.of()), frame);
+            PeerCodec.encode(new PeerMessage.Reachability(Set.of(), Set.of()), frame);
             silent.setSoTimeout(60_000);
             silent.getOutputStream().write(ByteBufUtil.getBytes(frame));
 
@@ -172,8 +172,8 @@ class PeerNetworkTest {
 
         /** Sends several megabytes a second. */
         void flood(long peer) {
-            var large =
-                    new PeerMessage.Hears(LongStream.rangeClosed(1, 60).boxed().collect(Collectors.toSet()), Set.of());
+            var large = new PeerMessage.Reachability(
+                    LongStream.rangeClosed(1, 60).boxed().collect(Collectors.toSet()), Set.of());
             loop.scheduleWithFixedDelay(
                     () -> {
                         for (int i = 0; i < 1_000; i++) {
@@ -187,7 +187,7 @@ class PeerNetworkTest {
         }
 
         private void report() {
-            var hears = new PeerMessage.Hears(routes.heard(System.nanoTime()), Set.of());
+            var hears = new PeerMessage.Reachability(routes.heard(System.nanoTime()), Set.of());
             network.peerIds().forEach(peer -> network.send(peer, isSaturated ? new PeerMessage.Full() : hears));
             network.flush();
         }

@@ -6,7 +6,7 @@ import io.headgate.events.EventCommand;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.events.StepResult;
 import io.headgate.replica.ManualCluster.Member;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.store.Alarm;
 import io.headgate.store.Command;
 import io.headgate.store.Keyspace;
@@ -80,7 +80,7 @@ final class ReplicatedEventsTest {
         assertRejected(submit(one, APPEND), Unavailable.Reason.OVERLOADED);
         CompletableFuture<Reply> put = PagedCluster.put(one, 0);
         CompletableFuture<Object> join = submit(one, new EventCommand.Join("node", 1));
-        CompletableFuture<Long> renewal = one.replica().requestFromLeader(new Question.KeepAlive(7));
+        CompletableFuture<Long> renewal = one.replica().requestFromLeader(new RequestBody.KeepAlive(7));
 
         assertThat(cluster.await(put).response()).isInstanceOf(Response.Written.class);
         assertThat(cluster.await(join)).isInstanceOf(Long.class);

@@ -3,7 +3,7 @@ package io.headgate.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.replica.ManualCluster.Member;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.MemberInfo;
@@ -37,7 +37,7 @@ final class RestartedMemberTest {
     }
 
     private CompletableFuture<Long> change(Member through, MembershipChange change) {
-        CompletableFuture<Long> done = through.replica().requestFromLeader(new Question.Change(change));
+        CompletableFuture<Long> done = through.replica().requestFromLeader(new RequestBody.Change(change));
         cluster.pass(50, one, two, three);
         return done;
     }
@@ -83,7 +83,7 @@ final class RestartedMemberTest {
     void aMemberThatPublishesItsClientUrlDoesNotUndoAnUpdateOfItsPeerUrl() {
         List<String> moved = List.of("manual://moved");
         CompletableFuture<Long> update =
-                one.replica().requestFromLeader(new Question.Change(new MembershipChange.Update(2, moved)));
+                one.replica().requestFromLeader(new RequestBody.Change(new MembershipChange.Update(2, moved)));
         cluster.run(one, three);
         assertThat(update).isCompleted();
 

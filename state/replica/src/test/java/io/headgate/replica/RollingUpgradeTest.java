@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.headgate.log.DurableLog;
 import io.headgate.replica.ManualCluster.Member;
 import io.headgate.replica.protocol.ClusterFormats;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.KeyRange;
@@ -172,7 +172,7 @@ final class RollingUpgradeTest {
         Member four = cluster.member(4);
         Member leader = two.leads() ? two : three.leads() ? three : one;
         var _ = leader.replica()
-                .requestFromLeader(new Question.Change(new MembershipChange.Add(List.of(four.url()), true)));
+                .requestFromLeader(new RequestBody.Change(new MembershipChange.Add(List.of(four.url()), true)));
         cluster.run(one, two, three);
         four.start();
         cluster.pass(LOOK_MILLIS, one, two, three, four);

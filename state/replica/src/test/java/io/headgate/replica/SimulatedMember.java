@@ -12,7 +12,7 @@ import io.headgate.replica.protocol.BatchId;
 import io.headgate.replica.protocol.ClusterFormats;
 import io.headgate.replica.protocol.PeerCodec;
 import io.headgate.replica.protocol.PeerMessage;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.simulation.Node;
 import io.headgate.simulation.NodeEnvironment;
 import io.headgate.simulation.Probes;
@@ -374,7 +374,7 @@ public final class SimulatedMember implements Node<ClusterMessage> {
             case Ask.SubmitEvents(var command) ->
                 EventSamples.submit(replica, command, environment.nanoTime()).thenApply(Result.Applied::new);
             case Ask.KeepAlive(var lease) ->
-                replica.requestFromLeader(new Question.KeepAlive(lease)).thenApply(Result.TimeToLive::new);
+                replica.requestFromLeader(new RequestBody.KeepAlive(lease)).thenApply(Result.TimeToLive::new);
             case Ask.Follow(var range, var fromRevision) -> follow(replica, range, fromRevision);
             case Ask.Members() -> CompletableFuture.completedFuture(new Result.Members(replica.members()));
             case Ask.Format() ->
@@ -389,9 +389,9 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                     return future;
                 });
             case Ask.Change(var change) ->
-                replica.requestFromLeader(new Question.Change(change)).thenApply(done -> new Result.Changed());
+                replica.requestFromLeader(new RequestBody.Change(change)).thenApply(done -> new Result.Changed());
             case Ask.Transfer(var to) ->
-                replica.requestFromLeader(new Question.Transfer(to)).thenApply(done -> new Result.Changed());
+                replica.requestFromLeader(new RequestBody.Transfer(to)).thenApply(done -> new Result.Changed());
         };
     }
 
@@ -538,7 +538,7 @@ public final class SimulatedMember implements Node<ClusterMessage> {
 
         private void probe(long to, PeerMessage message) {
             switch (message) {
-                case PeerMessage.Detour(var from, var _, var inner) -> {
+                case PeerMessage.Relayed(var from, var _, var inner) -> {
                     environment.probes().sometimes(from == self, "a detour is used");
                     if (from == self) {
                         probe(to, inner);
@@ -554,9 +554,9 @@ public final class SimulatedMember implements Node<ClusterMessage> {
                     forwardedTo = to;
                 }
                 case PeerMessage.Consensus _,
-                        PeerMessage.Ask _,
-                        PeerMessage.Tell _,
-                        PeerMessage.Hears _,
+                        PeerMessage.LeaderRequest _,
+                        PeerMessage.LeaderResponse _,
+                        PeerMessage.Reachability _,
                         PeerMessage.Full _,
                         PeerMessage.PagesFull _,
                         PeerMessage.FetchState _,

@@ -151,9 +151,7 @@ final class StateTransferTest {
 
             cluster.passUntil(() -> agree(three, one));
 
-            assertThat(three.consensus().isForgetful())
-                    .as("after step %d", step)
-                    .isFalse();
+            assertThat(three.consensus().hasAmnesia()).as("after step %d", step).isFalse();
             assertThat(three.disk.list()).doesNotContain(PageFiles.INCOMING, PageFiles.DAMAGED);
         }
         assertThat(step).isGreaterThan(20);

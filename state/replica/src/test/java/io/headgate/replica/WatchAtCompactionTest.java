@@ -3,7 +3,7 @@ package io.headgate.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.replica.ManualCluster.Member;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.Event;
@@ -62,7 +62,7 @@ final class WatchAtCompactionTest {
         assertThat(events(follower, revision)).as("after a restart").isEqualTo(expected);
 
         var _ = leader.replica()
-                .requestFromLeader(new Question.Change(new MembershipChange.Add(List.of(joiner.url()), true)));
+                .requestFromLeader(new RequestBody.Change(new MembershipChange.Add(List.of(joiner.url()), true)));
         joiner.start();
         cluster.pass(400, leader, follower, joiner);
         assertThat(cluster.checkpointParts()).isPositive();

@@ -57,8 +57,8 @@ public enum ResourceShortage {
     public static Optional<ResourceShortage> of(IOException failed) {
         String message = String.valueOf(failed.getMessage());
         return Arrays.stream(values())
-                .filter(shortage ->
-                        Words.ALL.getOrDefault(shortage, List.of()).stream().anyMatch(message::contains))
+                .filter(shortage -> ErrorMessages.ALL.getOrDefault(shortage, List.of()).stream()
+                        .anyMatch(message::contains))
                 .findFirst();
     }
 
@@ -71,7 +71,7 @@ public enum ResourceShortage {
                         1,
                         TimeUnit.SECONDS,
                         due -> Thread.ofPlatform().name("system-words").daemon().start(due))
-                .execute(Words::initialize);
+                .execute(ErrorMessages::initialize);
     }
 
     private static boolean isMac() {
@@ -79,7 +79,7 @@ public enum ResourceShortage {
     }
 
     /** A lazy holder of the error messages. The first thread to use it loads them, and others wait. */
-    private static final class Words {
+    private static final class ErrorMessages {
         static final Map<ResourceShortage, List<String>> ALL = loadMessages();
 
         /** Triggers class initialization. */

@@ -4,8 +4,8 @@ import io.headgate.consensus.PaxosMessage;
 import io.headgate.events.codec.EventStoreCodec;
 import io.headgate.log.DurableLog;
 import io.headgate.replica.protocol.CommandBatch.Content;
-import io.headgate.replica.protocol.PeerMessage.Answer;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
+import io.headgate.replica.protocol.PeerMessage.ResponseBody;
 import io.headgate.store.Command;
 import io.headgate.store.CommandCodec;
 
@@ -16,11 +16,11 @@ import io.headgate.store.CommandCodec;
  *
  * <h2>Upgrades</h2>
  *
- * Each member reports its newest supported format twice a second ({@link PeerMessage.Hears}). When the leader has
- * current reports that all members support {@link #TARGET}, it proposes {@link Content.ForFormat}. A member switches
- * when it applies that entry: the format is part of the replicated state, the same on every member after the same slot.
- * {@link io.headgate.store.Keyspace#FORMAT_HOLD} prevents the upgrade. It is checked when the entry is applied, so a
- * client can rely on a hold once it is acknowledged.
+ * Each member reports its newest supported format twice a second ({@link PeerMessage.Reachability}). When the leader
+ * has current reports that all members support {@link #TARGET}, it proposes {@link Content.ForFormat}. A member
+ * switches when it applies that entry: the format is part of the replicated state, the same on every member after the
+ * same slot. {@link io.headgate.store.Keyspace#FORMAT_HOLD} prevents the upgrade. It is checked when the entry is
+ * applied, so a client can rely on a hold once it is acknowledged.
  *
  * <h2>Downgrade protection</h2>
  *
@@ -100,24 +100,24 @@ public final class ClusterFormats {
     public static int since(PeerMessage message) {
         return switch (message) {
             case PeerMessage.Consensus(var inner) -> since(inner);
-            case PeerMessage.Ask(var _, var question) -> since(question);
-            case PeerMessage.Tell(var _, var answer) -> since(answer);
-            case PeerMessage.Detour(var _, var _, var inner) -> since(inner);
+            case PeerMessage.LeaderRequest(var _, var request) -> since(request);
+            case PeerMessage.LeaderResponse(var _, var response) -> since(response);
+            case PeerMessage.Relayed(var _, var _, var inner) -> since(inner);
             case PeerMessage.PagesFull _, PeerMessage.FetchState _, PeerMessage.FetchedState _ -> PAGED;
-            case PeerMessage.Forward _, PeerMessage.Hears _, PeerMessage.Full _, PeerMessage.Removed _ -> 0;
+            case PeerMessage.Forward _, PeerMessage.Reachability _, PeerMessage.Full _, PeerMessage.Removed _ -> 0;
         };
     }
 
     private static int since(PaxosMessage message) {
         return switch (message) {
             case PaxosMessage.PreVote _,
-                    PaxosMessage.PreVoteAnswer _,
+                    PaxosMessage.PreVoteResponse _,
                     PaxosMessage.Prepare _,
                     PaxosMessage.Promise _,
                     PaxosMessage.Reject _,
                     PaxosMessage.Accept _,
                     PaxosMessage.Voted _,
-                    PaxosMessage.StandNow _,
+                    PaxosMessage.TimeoutNow _,
                     PaxosMessage.Install _,
                     PaxosMessage.Stored _,
                     PaxosMessage.Fetch _,
@@ -126,19 +126,19 @@ public final class ClusterFormats {
         };
     }
 
-    private static int since(Question question) {
-        return switch (question) {
-            case Question.ReadIndex _,
-                    Question.KeepAlive _,
-                    Question.TimeToLive _,
-                    Question.Change _,
-                    Question.Transfer _ -> 0;
+    private static int since(RequestBody request) {
+        return switch (request) {
+            case RequestBody.ReadIndex _,
+                    RequestBody.KeepAlive _,
+                    RequestBody.TimeToLive _,
+                    RequestBody.Change _,
+                    RequestBody.Transfer _ -> 0;
         };
     }
 
-    private static int since(Answer answer) {
-        return switch (answer) {
-            case Answer.Done _, Answer.Failed _, Answer.Refused _ -> 0;
+    private static int since(ResponseBody response) {
+        return switch (response) {
+            case ResponseBody.Done _, ResponseBody.Failed _, ResponseBody.Refused _ -> 0;
         };
     }
 }

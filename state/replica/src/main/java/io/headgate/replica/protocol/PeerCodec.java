@@ -8,8 +8,8 @@ import io.headgate.consensus.PaxosMessage;
 import io.headgate.consensus.Payload;
 import io.headgate.consensus.SnapshotPart;
 import io.headgate.consensus.Vote;
-import io.headgate.replica.protocol.PeerMessage.Answer;
-import io.headgate.replica.protocol.PeerMessage.Question;
+import io.headgate.replica.protocol.PeerMessage.RequestBody;
+import io.headgate.replica.protocol.PeerMessage.ResponseBody;
 import io.headgate.store.ChangeRefused;
 import io.headgate.store.MembershipChange;
 import io.headgate.store.Unavailable;
@@ -37,8 +37,9 @@ public final class PeerCodec {
     private static final int VERSION_BITS = 0xff;
 
     /**
-     * {@link PeerMessage.Hears} encodes the sender's newest format as a pseudo member id: this base, which is above all
-     * real ids, plus the format. Releases that support only format 0 read it as a member that they never look up.
+     * {@link PeerMessage.Reachability} encodes the sender's newest format as a pseudo member id: this base, which is
+     * above all real ids, plus the format. Releases that support only format 0 read it as a member that they never look
+     * up.
      */
     private static final long FORMAT_ID_BASE = 1L << 32;
 
@@ -49,23 +50,23 @@ public final class PeerCodec {
     private static final int MAX_TEXT_BYTES = 4_096;
 
     private static final byte PRE_VOTE = 1;
-    private static final byte PRE_VOTE_ANSWER = 2;
+    private static final byte PRE_VOTE_RESPONSE = 2;
     private static final byte PREPARE = 3;
     private static final byte PROMISE = 4;
     private static final byte REJECT = 5;
     private static final byte ACCEPT = 6;
     private static final byte VOTED = 7;
-    private static final byte STAND_NOW = 8;
+    private static final byte TIMEOUT_NOW = 8;
     private static final byte INSTALL = 9;
     private static final byte STORED = 10;
     private static final byte FETCH = 11;
     private static final byte LEARN = 12;
     private static final byte PART = 13;
     private static final byte FORWARD = 20;
-    private static final byte ASK = 21;
-    private static final byte TELL = 22;
-    private static final byte HEARS = 23;
-    private static final byte DETOUR = 24;
+    private static final byte LEADER_REQUEST = 21;
+    private static final byte LEADER_RESPONSE = 22;
+    private static final byte REACHABILITY = 23;
+    private static final byte RELAYED = 24;
     private static final byte REMOVED = 25;
     private static final byte FULL = 26;
     private static final byte FETCH_STATE = 27;
@@ -122,16 +123,16 @@ public final class PeerCodec {
                 into.writeLong(name.origin()).writeLong(name.incarnation()).writeLong(name.sequence());
                 encode(contents, into);
             }
-            case PeerMessage.Ask(var id, var question) -> {
-                into.writeByte(ASK).writeLong(id);
-                encode(question, into);
+            case PeerMessage.LeaderRequest(var id, var request) -> {
+                into.writeByte(LEADER_REQUEST).writeLong(id);
+                encode(request, into);
             }
-            case PeerMessage.Tell(var id, var answer) -> {
-                into.writeByte(TELL).writeLong(id);
-                encode(answer, into);
+            case PeerMessage.LeaderResponse(var id, var response) -> {
+                into.writeByte(LEADER_RESPONSE).writeLong(id);
+                encode(response, into);
             }
-            case PeerMessage.Hears(var members, var reached, var newestFormat) -> {
-                into.writeByte(HEARS);
+            case PeerMessage.Reachability(var members, var reached, var newestFormat) -> {
+                into.writeByte(REACHABILITY);
                 Set<Long> heard = new TreeSet<>(members);
                 if (newestFormat > 0) {
                     heard.add(FORMAT_ID_BASE + newestFormat);
@@ -145,8 +146,8 @@ public final class PeerCodec {
             case PeerMessage.FetchState(var slot, var offset) ->
                 into.writeByte(FETCH_STATE).writeLong(slot).writeLong(offset);
             case PeerMessage.FetchedState(var part) -> encode(part, into.writeByte(FETCHED_STATE));
-            case PeerMessage.Detour(var from, var to, var inner) -> {
-                into.writeByte(DETOUR).writeLong(from).writeLong(to);
+            case PeerMessage.Relayed(var from, var to, var inner) -> {
+                into.writeByte(RELAYED).writeLong(from).writeLong(to);
                 encodeBody(inner, into);
             }
         }
@@ -158,8 +159,8 @@ public final class PeerCodec {
                 ballot(PRE_VOTE, ballot, into);
                 into.writeLong(from);
             }
-            case PaxosMessage.PreVoteAnswer(var ballot, var isGranted, var promised, var chosenThrough) -> {
-                ballot(PRE_VOTE_ANSWER, ballot, into);
+            case PaxosMessage.PreVoteResponse(var ballot, var isGranted, var promised, var chosenThrough) -> {
+                ballot(PRE_VOTE_RESPONSE, ballot, into);
                 into.writeBoolean(isGranted);
                 ballot(promised, into);
                 into.writeLong(chosenThrough);
@@ -196,7 +197,7 @@ public final class PeerCodec {
                 into.writeLong(voted.through()).writeLong(voted.wanted()).writeLong(voted.round());
                 into.writeBoolean(voted.counts());
             }
-            case PaxosMessage.StandNow(var ballot) -> ballot(STAND_NOW, ballot, into);
+            case PaxosMessage.TimeoutNow(var ballot) -> ballot(TIMEOUT_NOW, ballot, into);
             case PaxosMessage.Install(var ballot, var opening, var part) -> {
                 ballot(INSTALL, ballot, into);
                 into.writeLong(opening);
@@ -241,37 +242,38 @@ public final class PeerCodec {
         }
     }
 
-    private static void encode(Question question, ByteBuf into) {
-        switch (question) {
-            case Question.ReadIndex() -> into.writeByte(READ_INDEX);
-            case Question.KeepAlive(var lease) -> into.writeByte(KEEP_ALIVE).writeLong(lease);
-            case Question.TimeToLive(var lease) -> into.writeByte(TIME_TO_LIVE).writeLong(lease);
-            case Question.Transfer(var to) -> into.writeByte(TRANSFER).writeLong(to);
-            case Question.Change(MembershipChange.Add(var peerUrls, var learner)) -> {
+    private static void encode(RequestBody request, ByteBuf into) {
+        switch (request) {
+            case RequestBody.ReadIndex() -> into.writeByte(READ_INDEX);
+            case RequestBody.KeepAlive(var lease) -> into.writeByte(KEEP_ALIVE).writeLong(lease);
+            case RequestBody.TimeToLive(var lease) ->
+                into.writeByte(TIME_TO_LIVE).writeLong(lease);
+            case RequestBody.Transfer(var to) -> into.writeByte(TRANSFER).writeLong(to);
+            case RequestBody.Change(MembershipChange.Add(var peerUrls, var learner)) -> {
                 into.writeByte(ADD).writeBoolean(learner);
                 encode(peerUrls, into);
             }
-            case Question.Change(MembershipChange.Remove(var member)) ->
+            case RequestBody.Change(MembershipChange.Remove(var member)) ->
                 into.writeByte(REMOVE).writeLong(member);
-            case Question.Change(MembershipChange.Update(var member, var peerUrls)) -> {
+            case RequestBody.Change(MembershipChange.Update(var member, var peerUrls)) -> {
                 into.writeByte(UPDATE).writeLong(member);
                 encode(peerUrls, into);
             }
-            case Question.Change(MembershipChange.Promote(var member)) ->
+            case RequestBody.Change(MembershipChange.Promote(var member)) ->
                 into.writeByte(PROMOTE).writeLong(member);
         }
     }
 
-    private static void encode(Answer answer, ByteBuf into) {
-        switch (answer) {
-            case Answer.Done(var slot, var value) ->
+    private static void encode(ResponseBody response, ByteBuf into) {
+        switch (response) {
+            case ResponseBody.Done(var slot, var value) ->
                 into.writeByte(DONE).writeLong(slot).writeLong(value);
-            case Answer.Failed(var reason, var definite, var why) -> {
+            case ResponseBody.Failed(var reason, var definite, var why) -> {
                 into.writeByte(FAILED).writeBoolean(definite);
                 encode(reason.name(), into);
                 encode(why, into);
             }
-            case Answer.Refused(var reason, var why) -> {
+            case ResponseBody.Refused(var reason, var why) -> {
                 into.writeByte(REFUSED);
                 encode(reason.name(), into);
                 encode(why, into);
@@ -327,27 +329,27 @@ public final class PeerCodec {
                 BatchId name = new BatchId(frame.readLong(), frame.readLong(), frame.readLong());
                 yield new PeerMessage.Forward(name, payload(frame));
             }
-            case ASK -> new PeerMessage.Ask(frame.readLong(), question(frame));
-            case TELL -> new PeerMessage.Tell(frame.readLong(), answer(frame));
-            case HEARS -> hears(members(frame), members(frame));
+            case LEADER_REQUEST -> new PeerMessage.LeaderRequest(frame.readLong(), request(frame));
+            case LEADER_RESPONSE -> new PeerMessage.LeaderResponse(frame.readLong(), response(frame));
+            case REACHABILITY -> reachability(members(frame), members(frame));
             case REMOVED -> new PeerMessage.Removed();
             case FULL -> new PeerMessage.Full();
             case PAGES_FULL -> new PeerMessage.PagesFull();
             case FETCH_STATE -> new PeerMessage.FetchState(frame.readLong(), frame.readLong());
             case FETCHED_STATE -> new PeerMessage.FetchedState(part(frame));
-            case DETOUR -> {
+            case RELAYED -> {
                 long from = frame.readLong();
                 long to = frame.readLong();
-                if (frame.getByte(frame.readerIndex()) == DETOUR) {
+                if (frame.getByte(frame.readerIndex()) == RELAYED) {
                     throw new MalformedDataException("nested relayed message");
                 }
-                yield new PeerMessage.Detour(from, to, message(frame));
+                yield new PeerMessage.Relayed(from, to, message(frame));
             }
             default -> new PeerMessage.Consensus(consensus(kind, frame));
         };
     }
 
-    private static PeerMessage hears(Set<Long> heard, Set<Long> reached) {
+    private static PeerMessage reachability(Set<Long> heard, Set<Long> reached) {
         int newestFormat = 0;
         for (long format : heard) {
             if (format > FORMAT_ID_BASE && format <= FORMAT_ID_BASE + VERSION_BITS) {
@@ -355,15 +357,15 @@ public final class PeerCodec {
             }
         }
         heard.remove(FORMAT_ID_BASE + newestFormat);
-        return new PeerMessage.Hears(heard, reached, newestFormat);
+        return new PeerMessage.Reachability(heard, reached, newestFormat);
     }
 
     private static PaxosMessage consensus(byte kind, ByteBuf frame) {
         Ballot ballot = ballot(frame);
         return switch (kind) {
             case PRE_VOTE -> new PaxosMessage.PreVote(ballot, frame.readLong());
-            case PRE_VOTE_ANSWER ->
-                new PaxosMessage.PreVoteAnswer(ballot, frame.readBoolean(), ballot(frame), frame.readLong());
+            case PRE_VOTE_RESPONSE ->
+                new PaxosMessage.PreVoteResponse(ballot, frame.readBoolean(), ballot(frame), frame.readLong());
             case PREPARE -> new PaxosMessage.Prepare(ballot, frame.readLong(), ballot(frame));
             case PROMISE -> {
                 long from = frame.readLong();
@@ -396,7 +398,7 @@ public final class PeerCodec {
             case VOTED ->
                 new PaxosMessage.Voted(
                         ballot, frame.readLong(), frame.readLong(), frame.readLong(), frame.readBoolean());
-            case STAND_NOW -> new PaxosMessage.StandNow(ballot);
+            case TIMEOUT_NOW -> new PaxosMessage.TimeoutNow(ballot);
             case INSTALL -> new PaxosMessage.Install(ballot, frame.readLong(), part(frame));
             case STORED -> new PaxosMessage.Stored(ballot, frame.readLong(), frame.readLong());
             case FETCH -> new PaxosMessage.Fetch(ballot, frame.readLong(), frame.readLong(), frame.readLong());
@@ -434,33 +436,33 @@ public final class PeerCodec {
                 : new LogEntry(slot, ballot, EntryKindCodec.decode(kind), payload(frame));
     }
 
-    private static Question question(ByteBuf frame) {
+    private static RequestBody request(ByteBuf frame) {
         byte kind = frame.readByte();
         return switch (kind) {
-            case READ_INDEX -> new Question.ReadIndex();
-            case KEEP_ALIVE -> new Question.KeepAlive(frame.readLong());
-            case TIME_TO_LIVE -> new Question.TimeToLive(frame.readLong());
-            case TRANSFER -> new Question.Transfer(frame.readLong());
+            case READ_INDEX -> new RequestBody.ReadIndex();
+            case KEEP_ALIVE -> new RequestBody.KeepAlive(frame.readLong());
+            case TIME_TO_LIVE -> new RequestBody.TimeToLive(frame.readLong());
+            case TRANSFER -> new RequestBody.Transfer(frame.readLong());
             case ADD -> {
                 boolean learner = frame.readBoolean();
-                yield new Question.Change(new MembershipChange.Add(texts(frame), learner));
+                yield new RequestBody.Change(new MembershipChange.Add(texts(frame), learner));
             }
-            case REMOVE -> new Question.Change(new MembershipChange.Remove(frame.readLong()));
-            case UPDATE -> new Question.Change(new MembershipChange.Update(frame.readLong(), texts(frame)));
-            case PROMOTE -> new Question.Change(new MembershipChange.Promote(frame.readLong()));
+            case REMOVE -> new RequestBody.Change(new MembershipChange.Remove(frame.readLong()));
+            case UPDATE -> new RequestBody.Change(new MembershipChange.Update(frame.readLong(), texts(frame)));
+            case PROMOTE -> new RequestBody.Change(new MembershipChange.Promote(frame.readLong()));
             default -> throw new MalformedDataException("unknown request type " + kind);
         };
     }
 
-    private static Answer answer(ByteBuf frame) {
+    private static ResponseBody response(ByteBuf frame) {
         byte kind = frame.readByte();
         return switch (kind) {
-            case DONE -> new Answer.Done(frame.readLong(), frame.readLong());
+            case DONE -> new ResponseBody.Done(frame.readLong(), frame.readLong());
             case FAILED -> {
                 boolean definite = frame.readBoolean();
-                yield new Answer.Failed(Unavailable.Reason.valueOf(text(frame)), definite, text(frame));
+                yield new ResponseBody.Failed(Unavailable.Reason.valueOf(text(frame)), definite, text(frame));
             }
-            case REFUSED -> new Answer.Refused(ChangeRefused.Reason.valueOf(text(frame)), text(frame));
+            case REFUSED -> new ResponseBody.Refused(ChangeRefused.Reason.valueOf(text(frame)), text(frame));
             default -> throw new MalformedDataException("unknown response type " + kind);
         };
     }

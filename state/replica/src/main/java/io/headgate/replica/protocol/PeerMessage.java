@@ -23,10 +23,10 @@ public sealed interface PeerMessage {
     record Forward(BatchId name, Payload contents) implements PeerMessage {}
 
     /** A request to the leader. It is resent until a response arrives, so the leader may receive duplicates. */
-    record Ask(long id, Question question) implements PeerMessage {}
+    record LeaderRequest(long id, RequestBody request) implements PeerMessage {}
 
-    /** The response to the {@link Ask} with the same id. */
-    record Tell(long id, Answer answer) implements PeerMessage {}
+    /** The response to the {@link LeaderRequest} with the same id. */
+    record LeaderResponse(long id, ResponseBody response) implements PeerMessage {}
 
     /** Notifies a member of its removal. The only message sent on a connection that its recipient opened. */
     record Removed() implements PeerMessage {}
@@ -36,15 +36,15 @@ public sealed interface PeerMessage {
      *
      * @param members the members from which the sender has recently received a direct message
      * @param reached those of them that report the same about the sender
-     * @param knows the newest format that the sender's release supports
+     * @param newestFormat the newest format that the sender's release supports
      */
-    record Hears(Set<Long> members, Set<Long> reached, int knows) implements PeerMessage {
+    record Reachability(Set<Long> members, Set<Long> reached, int newestFormat) implements PeerMessage {
         /** Creates the report of a release that supports only format 0. */
-        public Hears(Set<Long> members, Set<Long> reached) {
-            this(members, reached, /* knows= */ 0);
+        public Reachability(Set<Long> members, Set<Long> reached) {
+            this(members, reached, /* newestFormat= */ 0);
         }
 
-        public Hears {
+        public Reachability {
             members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
             reached = Collections.unmodifiableSortedSet(new TreeSet<>(reached));
         }
@@ -70,46 +70,46 @@ public sealed interface PeerMessage {
     record FetchedState(SnapshotPart part) implements PeerMessage {}
 
     /** A message relayed through a third member, because the direct link is down. Used on both hops. */
-    record Detour(long from, long to, PeerMessage message) implements PeerMessage {
-        public Detour {
-            if (message instanceof Detour) {
+    record Relayed(long from, long to, PeerMessage message) implements PeerMessage {
+        public Relayed {
+            if (message instanceof Relayed) {
                 throw new IllegalArgumentException("nested relayed message");
             }
         }
     }
 
     /** The body of a request to the leader. */
-    sealed interface Question {
+    sealed interface RequestBody {
         /** Requests the slot that the sender must apply before a linearizable read. */
-        record ReadIndex() implements Question {}
+        record ReadIndex() implements RequestBody {}
 
         /** Renews a lease. */
-        record KeepAlive(long lease) implements Question {}
+        record KeepAlive(long lease) implements RequestBody {}
 
         /** Requests the remaining TTL of a lease. */
-        record TimeToLive(long lease) implements Question {}
+        record TimeToLive(long lease) implements RequestBody {}
 
         /** Changes the membership. */
-        record Change(MembershipChange change) implements Question {}
+        record Change(MembershipChange change) implements RequestBody {}
 
         /** Transfers leadership to a voter. */
-        record Transfer(long to) implements Question {}
+        record Transfer(long to) implements RequestBody {}
     }
 
     /** The body of the leader's response. */
-    sealed interface Answer {
+    sealed interface ResponseBody {
         /**
          * The request succeeded.
          *
          * @param slot the slot that a member must apply to observe the result
          * @param value the TTL in seconds for a lease request, otherwise 0
          */
-        record Done(long slot, long value) implements Answer {}
+        record Done(long slot, long value) implements ResponseBody {}
 
         /** The request failed. Unless the failure is {@code definite}, it may still have taken effect. */
-        record Failed(Unavailable.Reason reason, boolean definite, String why) implements Answer {}
+        record Failed(Unavailable.Reason reason, boolean definite, String why) implements ResponseBody {}
 
         /** The request is invalid for the current membership. */
-        record Refused(ChangeRefused.Reason reason, String why) implements Answer {}
+        record Refused(ChangeRefused.Reason reason, String why) implements ResponseBody {}
     }
 }
