@@ -143,7 +143,7 @@ public final class AdminOptions {
      */
     public static Configuration read(CommandSpec spec, Path file) {
         return switch (ConfigReader.read(file)) {
-            case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
+            case ConfigResult.Valid(var configuration, var _) -> configuration;
             case ConfigResult.Invalid(var problems) -> throw wrong(spec, file, problems);
         };
     }

@@ -280,7 +280,7 @@ public final class NodeRuntime {
                 : new SharedConfigReader(nodeConfig::now, Scope.COMPLETE, settings.file(), settings.data())
                         .readLocalCopy();
         return result.orElse(null) instanceof ConfigResult.Valid valid
-                ? Optional.of(valid.frontDoor())
+                ? Optional.of(valid.configuration())
                 : Optional.empty();
     }
 
@@ -300,8 +300,8 @@ public final class NodeRuntime {
         } else {
             switch (source.read(_ -> {}, new ConfigCache())) {
                 case ConfigResult.Valid valid -> {
-                    node.admin().become(valid.frontDoor().admin());
-                    outboundProxy.adopt(valid.frontDoor());
+                    node.admin().become(valid.configuration().admin());
+                    outboundProxy.adopt(valid.configuration());
                 }
                 case ConfigResult.Invalid(var problems) -> {
                     problems.forEach(node::report);

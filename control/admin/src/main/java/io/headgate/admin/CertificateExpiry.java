@@ -90,9 +90,9 @@ public record CertificateExpiry(
     }
 
     /** Returns those of an active configuration. Only the CA files of pools are read again. */
-    public static List<CertificateExpiry> of(Configuration frontDoor) {
+    public static List<CertificateExpiry> of(Configuration configuration) {
         List<CertificateExpiry> ends = new ArrayList<>();
-        for (ListenerConfig listener : frontDoor.listeners()) {
+        for (ListenerConfig listener : configuration.listeners()) {
             if (listener instanceof ListenerConfig.Http http
                     && http.transport() instanceof ListenerConfig.Transport.Tls tls) {
                 tls.certificates().forEach(certificate -> ends.add(of(certificate, "listener " + http.name())));
@@ -101,9 +101,9 @@ public record CertificateExpiry(
                 ends.add(of(inquiries.tls().certificate(), "listener " + inquiries.name()));
             }
         }
-        ends.addAll(ofClientAuth(frontDoor));
+        ends.addAll(ofClientAuth(configuration));
         Set<Path> endpointCas = new HashSet<>();
-        for (PoolConfig pool : frontDoor.pools()) {
+        for (PoolConfig pool : configuration.pools()) {
             if (pool.tls() != null
                     && pool.tls().usesCaFile()
                     && endpointCas.add(pool.tls().ca())) {
@@ -111,11 +111,11 @@ public record CertificateExpiry(
             }
             pool.clientCertificates().forEach(certificate -> ends.add(of(certificate, "pool " + pool.name())));
         }
-        if (frontDoor.admin() != null && frontDoor.admin().certificate() != null) {
-            ends.add(of(frontDoor.admin().certificate(), "admin"));
+        if (configuration.admin() != null && configuration.admin().certificate() != null) {
+            ends.add(of(configuration.admin().certificate(), "admin"));
         }
-        if (frontDoor.sql() != null && frontDoor.sql().certificate() != null) {
-            ends.add(of(frontDoor.sql().certificate(), "sql"));
+        if (configuration.sql() != null && configuration.sql().certificate() != null) {
+            ends.add(of(configuration.sql().certificate(), "sql"));
         }
         return distinct(ends);
     }

@@ -158,16 +158,16 @@ public final class ConfigReader {
         }
         var document = new YamlValue(
                 root instanceof YamlNode.Mapping mapping ? DefaultListeners.addTo(mapping) : root, "", problems);
-        Configuration frontDoor = document.object(new TopLevelReader(files, scope)::read);
-        if (frontDoor != null && !problems.refused()) {
-            CertificateReview.review(frontDoor, document);
+        Configuration configuration = document.object(new TopLevelReader(files, scope)::read);
+        if (configuration != null && !problems.refused()) {
+            CertificateReview.review(configuration, document);
         }
         files.exposure().rejectSecrets();
         files.accepted().end(/* valid= */ !problems.refused());
-        if (frontDoor == null || problems.refused()) {
+        if (configuration == null || problems.refused()) {
             return new ConfigResult.Invalid(problems.sorted());
         }
-        return new ConfigResult.Valid(frontDoor, problems.sorted());
+        return new ConfigResult.Valid(configuration, problems.sorted());
     }
 
     /** What is said of a file, or of something like it, that cannot be read at all. */

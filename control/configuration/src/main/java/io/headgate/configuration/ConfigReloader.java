@@ -35,18 +35,18 @@ public final class ConfigReloader {
         /**
          * Puts a configuration in force, whole or not at all.
          *
-         * @param snapshot what {@code frontDoor} compiles to
+         * @param snapshot what {@code configuration} compiles to
          * @throws IOException saying why not; what was in force stays
          */
-        void apply(Configuration frontDoor, ProxySnapshot snapshot) throws IOException;
+        void apply(Configuration configuration, ProxySnapshot snapshot) throws IOException;
 
         /**
          * Serves the configuration in force with other endpoints.
          *
          * @throws IOException saying why not; what was served before stays
          */
-        default void refill(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
-            apply(frontDoor, snapshot);
+        default void refill(Configuration configuration, ProxySnapshot snapshot) throws IOException {
+            apply(configuration, snapshot);
         }
 
         /**
@@ -117,9 +117,9 @@ public final class ConfigReloader {
     public boolean load() {
         seen.forget();
         return switch (Attempt.at(() -> source.read(seen::opening, accepted))) {
-            case Attempt.Made<ConfigResult>(ConfigResult.Valid(var frontDoor, var warnings)) -> {
+            case Attempt.Made<ConfigResult>(ConfigResult.Valid(var configuration, var warnings)) -> {
                 warnings.forEach(owner::report);
-                yield apply(frontDoor);
+                yield apply(configuration);
             }
             case Attempt.Made<ConfigResult>(ConfigResult.Invalid(var problems)) -> {
                 problems.forEach(owner::report);
@@ -221,13 +221,13 @@ public final class ConfigReloader {
         };
     }
 
-    private Configuration fill(Configuration frontDoor) {
+    private Configuration fill(Configuration configuration) {
         DynamicEndpoints.Filling known = filling;
         if (known == null) {
             known = new DynamicEndpoints.Filling(owner.endpoints());
             filling = known;
         }
-        return known.fill(source.withDrains(frontDoor));
+        return known.fill(source.withDrains(configuration));
     }
 
     /**
@@ -291,19 +291,21 @@ public final class ConfigReloader {
         inForce = configuration;
     }
 
-    private SnapshotCompiler compilerFor(Configuration frontDoor) {
+    private SnapshotCompiler compilerFor(Configuration configuration) {
         SnapshotCompiler known = compiler;
         if (known == null) {
-            known = new SnapshotCompiler(ownSite(frontDoor), secret, owner.filterProviders());
+            known = new SnapshotCompiler(ownSite(configuration), secret, owner.filterProviders());
             compiler = known;
         }
         return known;
     }
 
-    private String ownSite(Configuration frontDoor) {
+    private String ownSite(Configuration configuration) {
         if (site != null) {
             return site;
         }
-        return frontDoor.sites().isEmpty() ? "" : frontDoor.sites().getFirst().name();
+        return configuration.sites().isEmpty()
+                ? ""
+                : configuration.sites().getFirst().name();
     }
 }

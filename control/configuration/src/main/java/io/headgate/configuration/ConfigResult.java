@@ -10,10 +10,10 @@ public sealed interface ConfigResult {
     /**
      * The file is accepted.
      *
-     * @param frontDoor the model, with every default resolved
+     * @param configuration the model, with every default resolved
      * @param warnings what the author should look at, by place
      */
-    record Valid(Configuration frontDoor, List<ConfigProblem> warnings) implements ConfigResult {
+    record Valid(Configuration configuration, List<ConfigProblem> warnings) implements ConfigResult {
         public Valid {
             warnings = List.copyOf(warnings);
         }

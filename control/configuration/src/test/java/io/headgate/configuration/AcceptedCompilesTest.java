@@ -115,11 +115,11 @@ class AcceptedCompilesTest {
     /** Whether the reader accepts it. */
     private static boolean compilesIfAccepted(JsonNode document) {
         String text = document.toString();
-        if (!(TestConfigurations.read(text) instanceof ConfigResult.Valid(var frontDoor, var _))) {
+        if (!(TestConfigurations.read(text) instanceof ConfigResult.Valid(var configuration, var _))) {
             return false;
         }
         assertThatCode(() -> new SnapshotCompiler("east", PersistenceSecretSource.lasting(new byte[32]))
-                        .compile(frontDoor, 1))
+                        .compile(configuration, 1))
                 .as(text)
                 .doesNotThrowAnyException();
         return true;

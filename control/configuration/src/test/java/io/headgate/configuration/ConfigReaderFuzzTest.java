@@ -15,8 +15,8 @@ final class ConfigReaderFuzzTest {
     void theReaderAnswersWhateverTheText(byte[] bytes) {
         ConfigResult result = TestConfigurations.read(new String(bytes, StandardCharsets.UTF_8));
         switch (result) {
-            case ConfigResult.Valid(var frontDoor, var _) ->
-                assertThat(frontDoor.summary()).isNotEmpty();
+            case ConfigResult.Valid(var configuration, var _) ->
+                assertThat(configuration.summary()).isNotEmpty();
             case ConfigResult.Invalid(var problems) ->
                 assertThat(problems)
                         .allSatisfy(problem -> assertThat(problem.toString()).startsWith("front.yaml"));

@@ -48,7 +48,7 @@ final class ConfigReaderTest {
         var valid = TestConfigurations.valid(TestConfigurations.full());
 
         assertThat(valid.warnings()).isEmpty();
-        assertThat(valid.frontDoor().summary())
+        assertThat(valid.configuration().summary())
                 .isEqualTo(
                         "8 listeners, 6 hosts, 23 routes, 7 pools, 10 endpoints, 3 zones, 2 topics, 5 subscriptions");
     }
@@ -82,7 +82,7 @@ final class ConfigReaderTest {
                 """);
 
         assertThat(valid.warnings()).isEmpty();
-        var api = valid.frontDoor().pool("api").orElseThrow();
+        var api = valid.configuration().pool("api").orElseThrow();
         assertThat(api.policy()).isEqualTo(new BalancingPolicyConfig.LeastRequest());
         assertThat(api.persistence()).isEqualTo(new PersistenceConfig.Cookie("hg", null));
         assertThat(api.endpoints())
@@ -93,24 +93,24 @@ final class ConfigReaderTest {
 
     @Test
     void whatIsNotWrittenHasItsDefault() {
-        var frontDoor = TestConfigurations.valid(SMALL).frontDoor();
+        var configuration = TestConfigurations.valid(SMALL).configuration();
 
-        assertThat(frontDoor.sites()).isEmpty();
-        assertThat(frontDoor.admin()).isNull();
-        assertThat(frontDoor.accessLog()).isNull();
-        assertThat(frontDoor.drain()).isEqualTo(Duration.ofSeconds(30));
-        assertThat(frontDoor.tunnelDrain()).isEqualTo(frontDoor.drain());
-        var listener = (ListenerConfig.Http) frontDoor.listeners().getFirst();
+        assertThat(configuration.sites()).isEmpty();
+        assertThat(configuration.admin()).isNull();
+        assertThat(configuration.accessLog()).isNull();
+        assertThat(configuration.drain()).isEqualTo(Duration.ofSeconds(30));
+        assertThat(configuration.tunnelDrain()).isEqualTo(configuration.drain());
+        var listener = (ListenerConfig.Http) configuration.listeners().getFirst();
         assertThat(listener.transport()).isEqualTo(new Transport.ClearText(null));
         assertThat(listener.timeouts()).isEqualTo(ListenerConfig.Http.Timeouts.DEFAULT);
         assertThat(listener.limits()).isEqualTo(ListenerConfig.Http.Limits.DEFAULT);
-        var host = frontDoor.hosts().getFirst();
+        var host = configuration.hosts().getFirst();
         assertThat(host.pattern()).isEqualTo(new HostPattern.Any());
         assertThat(host.listeners()).containsExactly("web");
         var route = host.routes().getFirst();
         assertThat(route.name()).isEqualTo("*[0]");
         assertThat(route.match()).isEqualTo(new MatchConfig(new PathMatch.Prefix("/"), Set.of(), List.of(), List.of()));
-        var pool = frontDoor.pools().getFirst();
+        var pool = configuration.pools().getFirst();
         assertThat(pool.policy()).isEqualTo(new BalancingPolicyConfig.RoundRobin());
         assertThat(pool.ejection()).isEqualTo(PoolConfig.Ejection.DEFAULT);
         assertThat(pool.health()).isNull();
@@ -134,16 +134,16 @@ final class ConfigReaderTest {
                 """);
 
         assertThat(valid.warnings()).isEmpty();
-        var frontDoor = valid.frontDoor();
-        assertThat(frontDoor.hosts().getFirst().listeners()).containsExactly("web");
-        var pg = (ListenerConfig.Tcp) frontDoor.listeners().get(1);
+        var configuration = valid.configuration();
+        assertThat(configuration.hosts().getFirst().listeners()).containsExactly("web");
+        var pg = (ListenerConfig.Tcp) configuration.listeners().get(1);
         assertThat(pg.target()).isEqualTo(new ListenerConfig.Target.ToPool("db"));
         assertThat(pg.headTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(pg.idleTimeout()).isEqualTo(Duration.ofHours(1));
-        var dns = (ListenerConfig.Udp) frontDoor.listeners().get(2);
+        var dns = (ListenerConfig.Udp) configuration.listeners().get(2);
         assertThat(dns.pools()).containsExactly("names");
         assertThat(dns.idleTimeout()).isEqualTo(Duration.ofSeconds(30));
-        var tls = (ListenerConfig.Tcp) frontDoor.listeners().get(3);
+        var tls = (ListenerConfig.Tcp) configuration.listeners().get(3);
         assertThat(tls.pools()).containsExactly("db", "web");
         assertThat(tls.target())
                 .isEqualTo(new ListenerConfig.Target.ByServerName(
@@ -155,15 +155,15 @@ final class ConfigReaderTest {
 
     @Test
     void aDefaultNeverBreaksTheBoundThatIsWritten() {
-        var frontDoor = TestConfigurations.valid("""
+        var configuration = TestConfigurations.valid("""
                         listeners: { web: { bind: "127.0.0.1:8080", limits: { head: 4KiB } } }
                         hosts: { "*": { routes: [{ pool: api, timeout: 2s }] } }
                         pools: { api: { endpoints: ["127.0.0.1:9000"], health: { http: /, interval: 200ms } } }
-                        """).frontDoor();
+                        """).configuration();
 
-        var listener = (ListenerConfig.Http) frontDoor.listeners().getFirst();
+        var listener = (ListenerConfig.Http) configuration.listeners().getFirst();
         assertThat(listener.limits().requestLineBytes()).isEqualTo(4_096);
-        var health = (HealthCheckConfig.Http) frontDoor.pools().getFirst().health();
+        var health = (HealthCheckConfig.Http) configuration.pools().getFirst().health();
         assertThat(health)
                 .isNotNull()
                 .extracting(HealthCheckConfig::schedule)
@@ -186,7 +186,7 @@ final class ConfigReaderTest {
         PoolConfig pool = TestConfigurations.valid("""
                 listeners: { dns: { bind: "127.0.0.1:5353", protocol: udp, pool: dns } }
                 pools: { dns: { health: { dns: example.com. }, endpoints: ["127.0.0.1:9000"] } }
-                """).frontDoor().pools().getFirst();
+                """).configuration().pools().getFirst();
         assertThat(pool.health())
                 .isEqualTo(new HealthCheckConfig.Dns(
                         "example.com", new HealthCheckConfig.Target(null, false), Schedule.DEFAULT));
@@ -197,7 +197,7 @@ final class ConfigReaderTest {
                 listeners: { db: { bind: "127.0.0.1:5432", protocol: tcp, pool: db } }
                 pools: { db: { proxy-protocol: v2, health: %s, endpoints: ["127.0.0.1:9000"] } }
                 """.formatted(health))
-                .frontDoor()
+                .configuration()
                 .pools()
                 .getFirst();
         return Objects.requireNonNull(pool.health()).target();
@@ -214,7 +214,7 @@ final class ConfigReaderTest {
                           { match: { path: /b }, pool: api, timeout: 2s },
                           { match: { path: /c }, pool: api, per-try-timeout: 60s } ] } }
                         pools: { api: { endpoints: ["127.0.0.1:9000"] } }
-                        """).frontDoor().hosts().getFirst().routes();
+                        """).configuration().hosts().getFirst().routes();
 
         assertThat(routes)
                 .extracting(route -> ((ActionConfig.ToPool) route.action())
@@ -241,32 +241,33 @@ final class ConfigReaderTest {
 
     @Test
     void aKeyBesideItsCertificateNeedsNoNameOfItsOwn() {
-        var frontDoor = TestConfigurations.valid("""
+        var configuration = TestConfigurations.valid("""
                         listeners: { web: { bind: "127.0.0.1:8443", protocol: https, certificates: [{ cert: shop-with-key.pem }] } }
                         hosts: { "*": { routes: [{ respond: {} }] } }
                         admin: { bind: "127.0.0.1:9901", cert: shop-with-key.pem }
-                        """).frontDoor();
+                        """).configuration();
 
-        var tls = (Transport.Tls) ((ListenerConfig.Http) frontDoor.listeners().getFirst()).transport();
+        var tls =
+                (Transport.Tls) ((ListenerConfig.Http) configuration.listeners().getFirst()).transport();
         assertThat(tls.certificates().getFirst().served().leaf())
                 .isEqualTo(Objects.requireNonNull(
-                                Objects.requireNonNull(frontDoor.admin()).certificate())
+                                Objects.requireNonNull(configuration.admin()).certificate())
                         .served()
                         .leaf());
     }
 
     @Test
     void anAliasStandsForTheValueItNames() {
-        var frontDoor = TestConfigurations.valid("""
+        var configuration = TestConfigurations.valid("""
                         listeners: { web: { bind: "127.0.0.1:8080" } }
                         hosts: { "*": { routes: [{ split: { a: 1, b: 1 } }] } }
                         pools:
                           a: { health: &check { http: /healthz, interval: 5s }, endpoints: ["127.0.0.1:9000"] }
                           b: { health: *check, endpoints: ["127.0.0.1:9001"] }
-                        """).frontDoor();
+                        """).configuration();
 
-        assertThat(frontDoor.pools().get(1).health())
-                .isEqualTo(frontDoor.pools().get(0).health());
+        assertThat(configuration.pools().get(1).health())
+                .isEqualTo(configuration.pools().get(0).health());
     }
 
     @Test
@@ -320,9 +321,10 @@ final class ConfigReaderTest {
     void filesAreTakenFromTheFolderOfTheConfiguration() throws IOException {
         var file = TestConfigurations.FOLDER.resolve("full.yaml");
 
-        var frontDoor = ((ConfigResult.Valid) ConfigReader.read(file)).frontDoor();
+        var configuration = ((ConfigResult.Valid) ConfigReader.read(file)).configuration();
 
-        var tls = (Transport.Tls) ((ListenerConfig.Http) frontDoor.listeners().get(1)).transport();
+        var tls =
+                (Transport.Tls) ((ListenerConfig.Http) configuration.listeners().get(1)).transport();
         assertThat(Files.isSameFile(
                         tls.certificates().getFirst().cert(), TestConfigurations.FOLDER.resolve("shop.pem")))
                 .isTrue();
@@ -391,7 +393,7 @@ final class ConfigReaderTest {
                     SMALL.replace("\"127.0.0.1:8080\"", bind),
                     SMALL.replace("{ web: { bind: \"127.0.0.1:8080\" } }", "\n  web:\n    bind: " + bind))) {
                 assertThat(TestConfigurations.valid(text)
-                                .frontDoor()
+                                .configuration()
                                 .listeners()
                                 .getFirst()
                                 .bind())
@@ -404,7 +406,7 @@ final class ConfigReaderTest {
     @Test
     void aPortWithItsColonNeedsQuotesOnlyInBrackets() {
         String inABlock = SMALL.replace("{ web: { bind: \"127.0.0.1:8080\" } }", "\n  web:\n    bind: :8080");
-        assertThat(TestConfigurations.valid(inABlock).frontDoor().summary()).startsWith("1 listener");
+        assertThat(TestConfigurations.valid(inABlock).configuration().summary()).startsWith("1 listener");
         assertThat(TestConfigurations.problems(SMALL.replace("\"127.0.0.1:8080\"", ":8080")))
                 .singleElement()
                 .asString()
@@ -415,9 +417,9 @@ final class ConfigReaderTest {
     void aPathAloneIsAnHttpCheckWithAllDefaults() {
         var written = TestConfigurations.valid(SMALL.replace("9000\"]", "9000\"], health: { http: /healthz }"));
         var brief = TestConfigurations.valid(SMALL.replace("9000\"]", "9000\"], health: /healthz"));
-        assertThat(brief.frontDoor().pool("api").orElseThrow().health())
+        assertThat(brief.configuration().pool("api").orElseThrow().health())
                 .isNotNull()
-                .isEqualTo(written.frontDoor().pool("api").orElseThrow().health());
+                .isEqualTo(written.configuration().pool("api").orElseThrow().health());
     }
 
     @Test

@@ -40,7 +40,7 @@ class ConfigReloaderTest {
     private final ConfigReloader configuration = new ConfigReloader(
             this::read, null, PersistenceSecretSource.lasting(new byte[32]), new ConfigReloader.Owner() {
                 @Override
-                public void apply(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
+                public void apply(Configuration configuration, ProxySnapshot snapshot) throws IOException {
                     fail(byOwner);
                     applied.add(snapshot.revision());
                 }
@@ -122,9 +122,9 @@ class ConfigReloaderTest {
         var reloader = new ConfigReloader(
                 source, null, PersistenceSecretSource.lasting(new byte[32]), new ConfigReloader.Owner() {
                     @Override
-                    public void apply(Configuration frontDoor, ProxySnapshot snapshot) {
+                    public void apply(Configuration configuration, ProxySnapshot snapshot) {
                         snapshots.add(snapshot);
-                        drains.add(frontDoor.sites().getFirst().isDrained());
+                        drains.add(configuration.sites().getFirst().isDrained());
                     }
 
                     @Override

@@ -26,7 +26,7 @@ class OutboundProxyReaderTest {
                 outbound-proxy:
                   url: http://squid.test:3128
                   no-proxy: [Corp.test, .a.test, "*.b.test", 10.1.0.0/16, 192.0.2.1, "fd00::/8"]
-                """).frontDoor().outboundProxy());
+                """).configuration().outboundProxy());
         Predicate<String> isDirect = host -> proxy.bypasses(host, "2001:db8::1");
         assertThat(List.of("corp.test", "SSO.corp.test.", "a.test", "x.b.test", "10.1.2.3", "192.0.2.1", "[fd00::1]"))
                 .allMatch(isDirect);

@@ -235,8 +235,8 @@ final class SchemaTest {
         return place.key().equals("per-try-timeout");
     }
 
-    private static String withoutPlaces(Configuration frontDoor) {
-        return frontDoor.toString().replaceAll("front\\.yaml:[0-9]+:[0-9]+", "");
+    private static String withoutPlaces(Configuration configuration) {
+        return configuration.toString().replaceAll("front\\.yaml:[0-9]+:[0-9]+", "");
     }
 
     private static @Nullable JsonNode defaultOf(KeyPositions.Place place) {

@@ -64,7 +64,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
     private Instant written = Instant.EPOCH;
 
     /** The format of the state file: values by store key. */
-    private record Kept(SortedMap<String, String> values) {}
+    private record StateFile(SortedMap<String, String> values) {}
 
     /**
      * Starts the thread, which restores the saved state and runs the controllers.
@@ -138,12 +138,12 @@ public final class StandaloneControllerHost implements AutoCloseable {
         if (!Files.exists(file)) {
             return;
         }
-        switch (Attempt.at(() -> Json.read(Files.readAllBytes(file), Kept.class))) {
-            case Attempt.Made<Kept>(var found) -> {
+        switch (Attempt.at(() -> Json.read(Files.readAllBytes(file), StateFile.class))) {
+            case Attempt.Made<StateFile>(var found) -> {
                 inFile = found.values();
                 inFile.forEach((key, value) -> store.put(Bytes.of(key), Bytes.of(value)));
             }
-            case Attempt.Failed<Kept>(var why) ->
+            case Attempt.Failed<StateFile>(var why) ->
                 LOG.warn("cannot parse the state file {}: {}; starting with empty state", file, why);
         }
     }
@@ -163,7 +163,7 @@ public final class StandaloneControllerHost implements AutoCloseable {
         }
         if (!values.equals(inFile) && bytes <= MAX_STATE_BYTES) {
             try {
-                PrivateFiles.replace(file, Json.line(new Kept(values)).getBytes(StandardCharsets.UTF_8));
+                PrivateFiles.replace(file, Json.line(new StateFile(values)).getBytes(StandardCharsets.UTF_8));
                 inFile = values;
             } catch (IOException e) {
                 LOG.warn("cannot write the state file {}: {}; this state will be lost on restart", file, e.toString());

@@ -65,7 +65,7 @@ class OwnAddressesTest {
             listeners: { web: { bind: "%s:80" } }
             hosts: { "*": { routes: [{ respond: { status: 200 } }] } }
             """.formatted(bind));
-        traffic.activated(COPY, read.frontDoor());
+        traffic.activated(COPY, read.configuration());
         return traffic.report().addresses();
     }
 

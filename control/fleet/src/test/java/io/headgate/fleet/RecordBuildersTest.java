@@ -189,7 +189,7 @@ final class RecordBuildersTest {
 
     private static Configuration read(String file, String text) {
         return switch (ConfigReader.read(file, text)) {
-            case ConfigResult.Valid valid -> valid.frontDoor();
+            case ConfigResult.Valid valid -> valid.configuration();
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
         };
     }

@@ -109,8 +109,8 @@ public final class AuthTestbed implements AutoCloseable {
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
-        serve(valid.frontDoor());
-        return valid.frontDoor();
+        serve(valid.configuration());
+        return valid.configuration();
     }
 
     public void serve(Configuration configuration) throws Exception {

@@ -122,8 +122,8 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
             }
 
             @Override
-            public Factory prepare(Configuration frontDoor) {
-                return filters(frontDoor, position());
+            public Factory prepare(Configuration configuration) {
+                return filters(configuration, position());
             }
         };
         return List.of(early, this);
@@ -135,23 +135,23 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     @Override
-    public Factory prepare(Configuration frontDoor) {
-        return filters(frontDoor, position());
+    public Factory prepare(Configuration configuration) {
+        return filters(configuration, position());
     }
 
-    private Factory filters(Configuration frontDoor, FilterPosition position) {
-        if (frontDoor.all(ObjectKind.LIMITS).isEmpty()) {
+    private Factory filters(Configuration configuration, FilterPosition position) {
+        if (configuration.all(ObjectKind.LIMITS).isEmpty()) {
             return Factory.NONE;
         }
-        Running all = create(frontDoor);
-        return new LimitFilterFactory(frontDoor, position, all.byRate, all.live, () -> keys().desks());
+        Running all = create(configuration);
+        return new LimitFilterFactory(configuration, position, all.byRate, all.live, () -> keys().desks());
     }
 
     /** Creates those limits of a configuration that do not exist yet, and returns all that are known. */
-    private Running create(Configuration frontDoor) {
+    private Running create(Configuration configuration) {
         var all = new Running(new LinkedHashMap<>(known.byRate), new LinkedHashMap<>(known.live));
-        Map<String, Integer> ranks = RequestPrioritizer.byLimit(frontDoor);
-        for (NamedLimit limit : frontDoor.all(ObjectKind.LIMITS)) {
+        Map<String, Integer> ranks = RequestPrioritizer.byLimit(configuration);
+        for (NamedLimit limit : configuration.all(ObjectKind.LIMITS)) {
             int its = ranks.getOrDefault(limit.name(), 0);
             long nowNanos = nanoTime.getAsLong();
             switch (limit) {
@@ -222,11 +222,11 @@ public final class RateLimits implements FilterProvider, AutoCloseable {
     }
 
     /** A configuration that was compiled last has come into force. */
-    public void adopt(Configuration frontDoor) {
+    public void adopt(Configuration configuration) {
         var after = new Running(new LinkedHashMap<>(), new LinkedHashMap<>());
-        OverrideMoves moves = recordMoves(frontDoor);
-        Map<String, Integer> ranks = RequestPrioritizer.byLimit(frontDoor);
-        for (NamedLimit limit : frontDoor.all(ObjectKind.LIMITS)) {
+        OverrideMoves moves = recordMoves(configuration);
+        Map<String, Integer> ranks = RequestPrioritizer.byLimit(configuration);
+        for (NamedLimit limit : configuration.all(ObjectKind.LIMITS)) {
             int its = ranks.getOrDefault(limit.name(), 0);
             switch (limit) {
                 case RateLimitConfig config -> withPlans(config).forEach(each -> adopt(each, its, after.byRate));

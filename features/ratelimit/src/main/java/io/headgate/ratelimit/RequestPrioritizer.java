@@ -39,17 +39,17 @@ final class RequestPrioritizer {
     }
 
     /** For each limit the ranks that its requests may have, as {@link PriorityPolicy#ranks} has them. */
-    static Map<String, Integer> byLimit(Configuration frontDoor) {
+    static Map<String, Integer> byLimit(Configuration configuration) {
         Map<String, Integer> byPool = new HashMap<>();
         Map<String, Integer> byLimit = new HashMap<>();
-        for (HostConfig host : frontDoor.hosts()) {
+        for (HostConfig host : configuration.hosts()) {
             for (RouteConfig route : host.routes()) {
                 int its = all(route.priority());
                 route.pools().forEach(pool -> byPool.merge(pool, its, (one, other) -> one | other));
                 route.limits().forEach(limit -> byLimit.merge(limit, its, (one, other) -> one | other));
             }
         }
-        for (PoolConfig pool : frontDoor.pools()) {
+        for (PoolConfig pool : configuration.pools()) {
             int its = byPool.getOrDefault(pool.name(), 0);
             pool.rateLimits().forEach(limit -> byLimit.merge(limit, its, (one, other) -> one | other));
         }

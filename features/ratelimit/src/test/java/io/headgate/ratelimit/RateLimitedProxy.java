@@ -118,9 +118,9 @@ final class RateLimitedProxy implements AutoCloseable {
                   free: { endpoints: ["127.0.0.1:%d"] }
                 """.formatted(port, CERTIFICATE, limits, host, endpoint.port(), pool, endpoint.port());
         return switch (ConfigReader.read("front.yaml", text)) {
-            case ConfigResult.Valid(Configuration frontDoor, var _) -> {
-                proxy.swap(compiler.compile(frontDoor, ++revision));
-                yield frontDoor;
+            case ConfigResult.Valid(Configuration configuration, var _) -> {
+                proxy.swap(compiler.compile(configuration, ++revision));
+                yield configuration;
             }
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems + "\n" + text);
         };

@@ -421,7 +421,7 @@ public final class DrillCoordinator {
     private Set<String> tiedHosts(DrillPlan plan, Path file) {
         try {
             ProxyConfigSnapshot snapshot = ProxyConfigSnapshot.read(plan, around.store(), folder(file));
-            var ties = new WriterTies(snapshot.frontDoor());
+            var ties = new WriterTies(snapshot.configuration());
             return snapshot.hosts(plan).stream()
                     .filter(host -> !Collections.disjoint(ties.dataStores(host), Runbook.promotedStores(plan)))
                     .flatMap(host -> host.names().stream().map(Object::toString))

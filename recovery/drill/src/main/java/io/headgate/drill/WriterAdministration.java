@@ -44,7 +44,7 @@ public record WriterAdministration(Store store) {
         Map<String, WriterStatus> all = new TreeMap<>();
         records.forEach((name, record) -> all.put(name, new WriterStatus(name, record.site(), record, List.of())));
         configuration().ifPresent(snapshot -> {
-            for (DataStoreConfig each : snapshot.frontDoor().all(ObjectKind.DATA_STORES)) {
+            for (DataStoreConfig each : snapshot.configuration().all(ObjectKind.DATA_STORES)) {
                 String name = each.name();
                 all.put(
                         name,
@@ -90,7 +90,7 @@ public record WriterAdministration(Store store) {
     public WriterStatus validate(String name, String site) {
         WriterStatus before = named(name);
         Set<String> sites = new TreeSet<>(new FailoverLedger(store, name).guarded());
-        configuration().ifPresent(snapshot -> snapshot.frontDoor().sites().forEach(each -> sites.add(each.name())));
+        configuration().ifPresent(snapshot -> snapshot.configuration().sites().forEach(each -> sites.add(each.name())));
         if (!sites.contains(site)) {
             throw unknown("site", site, List.copyOf(sites));
         }

@@ -80,7 +80,7 @@ class CertificateMonitorTest {
                     endpoints: ["127.0.0.1:9000"]
                 """, folder, Instant.now());
 
-        assertThat(CertificateExpiry.of(read.frontDoor()))
+        assertThat(CertificateExpiry.of(read.configuration()))
                 .extracting(expiry -> folder.relativize(Path.of(expiry.file())) + " of " + expiry.use())
                 .containsExactlyInAnyOrder("pool.pem of pool app", "check.pem of pool app");
     }
@@ -105,7 +105,7 @@ class CertificateMonitorTest {
                 pools: { app: { tls: { ca: staff.pem }, endpoints: ["127.0.0.1:9000"] } }
                 """, folder, now);
 
-        List<CertificateExpiry> ends = CertificateExpiry.of(read.frontDoor());
+        List<CertificateExpiry> ends = CertificateExpiry.of(read.configuration());
 
         assertThat(ends)
                 .extracting(expiry -> folder.relativize(Path.of(expiry.file())) + " of " + expiry.use())

@@ -251,9 +251,9 @@ class CoordinationTableTest {
                         new TaskSupervisor(), _ -> store, folder, InstantSource.system(), _ -> {}, _ -> {});
                 var control = new LimitControl(
                         limits, new Quotas(usage, InstantSource.system()), folder, () -> "alone", fleet, _ -> {})) {
-            var _ = limits.prepare(valid.frontDoor());
-            limits.adopt(valid.frontDoor());
-            control.adopt(valid.frontDoor());
+            var _ = limits.prepare(valid.configuration());
+            limits.adopt(valid.configuration());
+            control.adopt(valid.configuration());
             return control.ban("api", List.of("192.0.2.1"), Duration.ofHours(1)).banId() != null;
         } catch (IOException _) {
             return false;

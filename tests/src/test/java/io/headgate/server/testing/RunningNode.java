@@ -106,7 +106,7 @@ public final class RunningNode implements AutoCloseable {
     /** What a text says, which has to be valid. */
     public static Configuration read(String yaml) {
         return switch (ConfigReader.read("front.yaml", yaml)) {
-            case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
+            case ConfigResult.Valid(var configuration, var _) -> configuration;
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems + "\n" + yaml);
         };
     }
@@ -117,7 +117,7 @@ public final class RunningNode implements AutoCloseable {
      */
     public void apply(String yaml, @Nullable InetSocketAddress adminBind) throws IOException {
         Configuration written = read(yaml);
-        Configuration frontDoor = new Configuration(
+        Configuration configuration = new Configuration(
                 written.source(),
                 written.objects(),
                 adminBind == null ? null : AdminConfig.onLoopback(written.source(), adminBind),
@@ -132,7 +132,7 @@ public final class RunningNode implements AutoCloseable {
                 written.listeners().stream().map(RunningNode::onAnyPort).toList(),
                 written.hosts(),
                 written.pools());
-        node.apply(frontDoor, compiler.compile(frontDoor, revision + 1));
+        node.apply(configuration, compiler.compile(configuration, revision + 1));
         revision++;
     }
 

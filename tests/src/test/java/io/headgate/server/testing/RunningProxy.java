@@ -34,8 +34,8 @@ public final class RunningProxy implements AutoCloseable {
     /** Takes a configuration over, and says why not. */
     private record Front(Path file, Proxy proxy, DnsNode dns, Consumer<String> say) implements ConfigReloader.Owner {
         @Override
-        public void apply(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
-            NodeComponent.Change answers = dns.prepare(frontDoor, snapshot);
+        public void apply(Configuration configuration, ProxySnapshot snapshot) throws IOException {
+            NodeComponent.Change answers = dns.prepare(configuration, snapshot);
             try {
                 proxy.swap(snapshot);
             } catch (IOException e) {

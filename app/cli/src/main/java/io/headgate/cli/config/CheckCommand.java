@@ -78,15 +78,15 @@ public final class CheckCommand implements Callable<Integer> {
                 case null -> {}
             }
             switch (isShared ? readShared(file) : read(file)) {
-                case ConfigResult.Valid(var frontDoor, var warnings) -> {
+                case ConfigResult.Valid(var configuration, var warnings) -> {
                     problems.addAll(warnings);
-                    warnOfShortage(frontDoor, problems);
+                    warnOfShortage(configuration, problems);
                     // Compiling needs the contents of the files, so apply also leaves it to the nodes.
-                    ConfigProblem refusal = isShared ? null : SnapshotCompiler.refusal(frontDoor);
+                    ConfigProblem refusal = isShared ? null : SnapshotCompiler.refusal(configuration);
                     if (refusal != null) {
                         problems.add(refusal);
                     } else if (output == Output.TEXT) {
-                        out.println(DisplayText.text(file + ": " + frontDoor.summary()));
+                        out.println(DisplayText.text(file + ": " + configuration.summary()));
                     }
                 }
                 case ConfigResult.Invalid(var found) -> {
@@ -125,12 +125,17 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     /** Warns of too few file descriptors. This is not an error, because the serving process may have another limit. */
-    private static void warnOfShortage(Configuration frontDoor, List<ConfigProblem> problems) {
-        int listeners = frontDoor.listeners().size();
+    private static void warnOfShortage(Configuration configuration, List<ConfigProblem> problems) {
+        int listeners = configuration.listeners().size();
         String shortage = FileDescriptorGuard.shortage(listeners, listeners, FileDescriptorGuard.allowed());
         if (shortage != null) {
             problems.add(new ConfigProblem(
-                    Severity.WARNING, ConfigProblem.Kind.VALUE, frontDoor.source(), "listeners", shortage, List.of()));
+                    Severity.WARNING,
+                    ConfigProblem.Kind.VALUE,
+                    configuration.source(),
+                    "listeners",
+                    shortage,
+                    List.of()));
         }
     }
 

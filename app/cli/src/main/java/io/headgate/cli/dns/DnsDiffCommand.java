@@ -57,7 +57,7 @@ final class DnsDiffCommand implements Callable<Integer> {
         DnsExplainer answersNow = DnsExplainer.ofFile(AdminOptions.read(spec, now));
         DnsExplainer answersThen = DnsExplainer.ofFile(AdminOptions.read(spec, then));
         try {
-            List<String> sites = answersNow.frontDoor().sites().stream()
+            List<String> sites = answersNow.configuration().sites().stream()
                     .map(SiteConfig::name)
                     .toList();
             List<MapProblem.Network> clients = measured.read().networks(sites, System.currentTimeMillis() / 1_000);

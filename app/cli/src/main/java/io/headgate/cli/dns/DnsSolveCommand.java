@@ -77,9 +77,9 @@ final class DnsSolveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Configuration frontDoor = AdminOptions.read(spec, file);
-        Path target = target(frontDoor);
-        List<MapProblem.Site> sites = sites(frontDoor);
+        Configuration configuration = AdminOptions.read(spec, file);
+        Path target = target(configuration);
+        List<MapProblem.Site> sites = sites(configuration);
         List<String> names = sites.stream().map(MapProblem.Site::name).toList();
         try {
             Map<IpPrefix, String> before = new HashMap<>();
@@ -119,8 +119,8 @@ final class DnsSolveCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private Path target(Configuration frontDoor) {
-        DnsConfig dns = frontDoor.dns();
+    private Path target(Configuration configuration) {
+        DnsConfig dns = configuration.dns();
         for (DnsMapConfig map : dns == null ? List.<DnsMapConfig>of() : dns.maps()) {
             if (map.name().equals(name) && map.file() != null) {
                 return map.file();
@@ -131,9 +131,9 @@ final class DnsSolveCommand implements Callable<Integer> {
                 file + ": dns.maps." + name + ".file is not set. Set it to the file that the map is written to.");
     }
 
-    private List<MapProblem.Site> sites(Configuration frontDoor) {
+    private List<MapProblem.Site> sites(Configuration configuration) {
         var sites = new ArrayList<MapProblem.Site>();
-        for (SiteConfig site : frontDoor.sites()) {
+        for (SiteConfig site : configuration.sites()) {
             Integer capacity = site.capacity();
             if (capacity == null) {
                 throw new ParameterException(

@@ -41,9 +41,9 @@ final class L4PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         return switch (ConfigReader.read(file)) {
-            case ConfigResult.Valid(var frontDoor, var _) -> {
+            case ConfigResult.Valid(var configuration, var _) -> {
                 try {
-                    spec.commandLine().getOut().print(plan(frontDoor));
+                    spec.commandLine().getOut().print(plan(configuration));
                     spec.commandLine().getOut().flush();
                     yield CommandLine.ExitCode.OK;
                 } catch (IOException | IllegalArgumentException e) {
@@ -56,12 +56,13 @@ final class L4PlanCommand implements Callable<Integer> {
         };
     }
 
-    private String plan(Configuration frontDoor) throws IOException {
-        String site =
-                frontDoor.sites().isEmpty() ? "" : frontDoor.sites().getFirst().name();
+    private String plan(Configuration configuration) throws IOException {
+        String site = configuration.sites().isEmpty()
+                ? ""
+                : configuration.sites().getFirst().name();
         // A dummy secret is enough: printing the plan signs no cookies for HTTP listeners.
         var compiler = new SnapshotCompiler(site, PersistenceSecretSource.lasting(new byte[32]));
-        var listeners = KernelListeners.compile(frontDoor, compiler.compile(frontDoor, /* revision= */ 1))
+        var listeners = KernelListeners.compile(configuration, compiler.compile(configuration, /* revision= */ 1))
                 .listeners();
         if (listeners.isEmpty()) {
             return "# " + file + ": no listener with data-plane nat, transparent-nat or direct\n";

@@ -155,8 +155,8 @@ public final class SqlCommand implements Callable<Integer> {
         }
         String address = DEFAULT_ENDPOINT;
         if (file != null) {
-            Configuration frontDoor = AdminOptions.read(spec, file);
-            SqlConfig there = frontDoor.sql();
+            Configuration configuration = AdminOptions.read(spec, file);
+            SqlConfig there = configuration.sql();
             if (there == null) {
                 throw new ParameterException(
                         spec.commandLine(), file + ": sql.bind is not set. Set it, or use --endpoints.");

@@ -164,7 +164,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         return () -> {
             NodeState.InForce before = state.inForce();
             state = state.with(next);
-            if (before == null || !tlsUsers(before.frontDoor()).equals(tlsUsers(next))) {
+            if (before == null || !tlsUsers(before.configuration()).equals(tlsUsers(next))) {
                 certificates.serve(CertificateExpiry.of(next));
             }
         };
@@ -319,7 +319,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
     /** Returns the active configuration, or null before the first. Any thread. */
     public @Nullable Configuration configuration() {
         NodeState.InForce active = state.inForce();
-        return active == null ? null : active.frontDoor();
+        return active == null ? null : active.configuration();
     }
 
     /** Reports all values that a scrape with this status would have. */
@@ -355,7 +355,7 @@ public final class NodeAdmin implements NodeComponent, AdminEndpoint {
         List<NodeEvent> events = log.since(0);
         NodeState now = state;
         NodeState.InForce active = now.inForce();
-        var reported = new StatusRows(active == null ? null : active.frontDoor());
+        var reported = new StatusRows(active == null ? null : active.configuration());
         components.forEach(component -> component.report(reported));
         reported.putAll(TaskRow.RELATION, tasks.status());
         return new NodeStatus(

@@ -37,29 +37,29 @@ import java.util.stream.Collectors;
  * @param views what the endpoints of hosts at their sites say
  */
 public record DnsExplainer(
-        Configuration frontDoor, SiteStates states, Map<DnsName, Map<String, SiteHealthTracker.View>> views) {
+        Configuration configuration, SiteStates states, Map<DnsName, Map<String, SiteHealthTracker.View>> views) {
     /** Names no author, because the drain may come from a configuration file. */
     private static final String DRAINED = "drained in the configuration; ";
 
     private static final IpPrefix ANYBODY = IpPrefix.parse("0.0.0.0/0");
 
     /** Creates an explainer from the configuration alone, without querying a running node. */
-    public static DnsExplainer ofFile(Configuration frontDoor) {
+    public static DnsExplainer ofFile(Configuration configuration) {
         var constraints = new SiteConstraints(
-                SiteHealthTracker.Host.writers(SiteHealthTracker.Host.of(frontDoor), Map.of()),
+                SiteHealthTracker.Host.writers(SiteHealthTracker.Host.of(configuration), Map.of()),
                 Set.of(),
                 Set.of(),
                 Set.of());
         return new DnsExplainer(
-                frontDoor,
-                new SiteStates(Set.of(), drained(frontDoor, Instant.now()), Map.of(), constraints),
+                configuration,
+                new SiteStates(Set.of(), drained(configuration, Instant.now()), Map.of(), constraints),
                 Map.of());
     }
 
     /** The sites that get no new clients, and how many thousandths of them. */
-    private static Map<String, Integer> drained(Configuration frontDoor, Instant now) {
+    private static Map<String, Integer> drained(Configuration configuration, Instant now) {
         Map<String, Integer> drained = new HashMap<>();
-        for (SiteConfig site : frontDoor.sites()) {
+        for (SiteConfig site : configuration.sites()) {
             SiteDrain drain = site.drain();
             int share = drain == null ? 0 : drain.share(Duration.between(drain.since(), now));
             if (share > 0) {
@@ -120,7 +120,7 @@ public record DnsExplainer(
 
     /** The host that a name is answered by; empty if that is not by site. */
     Optional<SteeredHost> host(DnsName name) {
-        DnsConfig dns = frontDoor.dns();
+        DnsConfig dns = configuration.dns();
         if (dns == null) {
             return Optional.empty();
         }
@@ -141,7 +141,7 @@ public record DnsExplainer(
     /** All hosts that are answered by site, in the order of the file. */
     public List<SteeredHost> hosts() {
         List<SteeredHost> hosts = new ArrayList<>();
-        for (HostConfig host : frontDoor.hosts()) {
+        for (HostConfig host : configuration.hosts()) {
             hosts.addAll(host.steeredNames());
         }
         return hosts;

@@ -271,14 +271,17 @@ public final class DnsNode implements NodeComponent {
 
     /** Starts, reconfigures or stops the server. {@code next} and {@code change} are null if it is to stop. */
     private final class ServerChange implements Change {
-        private final Configuration frontDoor;
+        private final Configuration configuration;
         private final List<Pool> pools;
         private final @Nullable Running next;
         private final DnsServer.@Nullable Change change;
 
         ServerChange(
-                Configuration frontDoor, List<Pool> pools, @Nullable Running next, DnsServer.@Nullable Change change) {
-            this.frontDoor = frontDoor;
+                Configuration configuration,
+                List<Pool> pools,
+                @Nullable Running next,
+                DnsServer.@Nullable Change change) {
+            this.configuration = configuration;
             this.pools = pools;
             this.next = next;
             this.change = change;
@@ -288,7 +291,7 @@ public final class DnsNode implements NodeComponent {
         @Override
         public void afterSwap() {
             if (active == null) {
-                active = frontDoor;
+                active = configuration;
             }
         }
 
@@ -299,21 +302,21 @@ public final class DnsNode implements NodeComponent {
             DnsServer.Change prepared = change;
             running = serving;
             if (serving != null && prepared != null) {
-                DnsConfig dns = Objects.requireNonNull(frontDoor.dns());
+                DnsConfig dns = Objects.requireNonNull(configuration.dns());
                 publishChallenges();
                 // Looked at in turn with the verdicts: none that is heard later is older than what is seen now.
                 ask(serving, () -> {
                     // The first response already has to respect these.
                     serving.step(new Input.Nodes(nodes), _ -> {});
                     serving.step(new Input.Writers(writers), _ -> {});
-                    serving.step(configured(frontDoor, dns, pools), prepared::commit);
+                    serving.step(configured(configuration, dns, pools), prepared::commit);
                     serving.isConfigured = true;
                     return true;
                 });
             } else if (before != null) {
                 before.close();
             }
-            active = frontDoor;
+            active = configuration;
         }
 
         @Override
@@ -327,12 +330,12 @@ public final class DnsNode implements NodeComponent {
         }
     }
 
-    private Input configured(Configuration frontDoor, DnsConfig dns, List<Pool> pools) {
+    private Input configured(Configuration configuration, DnsConfig dns, List<Pool> pools) {
         return new Input.Configured(
                 dns.rise(),
                 dns.fall(),
-                drains(frontDoor.sites(), System.nanoTime(), Instant.now()),
-                SiteHealthTracker.Host.of(frontDoor),
+                drains(configuration.sites(), System.nanoTime(), Instant.now()),
+                SiteHealthTracker.Host.of(configuration),
                 pools.stream().map(pool -> watched(pool, health)).toList());
     }
 
@@ -419,9 +422,9 @@ public final class DnsNode implements NodeComponent {
             Map<DnsName, Map<String, SiteHealthTracker.View>> hosts) {
         static final Report NONE = new Report(Map.of(), SiteStates.ALL_UP, Map.of());
 
-        /** @param frontDoor the configuration in force */
-        DnsExplainer answers(Configuration frontDoor) {
-            return new DnsExplainer(frontDoor, states, hosts);
+        /** @param configuration the configuration in force */
+        DnsExplainer answers(Configuration configuration) {
+            return new DnsExplainer(configuration, states, hosts);
         }
     }
 

@@ -32,7 +32,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The status row of the DNS server: its addresses, zones, site health and counters. */
-public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report report) {
+public record DnsRow(Configuration configuration, DnsConfig config, DnsNode.Report report) {
     /** An address that answers. */
     private record Bound(String bind, DnsListenerStats counted) {}
 
@@ -178,9 +178,9 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
                     rows("hosts", "Hosts with a DNS policy, and their state at each site.", HOSTS, DnsRow::hosts));
 
     /** Null if no DNS is configured. */
-    static @Nullable DnsRow of(Configuration frontDoor, DnsNode.Report report) {
-        DnsConfig config = frontDoor.dns();
-        return config == null ? null : new DnsRow(frontDoor, config, report);
+    static @Nullable DnsRow of(Configuration configuration, DnsNode.Report report) {
+        DnsConfig config = configuration.dns();
+        return config == null ? null : new DnsRow(configuration, config, report);
     }
 
     private List<Bound> addresses() {
@@ -190,7 +190,7 @@ public record DnsRow(Configuration frontDoor, DnsConfig config, DnsNode.Report r
     }
 
     private List<DnsSiteRow> hosts() {
-        DnsExplainer answers = report.answers(frontDoor);
+        DnsExplainer answers = report.answers(configuration);
         return answers.hosts().stream()
                 .flatMap(host -> answers.sites(host).stream())
                 .toList();

@@ -100,13 +100,13 @@ public final class KernelListeners implements NodeComponent {
      * @throws IOException if this machine cannot forward it
      * @throws IllegalArgumentException if none could
      */
-    public static Configured compile(Configuration frontDoor, ProxySnapshot snapshot) throws IOException {
+    public static Configured compile(Configuration configuration, ProxySnapshot snapshot) throws IOException {
         Map<String, Pool> pools = new HashMap<>();
         snapshot.pools().forEach(pool -> pools.put(pool.name(), pool));
         List<KernelListener> listeners = new ArrayList<>();
         Map<String, String> poolOf = new HashMap<>();
         List<KernelRuleInput> sources = new ArrayList<>();
-        for (ListenerConfig config : frontDoor.listeners()) {
+        for (ListenerConfig config : configuration.listeners()) {
             if (config instanceof ListenerConfig.Kernel kernel) {
                 var source = new KernelRuleInput(kernel, Objects.requireNonNull(pools.get(kernel.pool())));
                 listeners.add(source.compile());

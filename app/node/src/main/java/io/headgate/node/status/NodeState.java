@@ -37,7 +37,7 @@ public record NodeState(
     }
 
     /** The configuration that every worker serves. */
-    public record InForce(Configuration frontDoor, long revision, Instant appliedAt) {}
+    public record InForce(Configuration configuration, long revision, Instant appliedAt) {}
 
     /** A configuration that was refused, and why, at most {@link #MAX_PROBLEMS} of it. */
     public record Rejected(Instant at, List<String> problems) {

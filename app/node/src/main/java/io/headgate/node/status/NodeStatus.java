@@ -100,7 +100,7 @@ public record NodeStatus(
                     text(
                             "summary",
                             "Number of objects of each kind.",
-                            row -> row.frontDoor().summary()));
+                            row -> row.configuration().summary()));
 
     private static final Relation<NodeState.Rejected> REJECTED = Relation.<NodeState.Rejected>of("rejected")
             .with(
@@ -285,22 +285,22 @@ public record NodeStatus(
 
     private List<ListenerRow> listeners() {
         NodeState.InForce active = state.inForce();
-        return active == null ? List.of() : ListenerRow.of(active.frontDoor(), stats);
+        return active == null ? List.of() : ListenerRow.of(active.configuration(), stats);
     }
 
     private List<PoolRow> pools() {
         NodeState.InForce active = state.inForce();
-        return active == null ? List.of() : PoolRow.of(active.frontDoor(), stats);
+        return active == null ? List.of() : PoolRow.of(active.configuration(), stats);
     }
 
     private List<FilterRow> filters(RouteFilterType<?> type) {
         NodeState.InForce active = state.inForce();
-        return active == null ? List.of() : FilterRow.of(type, active.frontDoor(), stats);
+        return active == null ? List.of() : FilterRow.of(type, active.configuration(), stats);
     }
 
     private List<RouteRow> routes() {
         NodeState.InForce active = state.inForce();
-        return active == null ? List.of() : RouteRow.of(active.frontDoor(), stats);
+        return active == null ? List.of() : RouteRow.of(active.configuration(), stats);
     }
 
     /**

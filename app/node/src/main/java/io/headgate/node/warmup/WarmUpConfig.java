@@ -122,7 +122,7 @@ final class WarmUpConfig {
 
     static Configuration parse(String yaml) {
         return switch (ConfigReader.read("warm-up", yaml)) {
-            case ConfigResult.Valid valid -> valid.frontDoor();
+            case ConfigResult.Valid valid -> valid.configuration();
             case ConfigResult.Invalid(var problems) -> throw new IllegalStateException(problems.toString());
         };
     }

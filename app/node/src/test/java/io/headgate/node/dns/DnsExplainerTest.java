@@ -13,12 +13,13 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DnsExplainerTest {
-    private static final Configuration SHOP = ((ConfigResult.Valid) ConfigReader.read("front.yaml", """
+    private static final Configuration SHOP =
+            ((ConfigResult.Valid) ConfigReader.read("front.yaml", """
         sites: { east: { addresses: [192.0.2.1] }, west: { addresses: [192.0.2.2] } }
         data-stores: { orders: { initial-writer: west } }
         dns: { bind: ["127.0.0.1:53"], zones: { example.com: { name-servers: [ns.example.net.] } } }
         hosts: { shop.example.com: { dns: {}, follows: orders } }
-        """)).frontDoor();
+        """)).configuration();
 
     @Test
     void aSiteWithoutTheWriterIsAStandby() {

@@ -111,20 +111,20 @@ public final class SnapshotCompiler {
     }
 
     /**
-     * Compiles the whole of {@code frontDoor}.
+     * Compiles the whole of {@code configuration}.
      *
      * @throws ConfigCompileException if a part of it cannot be served
      */
-    public ProxySnapshot compile(Configuration frontDoor, long revision) throws ConfigCompileException {
-        lookForNames(frontDoor);
-        return compileParts(frontDoor, revision);
+    public ProxySnapshot compile(Configuration configuration, long revision) throws ConfigCompileException {
+        lookForNames(configuration);
+        return compileParts(configuration, revision);
     }
 
     /**
-     * What would keep {@code frontDoor} from being served by any machine; null if nothing. Asks for no name and makes
-     * no file.
+     * Returns why no machine could serve {@code configuration}, or null if there is no such reason. Resolves no host
+     * name and creates no file.
      */
-    public static @Nullable ConfigProblem refusal(Configuration frontDoor) {
+    public static @Nullable ConfigProblem refusal(Configuration configuration) {
         var pools = new PoolCompiler(
                 "",
                 PersistenceSecretSource.lasting(new byte[32]),
@@ -132,20 +132,21 @@ public final class SnapshotCompiler {
                         InetAddress.getLoopbackAddress(), endpoint.address().port())));
         try {
             new SnapshotCompiler("", HostNameResolver.ofMachine(), List.of(), pools)
-                    .compileParts(frontDoor, /* revision= */ 1);
+                    .compileParts(configuration, /* revision= */ 1);
             return null;
         } catch (ConfigCompileException refused) {
             return refused.problem();
         }
     }
 
-    private ProxySnapshot compileParts(Configuration frontDoor, long revision) throws ConfigCompileException {
-        TieTable ties =
-                frontDoor.all(ObjectKind.DATA_STORES).isEmpty() ? TieTable.NONE : TieCompiler.compile(frontDoor);
-        Map<String, Pool> pools = pools(frontDoor, ties.pools());
-        IdentityHashMap<HostConfig, CompiledHost> compiled = hostCompiler.compile(frontDoor);
+    private ProxySnapshot compileParts(Configuration configuration, long revision) throws ConfigCompileException {
+        TieTable ties = configuration.all(ObjectKind.DATA_STORES).isEmpty()
+                ? TieTable.NONE
+                : TieCompiler.compile(configuration);
+        Map<String, Pool> pools = pools(configuration, ties.pools());
+        IdentityHashMap<HostConfig, CompiledHost> compiled = hostCompiler.compile(configuration);
         Map<String, List<HostConfig>> hostsByListener = new HashMap<>();
-        for (HostConfig host : frontDoor.hosts()) {
+        for (HostConfig host : configuration.hosts()) {
             for (String listener : host.listeners()) {
                 hostsByListener
                         .computeIfAbsent(listener, _ -> new ArrayList<>())
@@ -154,7 +155,7 @@ public final class SnapshotCompiler {
         }
         List<Listener> listeners = new ArrayList<>();
         Map<String, ListenerHosts> tables = new HashMap<>();
-        var tls = new ListenerTlsCompiler(frontDoor.listeners(), lastTls);
+        var tls = new ListenerTlsCompiler(configuration.listeners(), lastTls);
         Function<ListenerConfig.Http, HostTable<VirtualHost>> hostsOf = http -> {
             List<HostConfig> hosts = hostsByListener.getOrDefault(http.name(), List.of());
             var served = ListenerHosts.of(
@@ -167,8 +168,8 @@ public final class SnapshotCompiler {
             tables.put(http.name(), served);
             return served.table();
         };
-        var compiler = new ListenerCompiler(pools.keySet(), frontDoor.drain(), tls);
-        for (ListenerConfig config : frontDoor.listeners()) {
+        var compiler = new ListenerCompiler(pools.keySet(), configuration.drain(), tls);
+        for (ListenerConfig config : configuration.listeners()) {
             // Packets that the kernel forwards do not come by; their pool is among the others, for its health.
             // Inquiries are answered outside the data plane.
             if (!(config instanceof ListenerConfig.Kernel || config instanceof ListenerConfig.RateLimit)) {
@@ -182,22 +183,22 @@ public final class SnapshotCompiler {
                 revision,
                 listeners,
                 List.copyOf(pools.values()),
-                IdentityHeaders.removal(frontDoor),
-                SecretParameters.of(frontDoor),
+                IdentityHeaders.removal(configuration),
+                SecretParameters.of(configuration),
                 ties);
     }
 
-    private Map<String, Pool> pools(Configuration frontDoor, Set<String> tied) throws ConfigCompileException {
-        Set<String> drained = drainedElsewhere(frontDoor.sites());
+    private Map<String, Pool> pools(Configuration configuration, Set<String> tied) throws ConfigCompileException {
+        Set<String> drained = drainedElsewhere(configuration.sites());
         if (!drained.equals(drainedSites)) {
             drainedSites = drained;
             known.clear();
         }
         Map<String, Pool> pools =
-                LinkedHashMap.newLinkedHashMap(frontDoor.pools().size());
-        var used = new IdentityHashMap<PoolConfig, Pool>(frontDoor.pools().size());
+                LinkedHashMap.newLinkedHashMap(configuration.pools().size());
+        var used = new IdentityHashMap<PoolConfig, Pool>(configuration.pools().size());
         var contexts = new UpstreamTlsLoader(lastPools.values());
-        for (PoolConfig config : frontDoor.pools()) {
+        for (PoolConfig config : configuration.pools()) {
             boolean isTied = tied.contains(config.name());
             Pool before = isTied == tiedPools.contains(config.name()) ? known.get(config) : null;
             Pool pool = before != null && !config.usesTls()
@@ -217,8 +218,8 @@ public final class SnapshotCompiler {
         return pools;
     }
 
-    private void lookForNames(Configuration frontDoor) {
-        lastNames = frontDoor.pools().stream()
+    private void lookForNames(Configuration configuration) {
+        lastNames = configuration.pools().stream()
                 .filter(pool -> !known.containsKey(pool))
                 .flatMap(pool -> pool.endpoints().stream())
                 .filter(PoolCompiler::needsLookup)

@@ -82,11 +82,11 @@ public final class FilterTypes {
      *
      * @param providers the node's, in any order; a {@link NodeFilterType} without one uses its fallback
      */
-    public static List<FilterProvider.Factory> factories(Configuration frontDoor, List<FilterProvider> providers) {
+    public static List<FilterProvider.Factory> factories(Configuration configuration, List<FilterProvider> providers) {
         List<FilterProvider.Factory> factories = new ArrayList<>();
         for (FilterType type : ALL) {
             switch (type) {
-                case RouteFilterType<?> ofRoutes -> factories.add(ofRoutes.factory(frontDoor));
+                case RouteFilterType<?> ofRoutes -> factories.add(ofRoutes.factory(configuration));
                 case DerivedFilterType(var factory) -> factories.add(factory);
                 case NodeFilterType(var position, var fallback) ->
                     factories.add(providers.stream()
@@ -95,7 +95,7 @@ public final class FilterTypes {
                                 throw new IllegalArgumentException(
                                         "several providers for the filter position " + position);
                             })
-                            .map(provider -> provider.prepare(frontDoor))
+                            .map(provider -> provider.prepare(configuration))
                             .orElse(fallback));
             }
         }

@@ -15,12 +15,12 @@ public final class ConfigRisks {
      * One sentence for each host without an endpoint for new clients or a site to send them to, and one if no site is
      * left at all or nothing accepts clients.
      */
-    public static List<String> of(Configuration frontDoor) {
+    public static List<String> of(Configuration configuration) {
         List<String> found = new ArrayList<>();
-        if (frontDoor.listeners().isEmpty() && frontDoor.dns() == null) {
+        if (configuration.listeners().isEmpty() && configuration.dns() == null) {
             found.add("no listener and no dns is left: only Kubernetes controllers can serve this configuration");
         }
-        List<SiteConfig> sites = frontDoor.sites();
+        List<SiteConfig> sites = configuration.sites();
         Set<String> open = sites.stream()
                 .filter(site -> !site.isDrained())
                 .map(SiteConfig::name)
@@ -28,7 +28,7 @@ public final class ConfigRisks {
         if (!sites.isEmpty() && open.isEmpty()) {
             found.add("every site is drained: DNS has nowhere to send new clients");
         }
-        for (HostConfig host : frontDoor.hosts()) {
+        for (HostConfig host : configuration.hosts()) {
             if (!open.isEmpty()
                     && host.dns() != null
                     && Collections.disjoint(open, host.dns().policy().sites())) {
@@ -39,7 +39,7 @@ public final class ConfigRisks {
             // A pool without any is asleep, and wakes for the first client.
             boolean isDead = !pools.isEmpty()
                     && pools.stream()
-                            .flatMap(pool -> frontDoor.pool(pool).stream())
+                            .flatMap(pool -> configuration.pool(pool).stream())
                             .allMatch(pool -> !pool.endpoints().isEmpty()
                                     && pool.endpoints().stream().allMatch(EndpointConfig::drain));
             if (isDead) {

@@ -33,7 +33,7 @@ class MatchCompilerTest {
                 listeners: { web: { bind: "127.0.0.1:80" } }
                 hosts: { "*": { routes: [{ match: { %s }, respond: {} }] } }
                 """.formatted(conditions))
-                .frontDoor()
+                .configuration()
                 .hosts()
                 .getFirst()
                 .routes()

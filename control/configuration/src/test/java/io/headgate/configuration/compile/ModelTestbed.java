@@ -51,7 +51,7 @@ final class ModelTestbed implements AutoCloseable {
             listeners: { web: { bind: "127.0.0.1:80" } }
             pools: { app: { endpoints: ["127.0.0.1:1"] } }
             hosts: { "*": { routes: [{ pool: app }] } }
-            """).frontDoor();
+            """).configuration();
 
     private static final RouteConfig ROUTE =
             DEFAULTS.hosts().getFirst().routes().getFirst();

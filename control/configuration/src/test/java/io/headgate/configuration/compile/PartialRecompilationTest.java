@@ -100,9 +100,9 @@ final class PartialRecompilationTest {
                 authenticators: { sso: { forward: { pool: sso, path: %s } } }
                 hosts: { "*": { routes: [{ match: { path: /private }, auth: sso, pool: app }, { pool: app }] } }
                 """;
-        Configuration first = TestConfigurations.valid(text.formatted("/old")).frontDoor();
+        Configuration first = TestConfigurations.valid(text.formatted("/old")).configuration();
         NamedObjects changed =
-                TestConfigurations.valid(text.formatted("/new")).frontDoor().objects();
+                TestConfigurations.valid(text.formatted("/new")).configuration().objects();
         var second = new Configuration(
                 SOURCE,
                 changed,

@@ -150,7 +150,7 @@ final class RouteCompilerTest {
                           zones: { example.com: { name-servers: [ns.example.org] } }
                         hosts:
                           example.com: { aliases: [www.example.com, "*.shop.example.com", "*"], dns: {} }
-                        """).frontDoor();
+                        """).configuration();
 
         assertThat(configuration.hosts().getFirst().steeredNames())
                 .map(steered -> steered.name().toString())

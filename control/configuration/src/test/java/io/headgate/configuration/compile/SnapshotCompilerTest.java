@@ -31,7 +31,7 @@ class SnapshotCompilerTest {
             hosts: { "*": { routes: [{ pool: api }] } }
             pools: { api: { endpoints: { east: ["127.0.0.1:1"], west: ["127.0.0.1:2", { address: "127.0.0.1:3", drain: true }] } } }
             """.formatted(sites);
-        return compiler.compile(TestConfigurations.valid(text).frontDoor(), 1)
+        return compiler.compile(TestConfigurations.valid(text).configuration(), 1)
                 .pools()
                 .getFirst();
     }
@@ -48,7 +48,7 @@ class SnapshotCompilerTest {
             hosts: { "*": { routes: [{ pool: api }] } }
             pools: { api: { endpoints: ["here.test:80", "nowhere.invalid:80"] } }
             """;
-        Pool pool = named.compile(TestConfigurations.valid(text).frontDoor(), 1)
+        Pool pool = named.compile(TestConfigurations.valid(text).configuration(), 1)
                 .pools()
                 .getFirst();
         assertThat(pool.plan().endpoints())
@@ -72,12 +72,12 @@ class SnapshotCompilerTest {
               api: { endpoints: ["name.invalid:1"], persistence: { cookie: a }, tls: { ca: ca.pem } }
             """;
         var valid = (ConfigResult.Valid) ConfigReader.read("front.yaml", text, folder, TestConfigurations.NOW);
-        assertThat(SnapshotCompiler.refusal(valid.frontDoor())).isNull();
+        assertThat(SnapshotCompiler.refusal(valid.configuration())).isNull();
         Files.writeString(authority, "something else");
-        ConfigProblem refusal = SnapshotCompiler.refusal(valid.frontDoor());
+        ConfigProblem refusal = SnapshotCompiler.refusal(valid.configuration());
         assertThat(refusal).asString().startsWith("front.yaml:4:3 pools.api: ").contains("ca.pem");
         assertThatExceptionOfType(ConfigCompileException.class)
-                .isThrownBy(() -> compiler.compile(valid.frontDoor(), 1))
+                .isThrownBy(() -> compiler.compile(valid.configuration(), 1))
                 .withMessage(String.valueOf(refusal));
     }
 

@@ -77,7 +77,7 @@ final class TlsTestbed implements AutoCloseable {
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
-        proxy.swap(compiler.compile(valid.frontDoor(), ++revision));
+        proxy.swap(compiler.compile(valid.configuration(), ++revision));
     }
 
     /** Sets the pools of the next configuration, in flow style. */

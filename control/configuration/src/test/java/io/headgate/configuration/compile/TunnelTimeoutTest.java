@@ -31,7 +31,7 @@ final class TunnelTimeoutTest {
                     hosts: { "*": { routes: [{ pool: app, tunnel-timeout: 50ms }] } }
                     pools: { app: { endpoints: ["127.0.0.1:%d"] } }
                     """.formatted(port, listening.getLocalPort()))
-                    .frontDoor();
+                    .configuration();
             proxy.swap(
                     new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32])).compile(configuration, 1));
 

@@ -51,7 +51,7 @@ final class HealthCommandRightsTest {
 
         var valid = (ConfigResult.Valid) checkedBy("sh", new AllowedDirectories(List.of(directory), "node.yaml"));
 
-        assertThat(valid.frontDoor().pools().getFirst().health())
+        assertThat(valid.configuration().pools().getFirst().health())
                 .isInstanceOfSatisfying(
                         HealthCheckConfig.Command.class,
                         command -> assertThat(command.words()).containsExactly(program.toString(), "-c"));

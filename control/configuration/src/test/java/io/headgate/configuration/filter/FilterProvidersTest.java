@@ -27,7 +27,7 @@ class FilterProvidersTest {
         var provider = new Provider(FilterPosition.AUTH);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> FilterTypes.factories(valid.frontDoor(), List.of(provider, provider)))
+                .isThrownBy(() -> FilterTypes.factories(valid.configuration(), List.of(provider, provider)))
                 .withMessageContaining("AUTH");
     }
 }

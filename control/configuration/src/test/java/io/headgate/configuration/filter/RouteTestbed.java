@@ -122,8 +122,8 @@ public final class RouteTestbed implements AutoCloseable {
             throw new AssertionError(result);
         }
         var compiler = new SnapshotCompiler(ownSite, PersistenceSecretSource.lasting(new byte[32]));
-        proxy.swap(compiler.compile(valid.frontDoor(), ++revision));
-        return valid.frontDoor();
+        proxy.swap(compiler.compile(valid.configuration(), ++revision));
+        return valid.configuration();
     }
 
     public HttpResponse<String> get(String target, String... headers) throws Exception {

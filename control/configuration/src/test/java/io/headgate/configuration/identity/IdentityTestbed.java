@@ -131,7 +131,7 @@ final class IdentityTestbed implements AutoCloseable {
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
-        proxy.swap(compiler.compile(valid.frontDoor(), ++revision));
+        proxy.swap(compiler.compile(valid.configuration(), ++revision));
     }
 
     /** Returns a client of {@code api.example.org} on {@link #port} with the certificate {@code NAME.pem}, or none. */

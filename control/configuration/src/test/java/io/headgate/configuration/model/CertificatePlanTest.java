@@ -35,7 +35,7 @@ final class CertificatePlanTest {
     private static CertificatePlan plan(String text) {
         return CertificatePlan.of(
                 TestConfigurations.valid(text.replace("ROUTES", "routes: [{ respond: { status: 204 } }]"))
-                        .frontDoor());
+                        .configuration());
     }
 
     private static String dnsRecord(Name name) {

@@ -57,10 +57,10 @@ class ConfigObjectsTest {
         assertThat(ConfigObjects.plain(read)).isEqualTo(ConfigObjects.plain(written));
         var files = new ReferencedFiles(TestConfigurations.FOLDER, TestConfigurations.NOW, _ -> {}, new ConfigCache());
         Configuration direct =
-                TestConfigurations.valid(TestConfigurations.full()).frontDoor();
+                TestConfigurations.valid(TestConfigurations.full()).configuration();
         assertThat(ConfigReader.read(read, files)).isInstanceOfSatisfying(ConfigResult.Valid.class, shared -> {
-            assertThat(shared.frontDoor().summary()).isEqualTo(direct.summary());
-            assertThat(shared.frontDoor().pools().stream().map(PoolConfig::name))
+            assertThat(shared.configuration().summary()).isEqualTo(direct.summary());
+            assertThat(shared.configuration().pools().stream().map(PoolConfig::name))
                     .containsExactlyInAnyOrderElementsOf(
                             direct.pools().stream().map(PoolConfig::name).toList());
         });

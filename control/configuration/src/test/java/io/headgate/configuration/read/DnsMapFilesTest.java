@@ -149,8 +149,8 @@ class DnsMapFilesTest {
     }
 
     private static SiteMap only(ConfigResult result) {
-        if (result instanceof ConfigResult.Valid(var frontDoor, var _) && frontDoor.dns() != null) {
-            return frontDoor.dns().maps().getFirst().map();
+        if (result instanceof ConfigResult.Valid(var configuration, var _) && configuration.dns() != null) {
+            return configuration.dns().maps().getFirst().map();
         }
         throw new AssertionError(result);
     }

@@ -67,9 +67,9 @@ class ZoneFilesTest {
     }
 
     private List<ZoneConfig> zones() {
-        if (read() instanceof ConfigResult.Valid(var frontDoor, var warnings) && frontDoor.dns() != null) {
+        if (read() instanceof ConfigResult.Valid(var configuration, var warnings) && configuration.dns() != null) {
             assertThat(warnings).isEmpty();
-            return frontDoor.dns().zones();
+            return configuration.dns().zones();
         }
         throw new AssertionError(problems());
     }

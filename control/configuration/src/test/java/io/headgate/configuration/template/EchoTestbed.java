@@ -68,7 +68,7 @@ public final class EchoTestbed implements AutoCloseable {
                 hosts:
                 """.formatted(plainPort, securePort, app.port());
         Configuration configuration =
-                TestConfigurations.valid(text + hosts.indent(2)).frontDoor();
+                TestConfigurations.valid(text + hosts.indent(2)).configuration();
         var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
         proxy.swap(compiler.compile(configuration, ++revision));
         return configuration;

@@ -23,7 +23,7 @@ final class WriterTiesTest {
               of-a: { follows: a, endpoints: { east: ["127.0.0.1:1"] } }
               of-b: { follows: b, endpoints: { east: ["127.0.0.1:1"] } }
               strict: { follows: { data-store: b, elsewhere: reject }, endpoints: { east: ["127.0.0.1:1"] } }
-            """.formatted(keys)).frontDoor();
+            """.formatted(keys)).configuration();
     }
 
     @ParameterizedTest

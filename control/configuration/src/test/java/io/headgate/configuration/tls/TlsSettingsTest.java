@@ -88,7 +88,7 @@ final class TlsSettingsTest {
     private Configuration read(String text) {
         ConfigResult result = ConfigReader.read(document(text), files(_ -> {}));
         assertThat(result).isInstanceOf(ConfigResult.Valid.class);
-        return ((ConfigResult.Valid) result).frontDoor();
+        return ((ConfigResult.Valid) result).configuration();
     }
 
     private static List<String> problems(String text, ReferencedFiles files) {
@@ -111,11 +111,12 @@ final class TlsSettingsTest {
                 "hosts: { shop.example.com: { tls: letsencrypt, routes: [{ respond: { status: 204 } }] } }");
 
         assertThat(valid.warnings()).isEmpty();
-        assertThat(valid.frontDoor().listeners())
+        assertThat(valid.configuration().listeners())
                 .extracting(
                         it -> it.name() + " " + it.protocol() + " " + it.bind().getPort())
                 .containsExactly("http http 80", "https https 443");
-        assertThat(requireNonNull(valid.frontDoor().hosts().getFirst().tls()).redirect())
+        assertThat(requireNonNull(valid.configuration().hosts().getFirst().tls())
+                        .redirect())
                 .isEqualTo(308);
     }
 

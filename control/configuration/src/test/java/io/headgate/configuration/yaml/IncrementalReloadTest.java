@@ -90,10 +90,10 @@ class IncrementalReloadTest {
             }
             ConfigResult read = read(objects, before);
             assertThat(read).isEqualTo(read(objects, new ConfigCache()));
-            if (read instanceof ConfigResult.Valid(var frontDoor, var _)) {
-                ProxySnapshot kept = compiler.compile(frontDoor, 1);
+            if (read instanceof ConfigResult.Valid(var configuration, var _)) {
+                ProxySnapshot kept = compiler.compile(configuration, 1);
                 ProxySnapshot anew = new SnapshotCompiler("east", PersistenceSecretSource.lasting(new byte[32]))
-                        .compile(frontDoor, 1);
+                        .compile(configuration, 1);
                 assertThat(shown(kept)).isEqualTo(shown(anew));
             }
         }
@@ -144,7 +144,7 @@ class IncrementalReloadTest {
     private VirtualHost host(SortedMap<ConfigObjectId, Member> objects, String name) throws IOException {
         var valid = (ConfigResult.Valid) read(objects, before);
         var listener = (HttpListener)
-                compiler.compile(valid.frontDoor(), 1).listeners().getFirst();
+                compiler.compile(valid.configuration(), 1).listeners().getFirst();
         return listener.hosts().all().stream()
                 .filter(host -> host.name().equals(name))
                 .findFirst()

@@ -401,7 +401,7 @@ public final class ConfigEditor {
                 throw new ConfigRejectedException(
                         problems.stream().map(ConfigProblem::toString).toList());
         };
-        List<String> risks = force || current.number() == 0 ? List.of() : ConfigRisks.of(valid.frontDoor());
+        List<String> risks = force || current.number() == 0 ? List.of() : ConfigRisks.of(valid.configuration());
         if (!risks.isEmpty() && read(before) instanceof ConfigResult.Valid(var served, var _)) {
             List<String> fresh = new ArrayList<>(risks);
             fresh.removeAll(ConfigRisks.of(served));
@@ -415,13 +415,13 @@ public final class ConfigEditor {
         warnings.addAll(valid.warnings());
         Difference difference = difference(before, next);
         EditChecks.checkDataStores(repository, difference.written().keySet());
-        warnings.addAll(
-                EditChecks.drainWarnings(valid.frontDoor(), difference.written().keySet()));
-        List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.frontDoor());
+        warnings.addAll(EditChecks.drainWarnings(
+                valid.configuration(), difference.written().keySet()));
+        List<String> objections = force ? List.of() : guard.objections(changed(difference), valid.configuration());
         if (!objections.isEmpty()) {
             throw new ConfigRejectedException(objections);
         }
-        return new Plan(current, difference, diffs(before, next), warnings, force ? valid.frontDoor() : null);
+        return new Plan(current, difference, diffs(before, next), warnings, force ? valid.configuration() : null);
     }
 
     private static Set<ConfigObjectId> changed(Difference difference) {

@@ -401,7 +401,7 @@ class ConfigEditorTest {
     private List<String> drainedEndpoints() {
         var valid = (ConfigResult.Valid)
                 ConfigReader.read("all", ConfigObjects.text(editor().document(shared.newest(), Set.of())));
-        return valid.frontDoor().pools().getFirst().endpoints().stream()
+        return valid.configuration().pools().getFirst().endpoints().stream()
                 .filter(EndpointConfig::drain)
                 .map(endpoint -> endpoint.address().toString())
                 .toList();

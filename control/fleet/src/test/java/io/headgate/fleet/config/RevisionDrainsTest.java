@@ -78,7 +78,7 @@ class RevisionDrainsTest {
         SortedMap<String, String> objects = new TreeMap<>();
         shared.texts(newest, newest.ids()).forEach((id, text) -> objects.put(id.toString(), text));
         drains = Json.read(Json.page(drains.next(shared, newest, objects)), RevisionDrains.class);
-        return drains.applyTo(((ConfigResult.Valid) ConfigReader.read("front.yaml", SHOP)).frontDoor());
+        return drains.applyTo(((ConfigResult.Valid) ConfigReader.read("front.yaml", SHOP)).configuration());
     }
 
     @Test

@@ -63,8 +63,8 @@ public final class ActivationQueues implements FilterProvider {
     }
 
     @Override
-    public Factory prepare(Configuration frontDoor) {
-        List<ScalingConfig> scaled = frontDoor.all(ObjectKind.SCALING);
+    public Factory prepare(Configuration configuration) {
+        List<ScalingConfig> scaled = configuration.all(ObjectKind.SCALING);
         return scaled.isEmpty() ? Factory.NONE : (_, route) -> filter(scaled, route);
     }
 

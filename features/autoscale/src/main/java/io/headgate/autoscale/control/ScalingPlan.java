@@ -45,21 +45,21 @@ public record ScalingPlan(
     private static final Duration LATENESS = Duration.ofMinutes(5);
 
     /** All targets of a configuration, in its order. */
-    public static List<ScalingPlan> of(Configuration frontDoor) {
-        List<ScalingConfig> all = frontDoor.all(ObjectKind.SCALING);
-        List<DataStoreConfig> stores = frontDoor.all(ObjectKind.DATA_STORES);
+    public static List<ScalingPlan> of(Configuration configuration) {
+        List<ScalingConfig> all = configuration.all(ObjectKind.SCALING);
+        List<DataStoreConfig> stores = configuration.all(ObjectKind.DATA_STORES);
         Map<String, Set<String>> tied = all.isEmpty() || stores.isEmpty()
                 ? Map.of()
-                : new WriterTies(frontDoor).dataStoresByPool(frontDoor.hosts());
+                : new WriterTies(configuration).dataStoresByPool(configuration.hosts());
         return all.stream()
                 .map(config -> new ScalingPlan(
                         config,
-                        frontDoor.pool(config.pool()).orElseThrow(),
+                        configuration.pool(config.pool()).orElseThrow(),
                         all.stream()
                                         .filter(other -> other.pool().equals(config.pool()))
                                         .count()
                                 == 1,
-                        held(frontDoor, config.site()),
+                        held(configuration, config.site()),
                         stores.stream()
                                 .filter(store -> tied.getOrDefault(config.pool(), Set.of())
                                         .contains(store.name()))
@@ -69,8 +69,8 @@ public record ScalingPlan(
     }
 
     /** A drained site must be able to take its own load back at any moment. */
-    private static @Nullable String held(Configuration frontDoor, @Nullable String site) {
-        return frontDoor.sites().stream()
+    private static @Nullable String held(Configuration configuration, @Nullable String site) {
+        return configuration.sites().stream()
                 .filter(each -> each.name().equals(site))
                 .filter(SiteConfig::isDrained)
                 .findFirst()

@@ -72,7 +72,7 @@ final class TiedDemandTest {
             text.append(
                     "  %1$s: { pool: shop, site: %1$s, max-replicas: 1, replica: { requests: 8 } }\n".formatted(site));
         }
-        Configuration read = ((ConfigResult.Valid) ConfigReader.read("front.yaml", text.toString())).frontDoor();
+        Configuration read = ((ConfigResult.Valid) ConfigReader.read("front.yaml", text.toString())).configuration();
         PoolConfig pool = read.pools().getFirst();
         Configuration filled = read.with(List.of(pool.with(pool.endpoints().subList(0, hasWestReplica ? 2 : 1))));
         queues.connect(proxy);

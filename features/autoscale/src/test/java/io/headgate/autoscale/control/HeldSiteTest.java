@@ -104,7 +104,7 @@ class HeldSiteTest {
         for (Instant end = now.plus(time); now.isBefore(end); now = now.plus(LOOK)) {
             plans = switch (ConfigReader.read(
                     editor.document(editor.newest(), Set.of()), ConfigFiles.elsewhere(HERE))) {
-                case ConfigResult.Valid(var frontDoor, var _) -> ScalingPlan.of(frontDoor);
+                case ConfigResult.Valid(var configuration, var _) -> ScalingPlan.of(configuration);
                 case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
             };
             for (String site : List.of("east", "west")) {

@@ -25,7 +25,7 @@ public final class ScalingPlans {
     /** All that a configuration scales. */
     static List<ScalingPlan> all(String text) {
         return switch (ConfigReader.read("front.yaml", text)) {
-            case ConfigResult.Valid(var frontDoor, var _) -> ScalingPlan.of(frontDoor);
+            case ConfigResult.Valid(var configuration, var _) -> ScalingPlan.of(configuration);
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
         };
     }

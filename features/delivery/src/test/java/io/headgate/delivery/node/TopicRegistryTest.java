@@ -46,7 +46,7 @@ final class TopicRegistryTest {
                 hosts: { "*": { routes: [{ publish: { topic: orders } }] } }
                 topics: { orders: { kafka: { brokers: ["kafka.test:9092"], topic: orders } } }
                 """);
-        registry.configure(result.frontDoor(), /* revision= */ 1);
+        registry.configure(result.configuration(), /* revision= */ 1);
     }
 
     private TopicLog open() {

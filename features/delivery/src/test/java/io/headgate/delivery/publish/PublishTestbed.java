@@ -117,7 +117,7 @@ final class PublishTestbed implements AutoCloseable {
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
-        proxy.swap(compiler.compile(valid.frontDoor(), ++revision));
+        proxy.swap(compiler.compile(valid.configuration(), ++revision));
     }
 
     CompletableFuture<TopicLog> log(String topic) {

@@ -44,7 +44,7 @@ class PoolDeliveryTest {
             throw new AssertionError(result);
         }
         var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
-        fixture.proxy.swap(compiler.compile(valid.frontDoor(), /* revision= */ 1));
+        fixture.proxy.swap(compiler.compile(valid.configuration(), /* revision= */ 1));
     }
 
     private void servePool(String policy, int firstPort, int secondPort) throws Exception {

@@ -41,7 +41,7 @@ final class PodDnsOverlayTest {
         var base = (ConfigResult.Valid) ConfigReader.readForOverlay(file);
         List<InetSocketAddress> served = new ArrayList<>();
         var overlay = new PodDnsOverlay(InetAddress.ofLiteral(bindAddress), ConfigOverlay.NONE);
-        Optional<String> error = overlay.apply(base.frontDoor(), merged -> {
+        Optional<String> error = overlay.apply(base.configuration(), merged -> {
             served.addAll(Objects.requireNonNull(merged.dns()).bind());
             return Optional.empty();
         });

@@ -67,17 +67,17 @@ class EnvoyRateLimitTest {
                   %s: { bind: "127.0.0.1:%d", protocol: rate-limit, domains: { shop: [%s] }%s }
                 limits: { %s }
                 """.formatted(name, port, descriptors, String.join("", listener), its);
-        Configuration frontDoor = read(text);
-        var _ = limits.prepare(frontDoor);
-        try (RateLimitListeners.Change change = listeners.prepare(frontDoor)) {
-            limits.adopt(frontDoor);
+        Configuration configuration = read(text);
+        var _ = limits.prepare(configuration);
+        try (RateLimitListeners.Change change = listeners.prepare(configuration)) {
+            limits.adopt(configuration);
             change.commit();
         }
     }
 
     private static Configuration read(String text) {
         return switch (ConfigReader.read("front.yaml", text)) {
-            case ConfigResult.Valid(Configuration frontDoor, var _) -> frontDoor;
+            case ConfigResult.Valid(Configuration configuration, var _) -> configuration;
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems + "\n" + text);
         };
     }
@@ -434,10 +434,10 @@ class EnvoyRateLimitTest {
                         domains: { shop: [{ descriptor: [x], limit: b }] }
                     limits: { b: { rate: 1/d } }
                     """.formatted(port);
-            Configuration frontDoor = ((ConfigResult.Valid) ConfigReader.read("front.yaml", text)).frontDoor();
-            var _ = limits.prepare(frontDoor);
-            try (RateLimitListeners.Change change = next.prepare(frontDoor)) {
-                limits.adopt(frontDoor);
+            Configuration configuration = ((ConfigResult.Valid) ConfigReader.read("front.yaml", text)).configuration();
+            var _ = limits.prepare(configuration);
+            try (RateLimitListeners.Change change = next.prepare(configuration)) {
+                limits.adopt(configuration);
                 change.commit();
             }
             assertThat(next.address("envoys")).isEqualTo(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

@@ -122,9 +122,9 @@ final class QuotaTestbed implements AutoCloseable {
         if (!(result instanceof ConfigResult.Valid valid)) {
             throw new AssertionError(result);
         }
-        proxy.swap(compiler.compile(valid.frontDoor(), ++revision));
-        limits.adopt(valid.frontDoor());
-        quotas.adopt(quotasOf(valid.frontDoor()));
+        proxy.swap(compiler.compile(valid.configuration(), ++revision));
+        limits.adopt(valid.configuration());
+        quotas.adopt(quotasOf(valid.configuration()));
     }
 
     CompletableFuture<HttpResponse<String>> send(String path, String... headers) {

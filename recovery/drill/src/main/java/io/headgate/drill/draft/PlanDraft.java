@@ -67,7 +67,7 @@ public final class PlanDraft {
             Databases databases) {
         Configuration door = ProxyConfigSnapshot.read(
                         configuration, store, Path.of("").toAbsolutePath())
-                .frontDoor();
+                .configuration();
         return text(door, configuration, from, to, databases, PlanDraft::resolve);
     }
 

@@ -33,12 +33,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The proxy configuration that a drill plan applies to, loaded from a file or from the store.
  *
- * @param frontDoor the model
+ * @param configuration the model
  * @param text as a file has it
  * @param folder where names of other files are taken from
  * @param revision of the shared configuration; 0 for a file
  */
-public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path folder, long revision) {
+public record ProxyConfigSnapshot(Configuration configuration, String text, Path folder, long revision) {
     /**
      * Reads it as it is now.
      *
@@ -89,7 +89,7 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
 
     private static Configuration valid(ConfigResult result) {
         return switch (result) {
-            case ConfigResult.Valid(var frontDoor, var _) -> frontDoor;
+            case ConfigResult.Valid(var configuration, var _) -> configuration;
             case ConfigResult.Invalid(var problems) ->
                 throw new ConfigRejectedException(
                         problems.stream().map(ConfigProblem::toString).toList());
@@ -98,7 +98,7 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
 
     /** Where clients of a site come to; none if DNS sends nobody there. */
     public List<InetAddress> addresses(String site) {
-        return frontDoor.sites().stream()
+        return configuration.sites().stream()
                 .filter(each -> each.name().equals(site))
                 .map(SiteConfig::addresses)
                 .flatMap(List::stream)
@@ -108,7 +108,7 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
     }
 
     public Optional<SiteConfig> site(String name) {
-        return frontDoor.sites().stream()
+        return configuration.sites().stream()
                 .filter(site -> site.name().equals(name))
                 .findFirst();
     }
@@ -118,7 +118,7 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
         Set<String> names = plan.services().stream()
                 .flatMap(service -> service.hosts().stream())
                 .collect(Collectors.toSet());
-        return frontDoor.hosts().stream()
+        return configuration.hosts().stream()
                 .filter(host -> names.isEmpty()
                         || host.names().stream().map(Object::toString).anyMatch(names::contains))
                 .toList();
@@ -136,7 +136,7 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
         WriterRecord record = records.get(dataStore);
         return record != null
                 ? Optional.ofNullable(record.site())
-                : frontDoor.all(ObjectKind.DATA_STORES).stream()
+                : configuration.all(ObjectKind.DATA_STORES).stream()
                         .filter(each -> each.name().equals(dataStore))
                         .map(DataStoreConfig::initialWriter)
                         .findFirst();
@@ -145,7 +145,9 @@ public record ProxyConfigSnapshot(Configuration frontDoor, String text, Path fol
     /** Returns the {@code data-stores} section with one site as every initial writer. */
     public Map<String, Map<String, String>> dataStoresAt(String site) {
         Map<String, Map<String, String>> section = new TreeMap<>();
-        frontDoor.all(ObjectKind.DATA_STORES).forEach(each -> section.put(each.name(), Map.of("initial-writer", site)));
+        configuration
+                .all(ObjectKind.DATA_STORES)
+                .forEach(each -> section.put(each.name(), Map.of("initial-writer", site)));
         return section;
     }
 }

@@ -168,13 +168,13 @@ public final class FailoverReadiness {
             return;
         }
         List<NodeReport> nodes = plan.configuration() == null ? NodeReport.all(store) : null;
-        found.addAll(ProxyReadiness.of(plan, from, to, doors.frontDoor(), nodes, doors.revision()));
+        found.addAll(ProxyReadiness.of(plan, from, to, doors.configuration(), nodes, doors.revision()));
         if (nodes != null) {
             var steps = new TargetPreparation(Runbook.of(plan, kind(plan, from), from));
             // A health check may fail for as long as the endpoint's database is a standby.
             Predicate<String> mayRecover = name -> steps.mayStartEndpoints()
                     || (steps.promotesFirst()
-                            && doors.frontDoor()
+                            && doors.configuration()
                                     .pool(name)
                                     .filter(pool -> SiteCheck.isListening(to, pool))
                                     .isPresent());
@@ -193,7 +193,7 @@ public final class FailoverReadiness {
                 .toList();
         found.addAll(SiteCheck.at(to, doors, hosts));
         try {
-            found.addAll(VersionCheck.at(plan, from, to, doors.frontDoor()));
+            found.addAll(VersionCheck.at(plan, from, to, doors.configuration()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

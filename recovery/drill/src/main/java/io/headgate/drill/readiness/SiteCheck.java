@@ -66,7 +66,7 @@ final class SiteCheck {
     static List<ReadinessFinding> at(String site, ProxyConfigSnapshot doors, List<String> hosts) {
         var look = new SiteCheck(site);
         for (InetAddress address : doors.addresses(site)) {
-            for (ListenerConfig listener : doors.frontDoor().listeners()) {
+            for (ListenerConfig listener : doors.configuration().listeners()) {
                 if (listener instanceof ListenerConfig.Http http && http.socketFile() == null) {
                     boolean isTls = http.transport() instanceof ListenerConfig.Transport.Tls;
                     look.listener(new InetSocketAddress(address, http.bind().getPort()), isTls, hosts);

@@ -32,7 +32,7 @@ public final class WriteExposure {
             return List.of();
         }
         List<ReadinessFinding> found = new ArrayList<>();
-        var ties = new WriterTies(snapshot.frontDoor());
+        var ties = new WriterTies(snapshot.configuration());
         List<String> untied = snapshot.hosts(plan).stream()
                 .filter(host -> !ties.untiedPools(host).isEmpty())
                 .filter(host -> host.routes().isEmpty() || Collections.disjoint(ties.dataStores(host), stores))

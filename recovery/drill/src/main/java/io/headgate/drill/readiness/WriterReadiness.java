@@ -37,12 +37,12 @@ final class WriterReadiness {
         this.to = to;
         this.snapshot = snapshot;
         this.records = records;
-        ties = new WriterTies(snapshot.frontDoor());
+        ties = new WriterTies(snapshot.configuration());
     }
 
     /** @param primaries returns the sites at which a data store of the plan responds as a primary */
     List<ReadinessFinding> check(List<NodeReport> nodes, Function<String, List<String>> primaries) {
-        for (DataStoreConfig store : snapshot.frontDoor().all(ObjectKind.DATA_STORES)) {
+        for (DataStoreConfig store : snapshot.configuration().all(ObjectKind.DATA_STORES)) {
             String name = store.name();
             if (Runbook.promotedStores(plan).contains(name)) {
                 found.addAll(conflicts(name, records.get(name), nodes));
@@ -137,7 +137,7 @@ final class WriterReadiness {
     /** A promotion moves all tied traffic, also that of hosts which the plan does not list. */
     private void target(String name) {
         Set<String> pools = new HashSet<>();
-        for (HostConfig host : snapshot.frontDoor().hosts()) {
+        for (HostConfig host : snapshot.configuration().hosts()) {
             SteeredHost dns = host.dns();
             if (dns != null
                     && !dns.policy().sites().contains(to)
@@ -154,7 +154,7 @@ final class WriterReadiness {
                             && route.follows().dataStore().equals(name))
                     .forEach(route -> pools.addAll(route.reachablePools()));
         }
-        for (PoolConfig pool : snapshot.frontDoor().pools()) {
+        for (PoolConfig pool : snapshot.configuration().pools()) {
             boolean isTied = pools.contains(pool.name())
                     || (pool.follows() != null && pool.follows().dataStore().equals(name));
             if (isTied

@@ -134,7 +134,7 @@ public final class Rehearsal {
 
     /** Rehearses; nothing is left when this returns, however it does. */
     public void run() throws IOException, InterruptedException {
-        if (doors.frontDoor().hasIssuers()) {
+        if (doors.configuration().hasIssuers()) {
             notes.add("Hosts with an issuer got certificates from a temporary CA. Production's certificates were not"
                     + " tested, and no CA was contacted.");
         }
@@ -177,7 +177,7 @@ public final class Rehearsal {
                 }
                 bubble.findings().stream()
                         .filter(finding -> !SandboxProxy.isHealthCheck(
-                                finding, doors.frontDoor().pools(), plan.to()))
+                                finding, doors.configuration().pools(), plan.to()))
                         .forEach(found::add);
             } finally {
                 forks.sequencedValues().reversed().forEach(DataStoreCopy::close);

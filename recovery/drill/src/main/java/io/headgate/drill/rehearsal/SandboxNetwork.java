@@ -55,7 +55,7 @@ record SandboxNetwork(DrillPlan plan, ProxyConfigSnapshot doors, Store store) {
     }
 
     private void endpoints(String site, Set<InetAddress> all) {
-        for (PoolConfig pool : doors.frontDoor().pools()) {
+        for (PoolConfig pool : doors.configuration().pools()) {
             for (EndpointConfig endpoint : pool.endpoints()) {
                 if (Objects.equals(endpoint.site(), site) && !endpoint.address().isSocket()) {
                     add(endpoint.address().host(), all);
@@ -67,10 +67,10 @@ record SandboxNetwork(DrillPlan plan, ProxyConfigSnapshot doors, Store store) {
     /** Returns every address that the target site listens on in production. */
     private Set<InetAddress> addresses() {
         Set<InetAddress> all = new LinkedHashSet<>(doors.addresses(plan.to()));
-        for (ListenerConfig listener : doors.frontDoor().listeners()) {
+        for (ListenerConfig listener : doors.configuration().listeners()) {
             all.add(listener.bind().getAddress());
         }
-        DnsConfig dns = doors.frontDoor().dns();
+        DnsConfig dns = doors.configuration().dns();
         if (dns != null) {
             dns.bind().forEach(bind -> all.add(bind.getAddress()));
         }
@@ -124,7 +124,7 @@ record SandboxNetwork(DrillPlan plan, ProxyConfigSnapshot doors, Store store) {
     /** Returns the proxy's first HTTP listener; null if it has none. */
     @Nullable
     InetSocketAddress door() {
-        return doors.frontDoor().listeners().stream()
+        return doors.configuration().listeners().stream()
                 .filter(listener -> listener instanceof ListenerConfig.Http && listener.socketFile() == null)
                 .map(listener -> at(listener.bind().getPort()))
                 .findFirst()

@@ -70,7 +70,7 @@ final class SandboxProxy {
      */
     private static String forSandbox(ProxyConfigSnapshot snapshot, String site) {
         Map<String, Map<String, String>> dataStores = snapshot.dataStoresAt(site);
-        if (dataStores.isEmpty() && snapshot.frontDoor().outboundProxy() == null) {
+        if (dataStores.isEmpty() && snapshot.configuration().outboundProxy() == null) {
             return snapshot.text();
         }
         var objects = new TreeMap<>(ConfigFiles.objects(NAME, snapshot.text()));

@@ -173,7 +173,7 @@ final class StandaloneProxy implements AutoCloseable {
         }
         // The issuers' own settings may refer to zones and files that this proxy does not have.
         Map<String, Object> issuers = new LinkedHashMap<>();
-        doors.frontDoor().hosts().stream()
+        doors.configuration().hosts().stream()
                 .map(HostConfig::issuer)
                 .filter(Objects::nonNull)
                 .forEach(issuer -> issuers.put(issuer, Map.of("local", Map.of())));

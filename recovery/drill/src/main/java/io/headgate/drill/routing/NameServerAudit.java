@@ -86,7 +86,7 @@ public final class NameServerAudit {
 
     /** Returns how long a working server may keep the old answer. */
     private Duration hold() {
-        DnsConfig dns = snapshot.frontDoor().dns();
+        DnsConfig dns = snapshot.configuration().dns();
         long ttlSeconds = hosts.stream()
                 .mapToLong(host -> Objects.requireNonNull(host.dns()).ttlSeconds())
                 .max()
@@ -119,7 +119,7 @@ public final class NameServerAudit {
     }
 
     private List<ExpectedAnswer> expected() {
-        var ties = new WriterTies(snapshot.frontDoor());
+        var ties = new WriterTies(snapshot.configuration());
         Map<String, WriterRecord> records = new WriterRepository(store).all();
         String other = drainedSite.equals(plan.from()) ? plan.to() : plan.from();
         List<ExpectedAnswer> expected = new ArrayList<>();

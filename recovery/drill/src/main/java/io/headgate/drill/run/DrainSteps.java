@@ -73,7 +73,7 @@ record DrainSteps(DrillPlan plan, Store store, Path folder) {
         if (!(outcome instanceof StepOutcome.Done)
                 || isAdded(order)
                 || run.kind() == RunKind.DISASTER
-                || ProxyConfigSnapshot.read(plan, store, folder).frontDoor().dns() == null) {
+                || ProxyConfigSnapshot.read(plan, store, folder).configuration().dns() == null) {
             return outcome;
         }
         return RoutingRollout.await(

@@ -59,7 +59,7 @@ class PlanDraftTest {
 
     private static String draft(String configuration, Cluster... clusters) {
         return PlanDraft.text(
-                ((ConfigResult.Valid) ConfigReader.read("front.yaml", configuration)).frontDoor(),
+                ((ConfigResult.Valid) ConfigReader.read("front.yaml", configuration)).configuration(),
                 null,
                 null,
                 null,

@@ -45,7 +45,7 @@ final class ProxyReadinessTest {
     }
 
     private static List<String> found(String front, String plan, List<NodeReport> nodes) {
-        var door = ((ConfigResult.Valid) ConfigReader.read("front.yaml", front)).frontDoor();
+        var door = ((ConfigResult.Valid) ConfigReader.read("front.yaml", front)).configuration();
         DrillPlan its = ((PlanResult.Valid) PlanReader.read("p.yaml", plan, Path.of("/"))).plan();
         return ProxyReadiness.of(its, "east", "west", door, nodes, /* newest= */ 7).stream()
                 .map(ReadinessFinding::id)

@@ -44,7 +44,7 @@ class VersionCheckTest {
                 steps: { wait: { wait: 1s } }
                 versions: { it: %s }
                 """.formatted(versions);
-        var door = ((ConfigResult.Valid) ConfigReader.read("front.yaml", front)).frontDoor();
+        var door = ((ConfigResult.Valid) ConfigReader.read("front.yaml", front)).configuration();
         var its = ((PlanResult.Valid) PlanReader.read("shop.yaml", plan, Path.of("/"))).plan();
         return VersionCheck.at(its, "east", "west", door);
     }

@@ -37,7 +37,7 @@ class SandboxProxyTest {
                 "a fix",
                 new LinkedHashMap<>(Map.of("to", to, "content", content)));
 
-        assertThat(SandboxProxy.isHealthCheck(call, read.frontDoor().pools(), "west"))
+        assertThat(SandboxProxy.isHealthCheck(call, read.configuration().pools(), "west"))
                 .isEqualTo(isHealthCheck);
     }
 }

@@ -163,7 +163,7 @@ class RunbookTest {
 
             assertThat(new DrillStore(store).run(id).orElseThrow().ending()).isEqualTo("failed");
             assertThat(ProxyConfigSnapshot.read(plan.plan(), store, directory)
-                            .frontDoor()
+                            .configuration()
                             .sites())
                     .filteredOn(site -> site.drain() != null)
                     .extracting(SiteConfig::name)

@@ -95,10 +95,10 @@ final class FrontNode implements Node<ClusterMessage> {
 
     private @Nullable LocalConfigCopy newest;
     private NodeReport report;
-    private final ConfigReloader configuration;
+    private final ConfigReloader reloader;
 
     // What is in force.
-    private @Nullable Configuration frontDoor;
+    private @Nullable Configuration configuration;
     private @Nullable Balancer balancer;
     private SiteStates states = SiteStates.ALL_UP;
     private final SiteHealthTracker watch = new SiteHealthTracker();
@@ -124,8 +124,7 @@ final class FrontNode implements Node<ClusterMessage> {
                         dns,
                         verdicts -> verdicts.forEach(verdict -> step(new SiteHealthTracker.Input.Verdict(
                                 verdict.endpoint().pool(), verdict.endpoint().id(), verdict.to()))));
-        configuration =
-                new ConfigReloader(new Source(), site, PersistenceSecretSource.lasting(new byte[32]), new Owner());
+        reloader = new ConfigReloader(new Source(), site, PersistenceSecretSource.lasting(new byte[32]), new Owner());
     }
 
     @Override
@@ -147,8 +146,8 @@ final class FrontNode implements Node<ClusterMessage> {
 
     /** What is in force; null for nothing. */
     @Nullable
-    Configuration frontDoor() {
-        return frontDoor;
+    Configuration configuration() {
+        return configuration;
     }
 
     /** Whether it sends clients where there is somebody to serve them, by whichever way they come. */
@@ -217,7 +216,7 @@ final class FrontNode implements Node<ClusterMessage> {
                         () -> name + " has " + report.revision() + ", and is told of "
                                 + copy.revision().number());
         newest = copy;
-        boolean isServed = configuration.load();
+        boolean isServed = reloader.load();
         environment.probes().always(isServed, "what was accepted is served");
         world.keep(environment.self(), copy);
     }
@@ -259,7 +258,7 @@ final class FrontNode implements Node<ClusterMessage> {
         @Override
         public void apply(Configuration next, ProxySnapshot snapshot) {
             Pool pool = snapshot.pools().getFirst();
-            frontDoor = next;
+            configuration = next;
             environment.log("serves revision " + snapshot.revision() + " but at "
                     + next.sites().stream()
                             .filter(SiteConfig::isDrained)
@@ -400,7 +399,7 @@ final class FrontNode implements Node<ClusterMessage> {
     }
 
     private List<String> resolve() {
-        Configuration served = frontDoor;
+        Configuration served = configuration;
         if (served == null) {
             return List.of();
         }
@@ -412,7 +411,7 @@ final class FrontNode implements Node<ClusterMessage> {
 
     private @Nullable String visit() {
         Balancer chooser = balancer;
-        Configuration served = frontDoor;
+        Configuration served = configuration;
         if (chooser == null || served == null) {
             return null;
         }

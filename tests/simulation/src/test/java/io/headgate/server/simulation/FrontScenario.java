@@ -187,7 +187,7 @@ public class FrontScenario implements Scenario<ClusterMessage, Errand, Long> {
     }
 
     private static boolean isOpen(FrontNode front, List<String> sites) {
-        Configuration served = front.frontDoor();
+        Configuration served = front.configuration();
         return served != null
                 && served.sites().stream().noneMatch(site -> sites.contains(site.name()) && site.isDrained());
     }

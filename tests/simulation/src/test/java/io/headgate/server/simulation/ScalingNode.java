@@ -50,9 +50,9 @@ final class ScalingNode implements Node<ClusterMessage> {
         begunMinute = minute();
     }
 
-    static List<ScalingPlan> plans(String configuration) {
-        return switch (ConfigReader.read("front.yaml", configuration)) {
-            case ConfigResult.Valid(var frontDoor, var _) -> ScalingPlan.of(frontDoor);
+    static List<ScalingPlan> plans(String yaml) {
+        return switch (ConfigReader.read("front.yaml", yaml)) {
+            case ConfigResult.Valid(var configuration, var _) -> ScalingPlan.of(configuration);
             case ConfigResult.Invalid(var problems) -> throw new AssertionError(problems);
         };
     }

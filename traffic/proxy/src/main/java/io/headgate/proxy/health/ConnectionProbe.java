@@ -379,7 +379,7 @@ final class ConnectionProbe {
     }
 
     /** Receives the response frames of the probe's stream. */
-    private abstract class StreamAnswer extends ChannelInboundHandlerAdapter {
+    private abstract class StreamResponseHandler extends ChannelInboundHandlerAdapter {
         abstract void headers(Http2Headers headers, boolean end) throws IOException;
 
         abstract void data(ByteBuf data, boolean end) throws IOException;
@@ -414,7 +414,7 @@ final class ConnectionProbe {
         }
     }
 
-    private final class Http2ResponseHandler extends StreamAnswer {
+    private final class Http2ResponseHandler extends StreamResponseHandler {
         private final ResponseCheck responseCheck;
 
         Http2ResponseHandler(ResponseCheck responseCheck) {
@@ -438,7 +438,7 @@ final class ConnectionProbe {
         }
     }
 
-    private final class GrpcResponseHandler extends StreamAnswer {
+    private final class GrpcResponseHandler extends StreamResponseHandler {
         private final ByteArrayOutputStream message = new ByteArrayOutputStream();
 
         @Override

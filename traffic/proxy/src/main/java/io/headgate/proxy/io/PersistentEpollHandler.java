@@ -36,7 +36,7 @@ final class PersistentEpollHandler implements IoHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return new LastingRegistration(epoll.register(handle));
+        return new PersistentRegistration(epoll.register(handle));
     }
 
     @Override
@@ -69,12 +69,12 @@ final class PersistentEpollHandler implements IoHandler {
         return epoll.isCompatible(handleType);
     }
 
-    private static final class LastingRegistration implements IoRegistration {
+    private static final class PersistentRegistration implements IoRegistration {
         private final IoRegistration registration;
         /** Whether the descriptor is in the epoll set. False until the first non-empty interest set. */
         private boolean added;
 
-        LastingRegistration(IoRegistration registration) {
+        PersistentRegistration(IoRegistration registration) {
             this.registration = registration;
         }
 

@@ -12,7 +12,7 @@ public interface FilterProvider {
     FilterPosition position();
 
     /** Prepares the filters of a configuration, which may still be rejected. */
-    Factory prepare(Configuration frontDoor);
+    Factory prepare(Configuration configuration);
 
     /** Creates the filters of one type for the routes of one configuration. */
     @FunctionalInterface

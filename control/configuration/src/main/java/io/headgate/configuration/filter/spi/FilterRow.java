@@ -71,9 +71,9 @@ public record FilterRow(String host, String route, boolean inherited, RouteStats
     }
 
     /** Returns a row for each route with a filter of this type. */
-    public static List<FilterRow> of(RouteFilterType<?> type, Configuration frontDoor, ProxyStats stats) {
+    public static List<FilterRow> of(RouteFilterType<?> type, Configuration configuration, ProxyStats stats) {
         List<FilterRow> rows = new ArrayList<>();
-        for (HostConfig host : frontDoor.hosts()) {
+        for (HostConfig host : configuration.hosts()) {
             for (RouteConfig route : host.routes()) {
                 if (route.filter(type.settingsType()).isPresent()) {
                     String name = host.id();

@@ -59,8 +59,8 @@ final class DeliverySettingsTest {
 
     @Test
     void onlyAConfigurationThatUsesDeliveryHasItsSettings() {
-        assertThat(TestConfigurations.valid(SERVER).frontDoor().delivery()).isNull();
-        assertThat(TestConfigurations.valid(SERVER + TOPIC).frontDoor().delivery())
+        assertThat(TestConfigurations.valid(SERVER).configuration().delivery()).isNull();
+        assertThat(TestConfigurations.valid(SERVER + TOPIC).configuration().delivery())
                 .isEqualTo(DeliveryConfig.DEFAULT);
     }
 
@@ -69,7 +69,7 @@ final class DeliverySettingsTest {
         String more = ",\"rate\":\"10/4s\",\"filter\":{\"types\":\"order.*\",\"headers\":{\"Event-Region\":[\"eu\"]}}";
         Configuration configuration = TestConfigurations.valid(
                         SERVER + TOPIC + "subscriptions: { billing: {" + HOOK + more + "} }")
-                .frontDoor();
+                .configuration();
 
         assertThat(configuration.all(ObjectKind.SUBSCRIPTIONS)).containsExactly(fromApi(more));
         assertThat(fromApi(more).ratePerSecond()).isEqualTo(2.5);
@@ -164,7 +164,7 @@ final class DeliverySettingsTest {
                   "*": { routes: [{ publish: { topic: orders, verify: { provider: github, secret-files: [eab.key] } } }] }
                 subscriptions: { a: { %s, auth: { basic: { user: a, password-file: eab.key } } } }
                 """.formatted(HOOK);
-        Configuration configuration = TestConfigurations.valid(text).frontDoor();
+        Configuration configuration = TestConfigurations.valid(text).configuration();
 
         assertThat(messages(text)).isEmpty();
         assertThat(configuration.all(ObjectKind.SUBSCRIPTIONS).getFirst().auth())
@@ -182,7 +182,7 @@ final class DeliverySettingsTest {
         String text = LISTENER
                 + TOPIC
                 + "subscriptions: { a: { %s, auth: { basic: { api-key-file: '%s' } } } }".formatted(HOOK, file);
-        Configuration configuration = TestConfigurations.valid(text).frontDoor();
+        Configuration configuration = TestConfigurations.valid(text).configuration();
 
         assertThat(configuration.all(ObjectKind.SUBSCRIPTIONS).getFirst().auth())
                 .isEqualTo(new SubscriberAuth.BasicApiKey("s3cret"));

@@ -100,12 +100,12 @@ final class CorsFilterTest {
                   down: { endpoints: [{ address: "127.0.0.1:%2$d", drain: true }] }
                 """.formatted(port, endpointPort, CERTIFICATE, cors);
         ConfigResult result = ConfigReader.read("front.yaml", text);
-        if (!(result instanceof ConfigResult.Valid(var frontDoor, var _))) {
+        if (!(result instanceof ConfigResult.Valid(var configuration, var _))) {
             throw new AssertionError(result);
         }
-        proxy.swap(
-                new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32])).compile(frontDoor, ++revision));
-        return frontDoor;
+        proxy.swap(new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]))
+                .compile(configuration, ++revision));
+        return configuration;
     }
 
     /** Returns the response's status, and its CORS and Vary headers with repeated lines joined by " | ". */
