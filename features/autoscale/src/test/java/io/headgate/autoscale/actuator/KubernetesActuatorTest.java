@@ -12,6 +12,7 @@ import io.headgate.autoscale.control.ScalingStateMachine;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import io.headgate.kubernetes.client.KubeconfigPolicy;
+import io.headgate.kubernetes.testing.FakeApiServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
@@ -20,12 +21,14 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class KubernetesActuatorTest {
     private static final long PATIENCE_SECONDS = 30;
+    private static final String DEPLOYMENT = "/apis/apps/v1/namespaces/shop/deployments/api";
 
     @AutoClose
-    private final FakeWorkloadApi cluster = new FakeWorkloadApi();
+    private final FakeApiServer cluster = new FakeApiServer("shop");
 
     @AutoClose
     private final KubernetesClusters clusters;
@@ -43,6 +46,7 @@ class KubernetesActuatorTest {
     private long nowMillis;
 
     KubernetesActuatorTest(@TempDir Path folder) throws Exception {
+        deployment(2);
         plan = ScalingPlans.of(
                 "max-replicas: 9, replica: { requests: 5 }, actuator: { kubernetes: { deployment: api, kubeconfig: "
                         + cluster.kubeconfig(folder) + " } }");
@@ -61,9 +65,28 @@ class KubernetesActuatorTest {
                 plan, config, clusters, new ReplicaCountAdjuster(config, clusters), news::release);
     }
 
+    private void deployment(int replicas) {
+        cluster.put(DEPLOYMENT, """
+                {"spec": {"replicas": %1$d}, "status": {"replicas": %1$d}}""".formatted(replicas));
+    }
+
+    private int replicas() {
+        return cluster.object(DEPLOYMENT).at("/spec/replicas").asInt();
+    }
+
+    /** Makes the status follow the spec, as the Deployment controller does. */
+    private void reconcile() {
+        JsonNode current = cluster.object(DEPLOYMENT);
+        int wanted = current.at("/spec/replicas").asInt();
+        if (current.at("/status/replicas").asInt() != wanted) {
+            deployment(wanted);
+        }
+    }
+
     private void await(BooleanSupplier isSo) throws InterruptedException {
         while (!isSo.getAsBoolean()) {
             assertThat(news.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+            reconcile();
         }
     }
 
@@ -80,10 +103,10 @@ class KubernetesActuatorTest {
         await(() -> follow(5).equals(ActuationStatus.DONE)
                 && order.stage() == ScalingDecision.Stage.SETTLED
                 && order.size() == 5);
-        assertThat(cluster.replicas).hasValue(5);
-        assertThat(cluster.patches).hasValue(1);
+        assertThat(replicas()).isEqualTo(5);
+        assertThat(cluster.patches()).hasSize(1);
 
-        cluster.replicas.set(3);
+        deployment(3);
         ScalingDecision other = order.next(7, ScalingDecision.Stage.GROWING, new RequiredSize(7, "load"), 0);
         order = other;
         await(() -> actuator.follow(other) instanceof ActuationStatus.ScaledExternally);
@@ -91,23 +114,24 @@ class KubernetesActuatorTest {
                 .contains("Deployment shop/api was scaled externally to 3 replicas (expected: 5 or 7)");
         follow(7);
         assertThat(order.stage()).isEqualTo(ScalingDecision.Stage.STOPPED);
-        assertThat(cluster.replicas).hasValue(3);
+        assertThat(replicas()).isEqualTo(3);
     }
 
     @Test
     void whatAnAutoscalerSteersIsRefused() throws Exception {
-        cluster.hasAutoscaler = true;
+        cluster.put("/apis/autoscaling/v1/namespaces/shop/horizontalpodautoscalers/old", """
+                {"spec": {"scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "api"}}}""");
         await(() -> follow(5) instanceof ActuationStatus.Contested || order.stage() == ScalingDecision.Stage.STOPPED);
         follow(5);
         assertThat(order.problem()).isEqualTo("HorizontalPodAutoscaler old already manages Deployment shop/api");
-        assertThat(cluster.patches).hasValue(0);
+        assertThat(cluster.patches()).isEmpty();
     }
 
     @Test
     void aFinishedDrainDoesNotCountAsAFinishedShrink() throws Exception {
         ScalingDecision draining = order.next(1, ScalingDecision.Stage.DRAINING, new RequiredSize(1, "load"), 0);
         await(() -> actuator.follow(draining).equals(ActuationStatus.DONE));
-        cluster.isAway = true;
+        cluster.fail(".*", 503, "unavailable");
         assertThat(actuator.follow(draining.at(ScalingDecision.Stage.SHRINKING, 0)))
                 .isInstanceOf(ActuationStatus.Working.class);
     }
@@ -118,7 +142,7 @@ class KubernetesActuatorTest {
         await(() -> follow(5).equals(ActuationStatus.DONE)
                 && order.stage() == ScalingDecision.Stage.SETTLED
                 && order.size() == 5);
-        cluster.isAway = true;
+        cluster.fail(".*", 503, "unavailable");
         await(() -> follow(3) instanceof ActuationStatus.Working(var why, var _) && why.contains("503"));
         for (int looks = 0; looks < 6; looks++) {
             nowMillis += Duration.ofMinutes(6).toMillis();
@@ -126,10 +150,10 @@ class KubernetesActuatorTest {
         }
         assertThat(order.failures()).isGreaterThan(2);
         assertThat(order.words()).startsWith("PROBLEM: replicas did not stop within 5m");
-        assertThat(cluster.replicas).hasValue(5);
-        cluster.isAway = false;
+        assertThat(replicas()).isEqualTo(5);
+        cluster.recover();
         await(() -> follow(3).equals(ActuationStatus.DONE) && order.stage() == ScalingDecision.Stage.SETTLED);
         assertThat(order.words()).isEqualTo("load");
-        assertThat(cluster.replicas).hasValue(3);
+        assertThat(replicas()).isEqualTo(3);
     }
 }

@@ -8,8 +8,10 @@ import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import io.headgate.kubernetes.client.KubeconfigPolicy;
 import io.headgate.kubernetes.client.KubernetesClient;
+import io.headgate.kubernetes.testing.FakeApiServer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Objects;
@@ -27,7 +29,7 @@ final class KubernetesClustersTest {
 
     @Test
     void twoTargetsUseDifferentContextsOfOneKubeconfig(@TempDir Path directory) throws Exception {
-        try (var api = new FakeWorkloadApi();
+        try (var api = new FakeApiServer("shop");
                 var clusters = new KubernetesClusters(
                         directory,
                         new KubeconfigPolicy.Unrestricted(),
@@ -35,7 +37,10 @@ final class KubernetesClustersTest {
                         OutboundProxySource.NONE,
                         () -> {},
                         _ -> {})) {
-            String kubeconfig = "kubeconfig: " + api.kubeconfig(directory);
+            Path file = api.kubeconfig(directory);
+            String staging = "{ name: staging, context: { cluster: test, namespace: staging } }, ";
+            Files.writeString(file, Files.readString(file).replace("contexts: [", "contexts: [" + staging));
+            String kubeconfig = "kubeconfig: " + file;
             assertThat(clusters.namespace(actuator(kubeconfig))).isEqualTo("shop");
             assertThat(clusters.namespace(actuator(kubeconfig + ", context: staging")))
                     .isEqualTo("staging");

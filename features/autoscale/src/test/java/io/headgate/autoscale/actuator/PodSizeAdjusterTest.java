@@ -15,6 +15,7 @@ import io.headgate.autoscale.kubernetes.PodResizeStatus.State;
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.model.ScalingConfig.Actuator.Kubernetes;
 import io.headgate.kubernetes.client.KubeconfigPolicy;
+import io.headgate.kubernetes.testing.FakeApiServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,8 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PodSizeAdjusterTest {
+    private static final String PODS = "/api/v1/namespaces/shop/pods";
+    private static final String INFEASIBLE = """
+            {"type": "PodResizePending", "status": "True", "reason": "Infeasible", "message": "too large"}""";
+
     @AutoClose
-    private final FakeWorkloadApi cluster = new FakeWorkloadApi();
+    private final FakeApiServer cluster = new FakeApiServer("shop");
 
     @AutoClose
     private final KubernetesClusters clusters;
@@ -33,6 +38,7 @@ class PodSizeAdjusterTest {
     private final PodSizeAdjuster sizes;
 
     PodSizeAdjusterTest(@TempDir Path folder) throws IOException {
+        cluster.put("/apis/apps/v1/namespaces/shop/deployments/api", "{\"spec\": {\"replicas\": 2}}");
         plan = ScalingPlans.of("sizes: [1, 2, 4], replica: { cpu: 500m }, actuator: { kubernetes: { deployment: api, "
                 + "container: app, kubeconfig: " + cluster.kubeconfig(folder) + " } }");
         clusters = new KubernetesClusters(
@@ -45,18 +51,43 @@ class PodSizeAdjusterTest {
         sizes = new PodSizeAdjuster(plan, (Kubernetes) plan.config().actuator(), clusters);
     }
 
+    private void pod(String name, String cpu) {
+        pod(name, cpu, cpu, /* condition= */ "");
+    }
+
+    private void pod(String name, String requestedCpu, String actualCpu, String condition) {
+        cluster.put(PODS + "/" + name, """
+                {"metadata": {"labels": {"app": "api"}},
+                 "spec": {"containers": [{"name": "app", "resources": {"requests": {"cpu": "%s"}, "limits": {}}}]},
+                 "status": {"containerStatuses": [{"name": "app", "resources": {"requests": {"cpu": "%s"}}}],
+                            "phase": "Running", "conditions": [%s]}}
+                """.formatted(requestedCpu, actualCpu, condition));
+    }
+
+    private List<String> cpuRequests() {
+        return cluster.list(PODS).stream()
+                .map(pod -> pod.at("/spec/containers/0/resources/requests/cpu").asString())
+                .toList();
+    }
+
     @Test
     void podsGetTheirSizeAndThoseThatComeLaterTheSame() throws Exception {
-        cluster.pods.put("api-1", 700);
-        cluster.pods.put("api-2", 100);
+        pod("api-1", "700m");
+        pod("api-2", "100m");
         assertThat(sizes.observe().size()).isEqualTo(2);
         ScalingDecision order =
                 ScalingDecision.first(2, plan, 0).next(4, Stage.GROWING, new RequiredSize(4, "load"), 0);
+        assertThat(sizes.apply(order).status()).isEqualTo(ActuationStatus.WORKING);
+        assertThat(cpuRequests()).containsExactly("2000m", "2000m");
+        pod("api-1", "2000m");
+        pod("api-2", "2000m");
         assertThat(sizes.apply(order).status()).isEqualTo(ActuationStatus.DONE);
-        assertThat(cluster.pods.values()).containsExactly(2_000, 2_000);
-        cluster.pods.put("api-3", 100);
+
+        pod("api-3", "100m");
+        assertThat(sizes.apply(order.at(Stage.SETTLED, 0)).status()).isEqualTo(ActuationStatus.WORKING);
+        assertThat(cpuRequests()).containsExactly("2000m", "2000m", "2000m");
+        pod("api-3", "2000m");
         assertThat(sizes.apply(order.at(Stage.SETTLED, 0)).status()).isEqualTo(ActuationStatus.DONE);
-        assertThat(cluster.pods).containsEntry("api-3", 2_000);
     }
 
     @Test
@@ -70,16 +101,16 @@ class PodSizeAdjusterTest {
 
     @Test
     void whatNoNodeHasIsTakenBack() throws Exception {
-        cluster.pods.put("api-1", 1_000);
-        cluster.tooLarge = "api-1";
+        pod("api-1", "1000m", "1000m", INFEASIBLE);
         ScalingDecision order =
                 ScalingDecision.first(2, plan, 0).next(4, Stage.GROWING, new RequiredSize(4, "load"), 0);
         ActuationStatus status = sizes.apply(order).status();
         assertThat(status)
                 .isEqualTo(new ActuationStatus.Failed("api-1 does not fit on its node at the new size: too large"));
         ScalingDecision undone = ScalingStateMachine.next(order, new RequiredSize(4, "load"), status, plan, "n1", 0);
-        cluster.tooLarge = "";
+        assertThat(cpuRequests()).containsExactly("2000m");
+        pod("api-1", "2000m", "1000m", /* condition= */ "");
         assertThat(sizes.apply(undone).status()).isEqualTo(ActuationStatus.DONE);
-        assertThat(cluster.pods).containsEntry("api-1", 1_000);
+        assertThat(cpuRequests()).containsExactly("1000m");
     }
 }
