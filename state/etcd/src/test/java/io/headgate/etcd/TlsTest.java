@@ -2,6 +2,7 @@ package io.headgate.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
@@ -14,6 +15,7 @@ import io.headgate.store.Bytes;
 import io.headgate.store.Unavailable;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.OpenSslCa;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -251,6 +253,38 @@ class TlsTest {
             }
         } finally {
             first.close();
+        }
+    }
+
+    @Test
+    void aSharedClientReplacesItsOpenConnectionWhenItsCertificateChanges(@TempDir Path directory) throws Exception {
+        OpenSslCa ca = OpenSslCa.selfSigned(directory, "ca", OpenSslCa.CA);
+        OpenSslCa guest = ca.issue("guest");
+        OpenSslCa root = ca.issue("root");
+        var files = new Certificate(guest.certificate(), guest.key());
+        try (EphemeralServer server = serve(new EtcdServerTls(certificate, key, ca.certificate()));
+                EtcdClient admin = EtcdClient.to(
+                        server.address(),
+                        client().keyManager(
+                                        root.certificate().toFile(), root.key().toFile())
+                                .build());
+                var shared = new SharedEtcdClient(
+                        List.of(URI.create(
+                                "https://127.0.0.1:" + server.address().getPort())),
+                        new EtcdClientTls(certificate, files.certificate(), files.key()),
+                        /* login= */ null)) {
+            AuthRequests.addUser(admin, "root");
+            AuthRequests.enable(admin);
+            Asking read = () -> {
+                try (EtcdStore store = shared.open(Await.LIMIT)) {
+                    store.get(Bytes.of("a"));
+                }
+            };
+            assertThatThrownBy(read::ask).hasMessageStartingWith("permission denied: user CN=guest");
+
+            replace(files, new Certificate(root.certificate(), root.key()));
+
+            Await.until("a read as root", () -> catchThrowable(read::ask) == null);
         }
     }
 

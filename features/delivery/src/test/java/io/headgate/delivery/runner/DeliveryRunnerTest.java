@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class DeliveryRunnerTest {
@@ -45,6 +47,13 @@ final class DeliveryRunnerTest {
             /* maxAge= */ DAY,
             PaceConfig.DEFAULT,
             List.of());
+
+    private static final SubscriptionResolver RESOLVER =
+            _ -> new SubscriptionResolver.Result.Resolved(new ResolvedSubscription(CONFIG, List.of()));
+    private static final Event EVENT = new Event("", "paid", "", "", List.of(), Bytes.of("42"));
+
+    private final MemoryEventStore store = new MemoryEventStore(System::currentTimeMillis);
+    private final HeldClient client = new HeldClient();
 
     /** A subscriber that responds when the test does. */
     private static final class HeldClient implements SubscriberClient {
@@ -67,30 +76,50 @@ final class DeliveryRunnerTest {
         public void close() {}
     }
 
-    @Test
-    void aStopFinishesTheAttemptInFlightCommitsAndLeaves() throws Exception {
-        var store = new MemoryEventStore(System::currentTimeMillis);
+    private DeliveryRunner start(SubscriptionResolver resolver) {
         store.apply(new EventCommand.Configure(
                 1,
                 1 << 20,
                 List.of(new TopicDefinition("orders", 1, "", DAY, DAY, DAY)),
                 List.of(new SubscriptionDefinition("hook", "orders"))));
-        var client = new HeldClient();
-        SubscriptionResolver resolver =
-                _ -> new SubscriptionResolver.Result.Resolved(new ResolvedSubscription(CONFIG, List.of()));
-        var event = new Event("", "paid", "", "", List.of(), Bytes.of("42"));
-
-        try (var runner = DeliveryRunner.start(
+        return DeliveryRunner.start(
                 "n1",
                 store,
                 _ -> CompletableFuture.completedFuture(Optional.empty()),
                 client,
                 resolver,
                 _ -> {},
-                new TaskSupervisor())) {
-            var item = new Publication.Item(0, Bytes.EMPTY, 0, EventCodec.encode(event));
-            store.apply(new EventCommand.Append(List.of(new Publication("orders", List.of(item)))));
-            assertThat(client.received.get(1, TimeUnit.MINUTES)).isEqualTo(event);
+                new TaskSupervisor());
+    }
+
+    private void publish() {
+        var item = new Publication.Item(0, Bytes.EMPTY, 0, EventCodec.encode(EVENT));
+        store.apply(new EventCommand.Append(List.of(new Publication("orders", List.of(item)))));
+    }
+
+    @Test
+    @Tag("slow")
+    void theSenderRestartsAfterItsEngineThrows() throws Exception {
+        var hasThrown = new AtomicBoolean();
+        SubscriptionResolver failingOnce = entry -> {
+            if (!hasThrown.getAndSet(true)) {
+                throw new IllegalStateException("a simulated bug");
+            }
+            return RESOLVER.resolve(entry);
+        };
+        client.response.complete(new AttemptResult(200, 0, ""));
+        try (var _ = start(failingOnce)) {
+            publish();
+            assertThat(client.received.get(1, TimeUnit.MINUTES)).isEqualTo(EVENT);
+            assertThat(hasThrown).isTrue();
+        }
+    }
+
+    @Test
+    void aStopFinishesTheAttemptInFlightCommitsAndLeaves() throws Exception {
+        try (var runner = start(RESOLVER)) {
+            publish();
+            assertThat(client.received.get(1, TimeUnit.MINUTES)).isEqualTo(EVENT);
             CompletableFuture<Void> stopped = runner.stop(Duration.ofMinutes(1));
             client.response.complete(new AttemptResult(200, 0, ""));
             stopped.get(2, TimeUnit.MINUTES);

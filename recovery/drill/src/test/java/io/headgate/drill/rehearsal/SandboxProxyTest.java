@@ -4,16 +4,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.ConfigReader;
 import io.headgate.configuration.ConfigResult;
+import io.headgate.configuration.model.Configuration;
+import io.headgate.configuration.model.PoolConfig;
+import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SandboxProxyTest {
+    private static Configuration parse(String text) {
+        ConfigResult result = ConfigReader.read("front.yaml", text, Path.of("/"), Instant.EPOCH);
+        assertThat(result).isInstanceOf(ConfigResult.Valid.class);
+        return ((ConfigResult.Valid) result).frontDoor();
+    }
+
+    @Test
+    void theSandboxConfigurationHasNoOutboundProxy() throws Exception {
+        String text = """
+                outbound-proxy: { url: "http://proxy.example.test:3128" }
+                sites: { west: {} }
+                listeners: { db: { bind: "127.0.0.1:6432", protocol: tcp, pool: db } }
+                pools: { db: { endpoints: { west: ["10.1.1.20:5432"] } } }
+                """;
+        var snapshot = new ProxyConfigSnapshot(parse(text), text, Path.of("/"), /* revision= */ 0);
+        assertThat(snapshot.frontDoor().outboundProxy()).isNotNull();
+
+        // The result is otherwise visible only inside a running sandbox.
+        Method forSandbox = SandboxProxy.class.getDeclaredMethod("forSandbox", ProxyConfigSnapshot.class, String.class);
+        forSandbox.setAccessible(true);
+        Configuration adapted = parse((String) forSandbox.invoke(null, snapshot, "west"));
+
+        assertThat(adapted.outboundProxy()).isNull();
+        assertThat(adapted.pools()).extracting(PoolConfig::name).containsExactly("db");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "applications, 10.0.1.20:5432, '', true",
