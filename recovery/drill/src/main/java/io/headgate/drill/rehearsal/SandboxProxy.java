@@ -68,7 +68,7 @@ final class SandboxProxy {
      * Adapts the configuration. The sandbox has only the target site, no store from which to learn of a promotion, and
      * no outbound proxy.
      */
-    private static String forSandbox(ProxyConfigSnapshot snapshot, String site) {
+    static String forSandbox(ProxyConfigSnapshot snapshot, String site) {
         Map<String, Map<String, String>> dataStores = snapshot.dataStoresAt(site);
         if (dataStores.isEmpty() && snapshot.configuration().outboundProxy() == null) {
             return snapshot.text();

@@ -9,7 +9,6 @@ import io.headgate.configuration.model.PoolConfig;
 import io.headgate.drill.plan.ProxyConfigSnapshot;
 import io.headgate.telemetry.ReadinessFinding;
 import io.headgate.telemetry.ReadinessFinding.Severity;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -22,11 +21,11 @@ class SandboxProxyTest {
     private static Configuration parse(String text) {
         ConfigResult result = ConfigReader.read("front.yaml", text, Path.of("/"), Instant.EPOCH);
         assertThat(result).isInstanceOf(ConfigResult.Valid.class);
-        return ((ConfigResult.Valid) result).frontDoor();
+        return ((ConfigResult.Valid) result).configuration();
     }
 
     @Test
-    void theSandboxConfigurationHasNoOutboundProxy() throws Exception {
+    void theSandboxConfigurationHasNoOutboundProxy() {
         String text = """
                 outbound-proxy: { url: "http://proxy.example.test:3128" }
                 sites: { west: {} }
@@ -34,12 +33,9 @@ class SandboxProxyTest {
                 pools: { db: { endpoints: { west: ["10.1.1.20:5432"] } } }
                 """;
         var snapshot = new ProxyConfigSnapshot(parse(text), text, Path.of("/"), /* revision= */ 0);
-        assertThat(snapshot.frontDoor().outboundProxy()).isNotNull();
+        assertThat(snapshot.configuration().outboundProxy()).isNotNull();
 
-        // The result is otherwise visible only inside a running sandbox.
-        Method forSandbox = SandboxProxy.class.getDeclaredMethod("forSandbox", ProxyConfigSnapshot.class, String.class);
-        forSandbox.setAccessible(true);
-        Configuration adapted = parse((String) forSandbox.invoke(null, snapshot, "west"));
+        Configuration adapted = parse(SandboxProxy.forSandbox(snapshot, "west"));
 
         assertThat(adapted.outboundProxy()).isNull();
         assertThat(adapted.pools()).extracting(PoolConfig::name).containsExactly("db");
