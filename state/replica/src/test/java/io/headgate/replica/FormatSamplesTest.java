@@ -81,7 +81,7 @@ final class FormatSamplesTest {
     @Test
     void whichFormatAMemberKnowsIsSaidInWordsOfFormatZero() {
         ByteBuf frame = Unpooled.buffer();
-        PeerCodec.encode(new PeerMessage.Reachability(Set.of(1L, 3L), Set.of(3L), /* knows= */ 1), frame);
+        PeerCodec.encode(new PeerMessage.Reachability(Set.of(1L, 3L), Set.of(3L), /* newestFormat= */ 1), frame);
         byte[] bytes = new byte[frame.readableBytes()];
         frame.getBytes(frame.readerIndex(), bytes);
 
