@@ -13,6 +13,7 @@ import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOutboundBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,12 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     /** Bounds the request body data that is buffered for one client when endpoints are slow: 16 stream windows. */
     private static final int CONNECTION_WINDOW_BYTES = 16 * Http2Constants.DEFAULT_WINDOW_BYTES;
 
+    /**
+     * The unwritten output above which no more requests are read. Flow control does not cover response heads, and a
+     * stream frees its slot once its response is queued, so neither bounds a client that sends but never reads.
+     */
+    private static final int MAX_BACKLOG_BYTES = 4 << 20;
+
     private enum Ending {
         NO,
         /** The first GOAWAY and the PING have been sent; new streams are still accepted. */
@@ -46,18 +53,41 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     private final class WriteTimer extends TimerWheel.Timer {
         private long unwrittenWhenArmed;
 
+        // The backlog can grow while the client reads, so progress is also measured at its first buffer.
+        private @Nullable Object firstWhenArmed;
+        private long offsetWhenArmed;
+
         void start() {
-            unwrittenWhenArmed = unwritten();
-            worker.wheel().arm(this, System.nanoTime() + Downstream.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
+            ChannelOutboundBuffer backlog = backlog();
+            if (backlog != null) {
+                unwrittenWhenArmed = backlog.totalPendingWriteBytes();
+                firstWhenArmed = backlog.current();
+                offsetWhenArmed = backlog.currentProgress();
+                worker.wheel()
+                        .arm(this, System.nanoTime() + Downstream.WRITE_TIMEOUT_FACTOR * listener.bodyTimeoutNanos());
+            }
+        }
+
+        void stop() {
+            firstWhenArmed = null;
+            worker.wheel().disarm(this);
+        }
+
+        @SuppressWarnings("ReferenceEquality") // a buffer that has been written is released, and has no content
+        private boolean hasProgressed(ChannelOutboundBuffer backlog) {
+            return backlog.totalPendingWriteBytes() < unwrittenWhenArmed
+                    || backlog.current() != firstWhenArmed
+                    || backlog.currentProgress() != offsetWhenArmed;
         }
 
         @Override
         public void expired(long nowNanos) {
-            if (unwritten() == unwrittenWhenArmed) {
+            ChannelOutboundBuffer backlog = backlog();
+            if (backlog != null && hasProgressed(backlog)) {
+                start();
+            } else {
                 listener.stats().bodyTimeouts++;
                 connection.close();
-            } else {
-                start();
             }
         }
     }
@@ -153,6 +183,9 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     @Override
     public void headers(int streamId, @Nullable Http2Stream stream, byte[] block, int from, int to, boolean end) {
         blockOpen = false;
+        if (stalled && connection.channel().bytesBeforeWritable() > MAX_BACKLOG_BYTES) {
+            connection.channel().config().setAutoRead(false);
+        }
         Http2HeadTranslator translator = worker.http2Translator();
         boolean trailers = stream != null;
         if (trailers) {
@@ -288,10 +321,11 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
     @Override
     public void writabilityChanged(boolean writable) {
         stalled = !writable;
-        if (stalled && !connection.isClosed()) {
+        if (writable) {
+            writeTimer.stop();
+            connection.channel().config().setAutoRead(true);
+        } else if (!connection.isClosed()) {
             writeTimer.start();
-        } else {
-            worker.wheel().disarm(writeTimer);
         }
     }
 
@@ -302,9 +336,9 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
         }
     }
 
-    private long unwritten() {
-        var outbound = connection.channel().unsafe().outboundBuffer();
-        return outbound == null ? 0 : outbound.totalPendingWriteBytes();
+    /** Returns the output that the socket has not accepted yet, or null once the channel is closed. */
+    private @Nullable ChannelOutboundBuffer backlog() {
+        return connection.channel().unsafe().outboundBuffer();
     }
 
     private void timedOut() {

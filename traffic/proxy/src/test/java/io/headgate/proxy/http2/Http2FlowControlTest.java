@@ -1,7 +1,10 @@
 package io.headgate.proxy.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.testing.Http2Endpoint;
 import io.headgate.proxy.testing.Http2ProxyFixture;
@@ -12,6 +15,7 @@ import io.headgate.testkit.Await;
 import io.headgate.testkit.TestLevel;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -111,7 +115,7 @@ class Http2FlowControlTest {
             var streamId = new AtomicInteger(1);
             Await.until("the connection is closed", () -> {
                 try {
-                    wire.get(streamId.addAndGet(2), "/hold");
+                    wire.get(streamId.addAndGet(2), "/status/204");
                     return false;
                 } catch (IOException _) {
                     return true;
@@ -119,6 +123,48 @@ class Http2FlowControlTest {
             });
             assertThat(gate.listenerStats().bodyTimeouts()).isPositive();
             assertThat(gate.listenerStats().http2Failures()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void requestsAreNotReadWhileTheirResponsesPileUp() throws IOException {
+        gate.timeouts =
+                new HttpListener.Timeouts(Duration.ofSeconds(60), Duration.ofSeconds(60), Duration.ofMillis(200));
+        LocalResponse large = LocalResponse.empty(204, "test").with("x-large", "X".repeat(4096));
+        gate.filter = _ -> new FilterResult.Respond(large);
+        gate.serve(endpoint.address());
+        try (RawHttp2Connection wire = gate.connect()) {
+            assertThatIOException().isThrownBy(() -> {
+                for (int streamId = 1; streamId < 2_000_000; streamId += 2) {
+                    wire.get(streamId, "/");
+                }
+            });
+            assertThat(gate.listenerStats().bodyTimeouts()).isOne();
+            assertThat(gate.listenerStats().requests()).isLessThan(10_000);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void readingResumesWhenTheClientTakesItsResponses() throws Exception {
+        LocalResponse large = LocalResponse.empty(204, "test").with("x-large", "X".repeat(15_000));
+        gate.filter = _ -> new FilterResult.Respond(large);
+        gate.serve(endpoint.address());
+        try (RawHttp2Connection wire = gate.connect()) {
+            var burst = new ByteArrayOutputStream();
+            byte[] block = RawHttp2Connection.encode(RawHttp2Connection.request("GET", "/"));
+            for (int streamId = 1; streamId < 2000; streamId += 2) {
+                burst.writeBytes(RawHttp2Connection.frame(
+                        Http2Constants.HEADERS,
+                        Http2Constants.END_HEADERS | Http2Constants.END_STREAM,
+                        streamId,
+                        block));
+            }
+            wire.write(burst.toByteArray());
+            Await.until("4 MiB of responses", () -> gate.listenerStats().requests() > 280);
+            wire.get(2001, "/");
+            assertThat(wire.over(2001).ended).isTrue();
         }
     }
 
