@@ -186,7 +186,9 @@ final class MemberFailover implements AutoCloseable {
         while (awaited.equals(search)) {
             long nowNanos = System.nanoTime();
             long leftNanos = timeout.toNanos() - (nowNanos - startNanos);
-            if (awaited.leaderless >= 0 && (leftNanos <= 0 || nowNanos - startNanos >= QUORUM_WAIT_NANOS)) {
+            // Other calls may be using the selected member, which keeps them while it is only slow.
+            boolean mayMove = isNew || !awaited.hasHeadStart;
+            if (mayMove && awaited.leaderless >= 0 && (leftNanos <= 0 || nowNanos - startNanos >= QUORUM_WAIT_NANOS)) {
                 selected = awaited.leaderless;
                 return true;
             }

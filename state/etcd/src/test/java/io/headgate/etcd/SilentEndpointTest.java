@@ -139,15 +139,7 @@ class SilentEndpointTest {
     @Test
     void aStoreWithoutALeaderGetsAtMostOneNewConnectionPerSecond() throws Exception {
         InetSocketAddress address = FreePorts.nextAddress();
-        Server leaderless = NettyServerBuilder.forAddress(address)
-                .addService(ServerServiceDefinition.builder("etcdserverpb.KV")
-                        .addMethod(EtcdMethods.RANGE, (call, _) -> {
-                            call.close(Status.UNAVAILABLE.withDescription(EtcdError.NO_LEADER.text()), new Metadata());
-                            return new ServerCall.Listener<RangeRequest>() {};
-                        })
-                        .build())
-                .build()
-                .start();
+        Server leaderless = serveWithoutLeader(address);
         long startNanos = System.nanoTime();
         try (var relay = new SilentRelay(address);
                 var store = connect(relay.port(), Duration.ofSeconds(3))) {
@@ -160,6 +152,48 @@ class SilentEndpointTest {
         } finally {
             leaderless.shutdownNow();
         }
+    }
+
+    @Test
+    void aNewHandleDoesNotMoveAClientFromASlowMemberToOneWithoutALeader() throws Exception {
+        InetSocketAddress address = FreePorts.nextAddress();
+        Server leaderless = serveWithoutLeader(address);
+        var resumed = new CompletableFuture<Boolean>();
+        try (var server = EphemeralServer.start();
+                var relay = new SilentRelay(server.address());
+                var channel = new FailoverChannel(List.of(
+                        EtcdConnection.to("127.0.0.1", relay.port(), /* tls= */ null),
+                        EtcdConnection.to("127.0.0.1", address.getPort(), /* tls= */ null)))) {
+            MemberFailover selector = channel.selector();
+            Await.until(
+                    "the member with a quorum",
+                    () -> selector.awaitMember(Await.LIMIT) && selectedMember(selector) == 0);
+            relay.delayOldConnections(resumed);
+
+            assertThat(selector.awaitMember(Duration.ofMillis(1500))).isFalse();
+            assertThat(selectedMember(selector)).isZero();
+        } finally {
+            resumed.complete(true);
+            leaderless.shutdownNow();
+        }
+    }
+
+    private static int selectedMember(MemberFailover selector) {
+        MemberFailover.TrackedCall call = selector.track(/* isLongLived= */ false, () -> true);
+        call.end(/* hasFailed= */ false);
+        return call.member();
+    }
+
+    private static Server serveWithoutLeader(InetSocketAddress address) throws IOException {
+        return NettyServerBuilder.forAddress(address)
+                .addService(ServerServiceDefinition.builder("etcdserverpb.KV")
+                        .addMethod(EtcdMethods.RANGE, (call, _) -> {
+                            call.close(Status.UNAVAILABLE.withDescription(EtcdError.NO_LEADER.text()), new Metadata());
+                            return new ServerCall.Listener<RangeRequest>() {};
+                        })
+                        .build())
+                .build()
+                .start();
     }
 
     private static String nextValue(Subscription watch) throws InterruptedException {
