@@ -19,6 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Exchanges the bans of global rate limits between nodes through the store. Blocks; confined to one thread.
@@ -34,6 +36,7 @@ final class BanSync {
     static final KeyRange COUNTER = KeyRange.of(Bytes.of(ROOT));
 
     private static final KeyRange BATCHES = KeyRange.prefix(Bytes.of(ROOT + "/"));
+    private static final Pattern BATCH_KEY = Pattern.compile(ROOT + "/(0[0-9]{18})");
 
     /** The batches that are read or deleted at a time. */
     private static final int PAGE = 30;
@@ -107,13 +110,20 @@ final class BanSync {
         readFor = bans.keySet();
         boolean hasMore = !bans.isEmpty();
         while (hasMore) {
+            long before = lastRead;
             List<KeyValue> page = store.range(new KeyRange(key(lastRead + 1), BATCHES.to()), PAGE);
             page.forEach(batch -> adopt(batch, bans));
-            hasMore = page.size() == PAGE;
+            hasMore = page.size() == PAGE && lastRead > before;
         }
     }
 
     private void adopt(KeyValue stored, Map<String, KeyBans> bans) {
+        Matcher number = BATCH_KEY.matcher(stored.key().text());
+        if (!number.matches()) {
+            return;
+        }
+        // Advanced first, so that an unparsable batch fails one read, and holds up neither later bans nor the divider.
+        lastRead = Long.parseLong(number.group(1));
         long nowMillis = clock.millis();
         parse(stored, value -> Json.read(value.toArray(), Batch.class).untilMillis)
                 .forEach((limit, keys) -> {
@@ -129,7 +139,6 @@ final class BanSync {
                         }
                     });
                 });
-        lastRead = Long.parseLong(stored.key().text().substring(ROOT.length() + 1));
     }
 
     private static Bytes key(long number) {

@@ -2,6 +2,7 @@ package io.headgate.ratelimit.share;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.headgate.limit.KeyBans;
 import io.headgate.limit.RateShare;
@@ -175,6 +176,24 @@ class ShareSyncTest {
         one.look();
         assertThat(store.range(KeyRange.prefix(Bytes.of("/headgate/share/bans/")), 0))
                 .hasSize(1);
+    }
+
+    @Test
+    void anUnparsableBatchOfBansIsReportedAndHoldsUpNoLaterOne() {
+        store.put(Bytes.of("/headgate/share/bans"), Bytes.of("1"), 0);
+        store.put(Bytes.of("/headgate/share/bans/0000000000000000001"), Bytes.of("{"), 0);
+        store.put(Bytes.of("/headgate/share/bans/stray"), Bytes.of("{"), 0);
+        var policy = new KeyBans.Policy(TimeUnit.MINUTES.toNanos(1), /* countsFailures= */ false, /* isShared= */ true);
+        Node one = new Node("one", policy);
+        Node other = new Node("other", policy);
+        assertThatThrownBy(one::look).hasMessageContaining("bans/0000000000000000001");
+        assertThatThrownBy(other::look).hasMessageContaining("bans/0000000000000000001");
+
+        requireNonNull(one.limit.bans()).impose(CLIENT, nowNanos);
+        one.look();
+        other.look();
+        assertThat(requireNonNull(other.limit.bans()).leftNanos(CLIENT, nowNanos))
+                .isPositive();
     }
 
     @ParameterizedTest
