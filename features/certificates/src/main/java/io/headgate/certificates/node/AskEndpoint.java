@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -41,7 +42,9 @@ final class AskEndpoint {
         String query = ask.getRawQuery() == null ? "" : ask.getRawQuery() + "&";
         URI uri = URI.create(
                 ask.getScheme() + "://" + ask.getRawAuthority() + ask.getRawPath() + "?" + query + "domain=" + name);
-        int status = client().status(BlockingHttpClient.Request.get(uri), TIMEOUT);
+        // Some firewalls reject a request without Accept, which would count as a denial.
+        var request = new BlockingHttpClient.Request("GET", uri, Map.of("Accept", "*/*"), "");
+        int status = client().status(request, TIMEOUT);
         if (status < 200 || status >= 500) {
             throw new IOException("status " + status);
         }

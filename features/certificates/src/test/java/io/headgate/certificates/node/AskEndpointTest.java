@@ -17,8 +17,10 @@ class AskEndpointTest {
     @Test
     void onlyA2xxResponseAllowsAName() throws IOException {
         List<String> requests = new CopyOnWriteArrayList<>();
+        List<String> accepted = new CopyOnWriteArrayList<>();
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
+            accepted.add(String.valueOf(exchange.getRequestHeaders().getFirst("Accept")));
             requests.add(exchange.getRequestURI().toString());
             exchange.getResponseHeaders().set("Location", "/200");
             exchange.sendResponseHeaders(
@@ -39,6 +41,7 @@ class AskEndpointTest {
         } finally {
             server.stop(0);
         }
+        assertThat(accepted).containsOnly("*/*");
         assertThat(requests)
                 .containsExactly(
                         "/204?key=a%20b&domain=a.test",
