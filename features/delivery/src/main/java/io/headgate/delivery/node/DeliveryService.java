@@ -2,7 +2,6 @@ package io.headgate.delivery.node;
 
 import io.headgate.base.Attempt;
 import io.headgate.base.PrivateFiles;
-import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent.Change;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
@@ -141,11 +140,16 @@ final class DeliveryService implements AutoCloseable {
                 PrivateFiles.replace(marker, new byte[0]);
             }
         } catch (IOException e) {
-            context.events()
-                    .publish(
-                            NodeEvent.Kind.PROBLEM,
-                            "cannot create " + marker + ": " + e + ". Check the permissions of the data directory.");
+            markerFailed("create", marker, e);
         }
+    }
+
+    private void markerFailed(String action, Path marker, IOException e) {
+        context.events()
+                .publish(
+                        NodeEvent.Kind.PROBLEM,
+                        "cannot " + action + " " + marker + ": " + e
+                                + ". Check the permissions of the data directory.");
     }
 
     private void refreshStatus() {
@@ -184,7 +188,7 @@ final class DeliveryService implements AutoCloseable {
 
     void maintain() {
         if (mustOpenStore) {
-            mustOpenStore = !attempt("open the event store", store::open);
+            mustOpenStore = !context.tasks().attempt("delivery-store", this::openStoreAfterHandover);
         }
         if (sealer != null && sealer.haveKeysChanged()) {
             resolver.clear();
@@ -199,20 +203,27 @@ final class DeliveryService implements AutoCloseable {
 
     /** Deletes the marker and returns true if the configuration does not use delivery, and the store is empty. */
     boolean retireIfUnused() {
-        return active.delivery() == null
-                && topics.appliedAt().filter(monitor::wasEmptyAfter).isPresent()
-                && attempt("end delivery", () -> Files.deleteIfExists(DeliveryComponent.marker(context)));
+        if (active.delivery() != null
+                || topics.appliedAt().filter(monitor::wasEmptyAfter).isEmpty()) {
+            return false;
+        }
+        Path marker = DeliveryComponent.marker(context);
+        try {
+            Files.deleteIfExists(marker);
+        } catch (IOException e) {
+            // The next start opens the store once more, and finds it empty.
+            markerFailed("delete", marker, e);
+        }
+        return true;
     }
 
-    private boolean attempt(String action, TaskSupervisor.Work work) {
-        return context.tasks().attempt("delivery-store", () -> {
-            try {
-                work.run();
-            } catch (IOException e) {
-                // Unchecked, so that the supervisor logs it.
-                throw new UncheckedIOException("cannot " + action + ": " + Attempt.reason(e), e);
-            }
-        });
+    private void openStoreAfterHandover() {
+        try {
+            store.open();
+        } catch (IOException e) {
+            // Unchecked, so that the supervisor logs it.
+            throw new UncheckedIOException("cannot open the event store: " + Attempt.reason(e), e);
+        }
     }
 
     /** Adds the sealing keys to those that the certificates have reported, and returns the status of delivery. */
