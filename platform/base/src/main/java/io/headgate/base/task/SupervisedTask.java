@@ -17,6 +17,9 @@ public final class SupervisedTask implements AutoCloseable {
     /** An interrupt does not end a name lookup or a write to a hanging disk, and a shutdown must not wait for one. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The time that an overdue task gets to react to its interrupt, so that it does not write after its owner left. */
+    private static final Duration INTERRUPT_GRACE = Duration.ofMillis(500);
+
     /** The work of a task. All methods are called on the task's thread. */
     @FunctionalInterface
     public interface Step {
@@ -28,7 +31,10 @@ public final class SupervisedTask implements AutoCloseable {
             return DEFAULT_BACKOFF;
         }
 
-        /** Cleans up after the last step, with the interrupt flag cleared. Not called if the task never started. */
+        /**
+         * Cleans up after the last step. The interrupt flag is set only if the timeout for closing has passed. Not
+         * called if the task never started.
+         */
         default void stop() throws Exception {}
     }
 
@@ -40,6 +46,9 @@ public final class SupervisedTask implements AutoCloseable {
 
     /** Guarded by {@code this}. */
     private boolean isStarted;
+
+    /** Whether the timeout for closing has passed. Guarded by {@code this}. */
+    private boolean isOverdue;
 
     SupervisedTask(Thread.Builder threads, TaskOutcomes outcomes, Step step) {
         this.outcomes = outcomes;
@@ -87,7 +96,7 @@ public final class SupervisedTask implements AutoCloseable {
                 }
             }
         }
-        clearInterrupt();
+        resetInterrupt();
         try {
             step.stop();
         } catch (InterruptedException _) {
@@ -118,8 +127,17 @@ public final class SupervisedTask implements AutoCloseable {
     }
 
     /** Synchronized with {@link #cancel}, whose interrupt would otherwise be able to reach {@link Step#stop}. */
-    private synchronized void clearInterrupt() {
-        boolean _ = Thread.interrupted();
+    private synchronized void resetInterrupt() {
+        if (isOverdue) {
+            thread.interrupt();
+        } else {
+            boolean _ = Thread.interrupted();
+        }
+    }
+
+    private synchronized void expire() {
+        isOverdue = true;
+        thread.interrupt();
     }
 
     private synchronized void cancel() {
@@ -140,7 +158,7 @@ public final class SupervisedTask implements AutoCloseable {
         join(timeout);
     }
 
-    /** Interrupts the current step, and waits at most {@code timeout} for it and for {@link Step#stop}. */
+    /** Interrupts the current step, and waits for it and for {@link Step#stop}, which {@code timeout} bounds. */
     public void close(Duration timeout) {
         cancel();
         join(timeout);
@@ -155,7 +173,8 @@ public final class SupervisedTask implements AutoCloseable {
     private void join(Duration timeout) {
         try {
             if (thread.isAlive() && !thread.equals(Thread.currentThread()) && !thread.join(timeout)) {
-                thread.interrupt();
+                expire();
+                boolean _ = thread.join(timeout.isZero() ? timeout : INTERRUPT_GRACE);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -134,7 +134,16 @@ class SupervisedTaskTest {
 
         assertThat(wasInterruptedAtStop).isNotDone();
         pause.complete(Duration.ZERO);
-        assertThat(wasInterruptedAtStop.get()).isFalse();
+        assertThat(wasInterruptedAtStop.get()).isTrue();
+    }
+
+    @Test
+    void aStepThatUsesUpTheTimeoutLeavesNoneForTheCleanUp() throws Exception {
+        SupervisedTask task = scripted(NEVER);
+        task.wake();
+        begun.acquire();
+        task.finish(Duration.ofMillis(1));
+        assertThat(wasInterruptedAtStop.get()).isTrue();
     }
 
     @Test
