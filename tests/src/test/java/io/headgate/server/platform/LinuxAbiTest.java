@@ -10,17 +10,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compiles the constants and struct offsets in Headgate's classes as assertions against Linux's C headers. */
 @Tag("system-node")
-@Tag("exhaustive")
 final class LinuxAbiTest {
     private static final Path TABLE = Path.of("src/test/resources/io/headgate/server/platform/linux-abi.txt");
 
+    @Test
+    void everyListedFieldExists() throws Exception {
+        assertThat(assertions()).anyMatch(line -> line.startsWith("_Static_assert("));
+    }
+
     @ParameterizedTest
+    @Tag("exhaustive")
     @ValueSource(strings = {"gcc", "aarch64-linux-gnu-gcc"})
     void constantsAndLayoutsMatchTheHeaders(String compiler, @TempDir Path directory) throws Exception {
         Counterparts.require(compiler, "/usr/include/errno.h", "/usr/aarch64-linux-gnu/include/errno.h");
