@@ -144,9 +144,8 @@ final class ReleasedStateTest {
     }
 
     private void checkTables() throws IOException {
-        assertThat(query("select * from report order by id").out())
-                .contains("Zoë")
-                .isEqualTo(text("report.csv"));
+        Run report = query("select * from report order by id");
+        assertThat(report.out()).as(report.err()).contains("Zoë").isEqualTo(text("report.csv"));
         assertThat(query("select customer from orders where total = 7").out().lines())
                 .containsExactly("customer", "2");
         assertThat(query("insert into customers (name) values ('Eve')")).returns(0, Run::exitCode);
@@ -219,8 +218,9 @@ final class ReleasedStateTest {
         assertThat(process.ownEnd()).isNull();
     }
 
+    /** The first login loads the SQL engine, which can outlast the default timeout on a busy machine. */
     private Run query(String statement) {
-        return headgate("sql", "-c", statement, "-o", "csv");
+        return headgate("sql", "--timeout", "2m", "-c", statement, "-o", "csv");
     }
 
     private Run headgate(String... arguments) {

@@ -59,7 +59,7 @@ final class SqlListenerTest {
     }
 
     private static Run ask(String address, String user, String... more) {
-        List<String> arguments = new ArrayList<>(List.of("sql", "--endpoints", address, "-u", user));
+        List<String> arguments = new ArrayList<>(List.of("sql", "--timeout", "2m", "--endpoints", address, "-u", user));
         arguments.addAll(List.of(more));
         return RunningStore.headgate(arguments.toArray(String[]::new));
     }

@@ -179,8 +179,8 @@ class StoreLoginTest {
         etcdctl("auth", "enable");
         String token =
                 Files.writeString(directory.resolve("token"), "ada-secret").toString();
-        Function<String, Run> query = statement ->
-                RunningStore.headgate("sql", "--endpoints", sql, "-u", "ada", "--token-file", token, "-c", statement);
+        Function<String, Run> query = statement -> RunningStore.headgate(
+                "sql", "--timeout", "2m", "--endpoints", sql, "-u", "ada", "--token-file", token, "-c", statement);
 
         assertThat(query.apply("create table t (id int primary key)").err()).isEmpty();
         // More writes than fit into a transaction over the network.
