@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,8 +126,9 @@ class DemoTest {
 
     @Test
     @Tag("exhaustive")
+    @EnabledOnOs(OS.LINUX)
     void aHangUpRemovesTheTemporaryFiles() throws Exception {
-        try (var demo = RunningDemo.start(directory, "demo --port 0")) {
+        try (var demo = RunningDemo.startAsInATerminal(directory, "demo --port 0")) {
             demo.awaitNodes(3);
             signal("-HUP", demo.process().toHandle());
 

@@ -33,6 +33,11 @@ record RunningDemo(Process process, Path log, Path temporary) implements AutoClo
         return launch(directory, List.of(), List.of(), arguments);
     }
 
+    /** Starts a demo that receives SIGHUP even if the tests run under nohup, whose children ignore it. */
+    static RunningDemo startAsInATerminal(Path directory, String arguments) throws IOException {
+        return launch(directory, List.of("env", "--default-signal=HUP"), List.of(), arguments);
+    }
+
     /** Starts a demo on NIO, with 127.0.0.1 as the only IPv4 address. Skips the test without network namespaces. */
     static RunningDemo startAsOnMacOs(Path directory, String arguments) throws IOException, InterruptedException {
         assumeTrue(hasNamespaces(), "needs unshare, ip and user namespaces");
