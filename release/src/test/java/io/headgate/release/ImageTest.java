@@ -61,7 +61,8 @@ final class ImageTest {
                     .filter(line -> line.contains("io.headgate.") && line.contains(" source: "))
                     // The JVM caches neither the classes of type switches nor those that extend picocli's old ones.
                     .filter(line -> !line.matches(".*([$][$]TypeSwitch|UsageError|GroupedHelp|DurationConverter).*"))
-                    .filter(line -> !line.matches(".*[.](process|admin|member|node|cli|server)[.].*[$][$]Lambda.*"))
+                    .filter(line ->
+                            !line.matches(".*[.](process|admin|member|component|node|cli|server)[.].*[$][$]Lambda.*"))
                     .toList();
             assertThat(ours)
                     .as("a start takes all that it needs from the AOT cache")
