@@ -103,7 +103,7 @@ public final class ProxyEventLogger implements ProxyEvent.Sink, HealthFeed.Liste
     }
 
     private void balance(String pool, int worker, BalanceEvent event) {
-        String where = "pool " + pool + ", worker " + worker + ": ";
+        String where = "pool " + pool + ": ";
         SequencedMap<String, Object> fields = fields(entry("pool", pool), entry("worker", (long) worker));
         switch (event) {
             case BalanceEvent.Ejected(var id, var failures, var duration) -> {

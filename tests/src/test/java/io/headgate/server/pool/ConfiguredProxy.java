@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.Objects;
 
 /** A proxy with one worker, one listener {@code front} and one pool {@code app}, which is configured in YAML. */
 final class ConfiguredProxy implements AutoCloseable {
@@ -68,7 +69,7 @@ final class ConfiguredProxy implements AutoCloseable {
     }
 
     private List<EndpointView> endpoints() {
-        return proxy.stats().pools().getOrDefault("app", List.of()).getFirst().endpoints();
+        return Objects.requireNonNull(proxy.stats().pools().get("app")).endpoints();
     }
 
     EndpointStats stats(int endpoint) {

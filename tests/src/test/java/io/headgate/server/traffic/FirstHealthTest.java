@@ -89,8 +89,7 @@ final class FirstHealthTest {
                 accepts.accept().close();
                 assertThat(node.proxy.stats().pools().get("api" + i))
                         .as("run %d", i)
-                        .hasSize(RunningNode.WORKERS)
-                        .allSatisfy(view -> assertThat(view.available()).isEqualTo(1));
+                        .satisfies(view -> assertThat(view.available()).isEqualTo(1));
             }
         }
     }

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects an endpoint of one pool for each request, and tracks the endpoints' load and health for that purpose.
- * Confined to one event loop; there is one instance per pool and loop. No method performs I/O; times are monotonic
- * nanoseconds and never decrease between calls.
+ * Thread-safe; a node has one instance per pool. No method performs I/O; times are monotonic nanoseconds.
+ *
+ * <p>Selecting, beginning and ending a request take no lock. The lock is taken when the set of usable endpoints or
+ * their weights change, and by the first selection after that.
  *
  * <p>An {@link EndpointSelection} decides which endpoints are usable. There is one for the whole pool and, if the plan
  * is {@linkplain BalancerPlan#withSites for tied traffic}, one for each site. They share the endpoints' state.
@@ -25,6 +27,9 @@ public final class Balancer {
     /** Events kept for {@link #takeEvents}; the oldest go first when nobody takes them. */
     static final int MAX_EVENTS = 1024;
 
+    /** Common to a balancer and its successors. Guards all writes, and reads of fields that are not volatile. */
+    private final Object lock;
+
     private final BalancerPlan plan;
     private final EndpointState[] endpoints;
     private final EndpointSelection whole;
@@ -33,7 +38,7 @@ public final class Balancer {
     private final Map<String, EndpointSelection> bySite = new HashMap<>();
 
     /** The selection at a site without endpoints; null until it is needed. */
-    private @Nullable EndpointSelection nowhere;
+    private volatile @Nullable EndpointSelection nowhere;
 
     /** The site whose panic and backup level are reported as the pool's; null for the whole pool. */
     private @Nullable String reportedSite;
@@ -41,7 +46,9 @@ public final class Balancer {
     private final double halfLivesPerNano;
     private final ArrayDeque<BalanceEvent> events;
 
-    /** Whether a successor has taken over; then this only ends requests. */
+    private volatile boolean hasEvents;
+
+    /** Whether a successor has taken over; the usable set then no longer changes. */
     private boolean retired;
 
     // What refresh derives from the endpoints.
@@ -56,13 +63,13 @@ public final class Balancer {
     private boolean panic;
 
     /** When time alone changes something next: an ejection ends, a weight grows. Has meaning while {@link #timed}. */
-    private long wakeNanos;
+    private volatile long wakeNanos;
 
-    private boolean timed;
+    private volatile boolean timed;
 
-    /** The first balancer of a pool on a loop. */
+    /** Creates the first balancer of a pool. */
     public Balancer(BalancerPlan plan, long nowNanos) {
-        this(plan, new ArrayDeque<>(), nowNanos);
+        this(plan, new Object(), new ArrayDeque<>(), nowNanos);
         var initial = plan.config().healthChecked() ? EndpointHealth.PENDING : EndpointHealth.HEALTHY;
         for (int i = 0; i < endpoints.length; i++) {
             var spec = plan.endpoints().get(i);
@@ -73,23 +80,35 @@ public final class Balancer {
         refresh(nowNanos);
     }
 
-    private Balancer(BalancerPlan plan, ArrayDeque<BalanceEvent> events, long nowNanos) {
+    private Balancer(BalancerPlan plan, Object lock, ArrayDeque<BalanceEvent> events, long nowNanos) {
+        this.lock = lock;
         this.plan = plan;
         this.endpoints = new EndpointState[plan.endpoints().size()];
         this.whole = new EndpointSelection(this, plan.whole(), nowNanos);
         plan.sites().forEach((site, scope) -> bySite.put(site, new EndpointSelection(this, scope, nowNanos)));
         this.halfLivesPerNano = plan.halfLivesPerNano();
         this.events = events;
+        this.hasEvents = !events.isEmpty();
     }
 
     /**
      * The balancer of the pool as it is configured now. What is known of an endpoint carries over by its id: requests
      * in flight, latency, health, ejection, slow start. Where the new plan has no health checks, all are healthy. This
-     * balancer is retired: from now on it only ends requests, like any other of the pool.
+     * balancer is retired: workers that have not switched yet still select among the endpoints that are usable now.
      */
     public Balancer successor(BalancerPlan newPlan, long nowNanos) {
-        checkNotRetired();
-        var next = new Balancer(newPlan, events, nowNanos);
+        synchronized (lock) {
+            checkNotRetired();
+            whole.usable();
+            bySite.values().forEach(EndpointSelection::usable);
+            retired = true;
+            timed = false;
+            return handOver(newPlan, nowNanos);
+        }
+    }
+
+    private Balancer handOver(BalancerPlan newPlan, long nowNanos) {
+        var next = new Balancer(newPlan, lock, events, nowNanos);
         next.panic = panic;
         next.reportedSite = reportedSite;
         boolean checked = newPlan.config().healthChecked();
@@ -110,7 +129,6 @@ public final class Balancer {
                 state.abandon();
             }
         }
-        retired = true;
         next.settle();
         next.refresh(nowNanos);
         return next;
@@ -141,10 +159,12 @@ public final class Balancer {
 
     /** Returns a selection without endpoints. */
     public EndpointSelection nowhere() {
-        if (nowhere == null) {
-            nowhere = new EndpointSelection(this, plan.nowhere(), /* seed= */ 0);
+        EndpointSelection empty = nowhere;
+        if (empty == null) {
+            empty = new EndpointSelection(this, plan.nowhere(), /* seed= */ 0);
+            nowhere = empty;
         }
-        return nowhere;
+        return empty;
     }
 
     /** Calls {@link EndpointSelection#pick} for the whole pool. */
@@ -159,8 +179,10 @@ public final class Balancer {
 
     /** Makes panic and its events describe one site, because all traffic goes there, or with null the whole pool. */
     public void reportOn(@Nullable String site) {
-        reportedSite = site;
-        reportPanic();
+        synchronized (lock) {
+            reportedSite = site;
+            reportPanic();
+        }
     }
 
     private void reportPanic() {
@@ -175,16 +197,23 @@ public final class Balancer {
         return (reportedSite == null ? whole : at(plan.siteOf(state.spec().site()))).standsBy(state);
     }
 
-    /** Counts a request as in flight at an endpoint. Each one is ended once, by {@link #end}. */
+    /**
+     * Counts a request as in flight at an endpoint. Each one is ended once, by {@link #end}.
+     *
+     * @return null if the endpoint is at its limit, which another thread may have reached since the pick
+     */
+    public @Nullable EndpointState tryBegin(int index) {
+        return endpoints[index].begin(plan.config().limits().requests()) ? endpoints[index] : null;
+    }
+
+    /** Like {@link #tryBegin}, but ignores the limit. */
     public EndpointState begin(int index) {
-        checkNotRetired();
-        var state = endpoints[index];
-        state.begin();
-        return state;
+        endpoints[index].begin(Integer.MAX_VALUE);
+        return endpoints[index];
     }
 
     /**
-     * Counts a request as no longer in flight, and learns from it. Any balancer of the pool on this loop may be asked,
+     * Counts a request as no longer in flight, and learns from it. Any balancer of the pool may be called,
      * retired or not: it counts where the endpoint is now.
      *
      * @param state what {@link #begin} returned
@@ -192,32 +221,51 @@ public final class Balancer {
      * @throws IllegalStateException if the endpoint has no request in flight
      */
     public void end(EndpointState state, EndpointOutcome outcome, long latencyNanos, long nowNanos) {
-        state.end(outcome, latencyNanos, nowNanos, halfLivesPerNano);
-        var owner = state.owner();
-        if (owner != null && (outcome == EndpointOutcome.FAILURE || outcome == EndpointOutcome.CONNECT_FAILURE)) {
-            owner.ejectIfFailing(state, nowNanos);
+        state.end();
+        record(state, outcome, latencyNanos, nowNanos);
+    }
+
+    /** Like {@link #end}, but leaves the request in flight: for a relayed connection that has been established. */
+    public void record(EndpointState state, EndpointOutcome outcome, long latencyNanos, long nowNanos) {
+        state.record(outcome, latencyNanos, nowNanos, halfLivesPerNano);
+        if ((outcome == EndpointOutcome.FAILURE || outcome == EndpointOutcome.CONNECT_FAILURE) && isFailing(state)) {
+            synchronized (lock) {
+                var owner = state.owner();
+                if (owner != null) {
+                    owner.ejectIfFailing(state, nowNanos);
+                }
+            }
         }
+    }
+
+    private static boolean isFailing(EndpointState state) {
+        var owner = state.owner();
+        var ejection = owner == null ? null : owner.plan.config().ejection();
+        return ejection != null && state.failures() >= ejection.consecutiveFailures();
     }
 
     private void ejectIfFailing(EndpointState state, long nowNanos) {
         var ejection = plan.config().ejection();
-        if (ejection == null || state.failures() < ejection.consecutiveFailures()) {
+        int failures = state.failures();
+        if (ejection == null || failures < ejection.consecutiveFailures()) {
             return;
         }
         advance(nowNanos);
         if (state.available() && (isExemptFromCap(state) || cappedEjections() < ejectionCap())) {
             var duration = state.eject(ejection, nowNanos);
-            tell(new BalanceEvent.Ejected(state.id(), state.failures(), duration));
+            tell(new BalanceEvent.Ejected(state.id(), failures, duration));
             refresh(nowNanos);
         }
     }
 
     /** What an active check says. Ignored if the pool has no health checks: a last result may come late. */
     public void health(int index, EndpointHealth health, long nowNanos) {
-        checkNotRetired();
-        if (plan.config().healthChecked() && endpoints[index].health() != health) {
-            endpoints[index].health(health, nowNanos);
-            refresh(nowNanos);
+        synchronized (lock) {
+            checkNotRetired();
+            if (plan.config().healthChecked() && endpoints[index].health() != health) {
+                endpoints[index].health(health, nowNanos);
+                refresh(nowNanos);
+            }
         }
     }
 
@@ -227,10 +275,12 @@ public final class Balancer {
      * full time.
      */
     public void checkPassed(int index, long begunNanos, long nowNanos) {
-        checkNotRetired();
-        if (endpoints[index].isAcquittedBy(begunNanos)) {
-            takeBack(endpoints[index], nowNanos);
-            refresh(nowNanos);
+        synchronized (lock) {
+            checkNotRetired();
+            if (endpoints[index].isAcquittedBy(begunNanos)) {
+                takeBack(endpoints[index], nowNanos);
+                refresh(nowNanos);
+            }
         }
     }
 
@@ -239,9 +289,17 @@ public final class Balancer {
      * so that the views and events of a pool without traffic are right too.
      */
     public void advance(long nowNanos) {
-        if (timed && wakeNanos - nowNanos <= 0) {
-            refresh(nowNanos);
+        if (isDue(nowNanos)) {
+            synchronized (lock) {
+                if (isDue(nowNanos)) {
+                    refresh(nowNanos);
+                }
+            }
         }
+    }
+
+    private boolean isDue(long nowNanos) {
+        return timed && wakeNanos - nowNanos <= 0;
     }
 
     /** Endpoints in the plan, indexes {@code 0..size - 1}. */
@@ -266,48 +324,61 @@ public final class Balancer {
 
     /** Endpoints that take new work, are healthy and not ejected. */
     public int availableCount() {
-        return available;
+        synchronized (lock) {
+            return available;
+        }
     }
 
     /** Endpoints that take new work and are missed when they are not available. */
     public int knownCount() {
-        return known;
+        synchronized (lock) {
+            return known;
+        }
     }
 
     /** Endpoints that would be known and available, had requests not failed there. */
     public int ejectedCount() {
-        return ejected;
+        synchronized (lock) {
+            return ejected;
+        }
     }
 
     /** Whether endpoints are in use that are not available, because too few are. */
     public boolean inPanic() {
-        return panic;
+        synchronized (lock) {
+            return panic;
+        }
     }
 
     /** All endpoints as they are now, by index. Allocates. */
     public List<EndpointView> views(long nowNanos) {
         var views = new ArrayList<EndpointView>(endpoints.length);
-        for (var state : endpoints) {
-            views.add(new EndpointView(
-                    state.spec(),
-                    state.settled() ? state.health() : EndpointHealth.PENDING,
-                    state.ejected(),
-                    state.available() && !standsBy(state),
-                    state.inFlight(),
-                    state.failures(),
-                    (long) state.latencyNanos(nowNanos, halfLivesPerNano)));
+        synchronized (lock) {
+            for (var state : endpoints) {
+                views.add(new EndpointView(
+                        state.spec(),
+                        state.settled() ? state.health() : EndpointHealth.PENDING,
+                        state.ejected(),
+                        state.available() && !standsBy(state),
+                        state.inFlight(),
+                        state.failures(),
+                        (long) state.latencyNanos(nowNanos, halfLivesPerNano)));
+            }
         }
         return views;
     }
 
     /** Events since the last call, oldest first; beyond {@value #MAX_EVENTS} only the newest. */
     public List<BalanceEvent> takeEvents() {
-        if (events.isEmpty()) {
+        if (!hasEvents) {
             return List.of();
         }
-        var taken = List.copyOf(events);
-        events.clear();
-        return taken;
+        synchronized (lock) {
+            var taken = List.copyOf(events);
+            events.clear();
+            hasEvents = false;
+            return taken;
+        }
     }
 
     private void tell(BalanceEvent event) {
@@ -315,9 +386,14 @@ public final class Balancer {
             events.removeFirst();
         }
         events.addLast(event);
+        hasEvents = true;
     }
 
-    void checkNotRetired() {
+    Object lock() {
+        return lock;
+    }
+
+    private void checkNotRetired() {
         if (retired) {
             throw new IllegalStateException("balancer: retired (expected: its successor is asked)");
         }

@@ -6,16 +6,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pool's validated and compiled configuration: the parts that are expensive to build and the same for every event
- * loop. Immutable; built on a control thread and shared by all loops, each of which creates its own {@link Balancer}
- * from it.
+ * A pool's validated and compiled configuration: the parts that are expensive to build. Immutable; built on a control
+ * thread, which then creates a {@link Balancer} from it.
  */
 public final class BalancerPlan {
-    /** A smooth turn and a random draw cost memory and time per endpoint and loop; a pool beyond this is several. */
+    /** A smooth turn and a random draw cost memory and time per endpoint; a pool beyond this is several. */
     public static final int MAX_ENDPOINTS = 65_535;
 
     private final BalancerConfig config;
@@ -70,12 +71,12 @@ public final class BalancerPlan {
                     || endpoints.get(member).site().equals(config.ownSite());
         }
 
-        EndpointTier newOwnTier(long seed) {
-            return newTier(own, ownTable, seed);
+        EndpointTier newOwnTier(IntFunction<EndpointState> states, ToIntFunction<EndpointState> weights, int last) {
+            return newTier(own, ownTable, states, weights, last);
         }
 
-        EndpointTier newOthersTier(long seed) {
-            return newTier(others, othersTable, seed);
+        EndpointTier newOthersTier(IntFunction<EndpointState> states, ToIntFunction<EndpointState> weights, int last) {
+            return newTier(others, othersTable, states, weights, last);
         }
     }
 
@@ -185,21 +186,35 @@ public final class BalancerPlan {
         return new Scope(/* isWhole= */ false, IntStream.empty());
     }
 
-    private EndpointTier newTier(int[] indexes, @Nullable MaglevTable table, long seed) {
-        return new EndpointTier(indexes, endpoints.size(), config.limits().requests(), chooser(indexes, table, seed));
+    /** @param weights returns 0 for an endpoint that is not usable */
+    private EndpointTier newTier(
+            int[] indexes,
+            @Nullable MaglevTable table,
+            IntFunction<EndpointState> states,
+            ToIntFunction<EndpointState> weights,
+            int last) {
+        List<EndpointTier.Member> members = new ArrayList<>();
+        for (int index : indexes) {
+            EndpointState state = states.apply(index);
+            int weight = weights.applyAsInt(state);
+            if (weight > 0) {
+                members.add(new EndpointTier.Member(state, index, weight));
+            }
+        }
+        return new EndpointTier(
+                members, endpoints.size(), config.limits().requests(), tier -> chooser(tier, indexes, table, last));
     }
 
-    private EndpointChooser chooser(int[] indexes, @Nullable MaglevTable table, long seed) {
-        int capacity = indexes.length;
-        if (capacity == 0) {
-            // An empty tier never chooses, so it has no table.
-            return new RoundRobinChooser(capacity, endpoints.size(), seed);
+    private EndpointChooser chooser(EndpointTier tier, int[] indexes, @Nullable MaglevTable table, int last) {
+        if (tier.size() == 0) {
+            // An empty tier never chooses, so it needs no table.
+            return new RandomChooser(tier);
         }
         return switch (config.policy()) {
-            case BalancingPolicy.RoundRobin() -> new RoundRobinChooser(capacity, endpoints.size(), seed);
-            case BalancingPolicy.Random() -> new RandomChooser(capacity);
-            case BalancingPolicy.LeastRequest(var choices) -> new LeastRequestChooser(capacity, choices);
-            case BalancingPolicy.PeakEwma _ -> new PeakEwmaChooser(capacity, halfLivesPerNano());
+            case BalancingPolicy.RoundRobin() -> new RoundRobinChooser(tier, endpoints.size(), last);
+            case BalancingPolicy.Random() -> new RandomChooser(tier);
+            case BalancingPolicy.LeastRequest(var choices) -> new LeastRequestChooser(tier, choices);
+            case BalancingPolicy.PeakEwma _ -> new PeakEwmaChooser(tier, halfLivesPerNano());
             case BalancingPolicy.Maglev _ -> new MaglevChooser(Objects.requireNonNull(table), weighted(indexes));
         };
     }

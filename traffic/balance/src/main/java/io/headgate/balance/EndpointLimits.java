@@ -1,8 +1,7 @@
 package io.headgate.balance;
 
 /**
- * The limits on connections and requests from one {@link Balancer} to one endpoint. A caller with several event loops
- * divides the limits among them first.
+ * The limits on connections and requests from one node to one endpoint.
  *
  * @param connections open connections, at least 1; for the owner of the connections, the balancer does not count them
  * @param pending requests waiting for a connection, 0 or more; likewise for the owner of the connections

@@ -1,10 +1,11 @@
 package io.headgate.balance;
 
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Selects among the endpoints of a whole pool, or of one of its sites. Part of a {@link Balancer}, and confined to its
- * event loop.
+ * Selects among the endpoints of a whole pool, or of one of its sites. Part of a {@link Balancer}, whose lock guards
+ * the mutable fields. Thread-safe: a pick reads one immutable {@link Usable}.
  *
  * <p>A site is treated as if it were the whole pool, with two exceptions, because tied traffic has nowhere else to go.
  * {@link NewWorkPolicy#IN_NEED} has no effect. Ejected endpoints are usable while none is available: the limit on
@@ -51,7 +52,7 @@ import java.util.function.Predicate;
  *
  * <h2>Cost</h2>
  *
- * <p>The usable endpoints lie in arrays that change only when health, ejection or slow start do: {@code O(n)} then, and
+ * <p>The usable endpoints are listed on first use after health, ejection or slow start change: {@code O(n)} then, and
  * per pick what the {@link BalancingPolicy} says. Picks cost {@code O(n)} only while nearly all usable endpoints are at
  * their limit, or have failed the request. Slow start moves weights in {@value #SLOW_START_STEPS} steps.
  */
@@ -66,6 +67,16 @@ public final class EndpointSelection {
     /** Makes the bits that decide the tier independent of those that decide within it. */
     private static final long TIER_SALT = 0x5851F42D4C957F2DL;
 
+    /** Stays empty. */
+    private static final TriedEndpoints NOTHING = new TriedEndpoints();
+
+    /**
+     * The usable endpoints, as of one {@link #refresh}.
+     *
+     * @param hasAvailable whether one of them is available
+     */
+    record Usable(EndpointTier own, EndpointTier others, long ownShare, int activeLevel, boolean hasAvailable) {}
+
     private final Balancer balancer;
     private final BalancerPlan plan;
     private final BalancerPlan.Scope scope;
@@ -73,12 +84,16 @@ public final class EndpointSelection {
     /** The scope's members, in the pool's order. A position here is not an index in the pool. */
     private final EndpointState[] endpoints;
 
-    private final EndpointTier own;
-    private final EndpointTier others;
     private final boolean byKey;
 
-    /** Stays empty. */
-    private final TriedEndpoints nothing = new TriedEndpoints();
+    /** Null from a refresh until the next use. Written under the lock, read by any thread. */
+    private volatile @Nullable Usable usable;
+
+    // The pool indexes after which round robin continues in each tier.
+    private int lastOwn;
+    private int lastOther;
+
+    private long refreshedNanos;
 
     // What refresh derives from the endpoints.
     private int known;
@@ -95,20 +110,21 @@ public final class EndpointSelection {
 
     private boolean panic;
     private boolean spares;
-    private long ownShare;
 
     EndpointSelection(Balancer balancer, BalancerPlan.Scope scope, long seed) {
         this.balancer = balancer;
         this.scope = scope;
         plan = balancer.plan();
         endpoints = new EndpointState[scope.members().length];
-        own = scope.newOwnTier(seed);
-        others = scope.newOthersTier(seed);
+        // The seed keeps nodes from starting at the same endpoint.
+        lastOwn = (int)
+                Math.unsignedMultiplyHigh(KeyHash.mix(seed), plan.endpoints().size());
+        lastOther = lastOwn;
         byKey = plan.config().policy() instanceof BalancingPolicy.Maglev;
     }
 
     /**
-     * Chooses an endpoint for new work. Allocates nothing. Nothing is counted before {@link Balancer#begin}.
+     * Chooses an endpoint for new work. Nothing is counted before {@link Balancer#tryBegin}.
      *
      * @param hash of the request's key; used by {@link BalancingPolicy.Maglev} only
      * @param randomBits 64 uniformly random bits; used by the random policies only, and for sharing between sites
@@ -117,16 +133,17 @@ public final class EndpointSelection {
      * @return an index, {@link Balancer#NONE} or {@link Balancer#FULL}
      */
     public int pick(long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
-        balancer.checkNotRetired();
+
         balancer.advance(nowNanos);
-        boolean ownFirst = others.size() == 0 || goesToOwnSite(byKey ? hash : randomBits);
-        var first = ownFirst ? own : others;
-        var second = ownFirst ? others : own;
+        Usable now = usable();
+        boolean ownFirst = now.others.size() == 0 || goesToOwnSite(now.ownShare, byKey ? hash : randomBits);
+        var first = ownFirst ? now.own : now.others;
+        var second = ownFirst ? now.others : now.own;
         int index = choose(first, second, hash, randomBits, tried, nowNanos);
         if (index < 0 && tried.count() > 0) {
-            index = whoeverIsLeft(byKey ? hash : randomBits, tried);
+            index = bestRemaining(now.activeLevel, byKey ? hash : randomBits, tried);
             if (index < 0) {
-                index = choose(first, second, hash, randomBits, nothing, nowNanos);
+                index = choose(first, second, hash, randomBits, NOTHING, nowNanos);
             }
         }
         if (index >= 0) {
@@ -135,7 +152,7 @@ public final class EndpointSelection {
         return first.size() + second.size() == 0 ? Balancer.NONE : Balancer.FULL;
     }
 
-    private boolean goesToOwnSite(long bits) {
+    private static boolean goesToOwnSite(long ownShare, long bits) {
         return ownShare == WHOLE || KeyHash.mix(bits ^ TIER_SALT) >>> 32 < ownShare;
     }
 
@@ -149,29 +166,34 @@ public final class EndpointSelection {
      * The best of all that take new work, or -1: by rank, by backup level, by site, then the first from a place that
      * the bits decide.
      */
-    private int whoeverIsLeft(long bits, TriedEndpoints tried) {
+    private int bestRemaining(int level, long bits, TriedEndpoints tried) {
         int left = -1;
         boolean usesAll = plan.config().whenAllDown() == AllDownPolicy.USE_ALL;
         int index = (int) Math.unsignedMultiplyHigh(KeyHash.mix(bits), endpoints.length);
         for (int i = 0; i < endpoints.length; i++) {
             var state = endpoints[index];
-            if ((usesAll ? state.spec().takesNewWork() : state.available() && standsBy(state))
+            if ((usesAll ? state.spec().takesNewWork() : state.available() && standsBy(state, level))
                     && !full(state)
                     && !tried.contains(state)
-                    && (left < 0 || isBetter(state, endpoints[left]))) {
+                    && (left < 0 || isBetter(index, left))) {
                 left = index;
             }
             index = index + 1 == endpoints.length ? 0 : index + 1;
         }
-        return left < 0 ? -1 : endpoints[left].index();
+        return left < 0 ? -1 : scope.members()[left];
     }
 
-    private boolean isBetter(EndpointState state, EndpointState than) {
+    private boolean isBetter(int position, int otherPosition) {
+        var state = endpoints[position];
+        var than = endpoints[otherPosition];
         int order = state.rank().compareTo(than.rank());
         if (order == 0) {
             order = Integer.compare(state.backupLevel(), than.backupLevel());
         }
-        return order < 0 || (order == 0 && scope.inOwnTier(state.index()) && !scope.inOwnTier(than.index()));
+        return order < 0
+                || (order == 0
+                        && scope.inOwnTier(scope.members()[position])
+                        && !scope.inOwnTier(scope.members()[otherPosition]));
     }
 
     private boolean full(EndpointState state) {
@@ -190,10 +212,23 @@ public final class EndpointSelection {
         if (full(state) || !contains(index)) {
             return false;
         }
-        if (persisted) {
-            return state.serving() && (state.backupLevel() <= activeLevel || !hasAvailableInUse());
+        if (!persisted) {
+            return isUsable(index);
         }
-        return own.slotOf(index) >= 0 || others.slotOf(index) >= 0;
+        Usable now = usable();
+        return state.serving() && (state.backupLevel() <= now.activeLevel || !now.hasAvailable);
+    }
+
+    /** Returns whether an endpoint is usable, full or not. */
+    public boolean isUsable(int index) {
+        Usable now = usable();
+        return now.own.slotOf(index) >= 0 || now.others.slotOf(index) >= 0;
+    }
+
+    /** Returns whether no endpoint is usable, full or not. */
+    public boolean isEmpty() {
+        Usable now = usable();
+        return now.own.size() + now.others.size() == 0;
     }
 
     /** Returns whether an endpoint belongs to this selection, usable or not. */
@@ -228,9 +263,37 @@ public final class EndpointSelection {
         spares = spares();
         reach = reach();
         panic = reach != AvailabilityRank.AVAILABLE && known > 0 && !awaitsFirstResult;
-        ownShare = ownShare();
-        fill(own, nowNanos);
-        fill(others, nowNanos);
+        refreshedNanos = nowNanos;
+        for (var state : endpoints) {
+            scheduleSlowStart(state);
+        }
+        Usable before = usable;
+        if (before != null) {
+            lastOwn = before.own.lastServed(lastOwn);
+            lastOther = before.others.lastServed(lastOther);
+            usable = null;
+        }
+    }
+
+    Usable usable() {
+        Usable now = usable;
+        return now == null ? listUsable() : now;
+    }
+
+    private Usable listUsable() {
+        synchronized (balancer.lock()) {
+            Usable now = usable;
+            if (now == null) {
+                now = new Usable(
+                        scope.newOwnTier(balancer::endpoint, this::effectiveWeight, lastOwn),
+                        scope.newOthersTier(balancer::endpoint, this::effectiveWeight, lastOther),
+                        ownShare(),
+                        activeLevel,
+                        hasAvailableInUse());
+                usable = now;
+            }
+            return now;
+        }
     }
 
     private boolean isForNeed(EndpointState state) {
@@ -259,7 +322,11 @@ public final class EndpointSelection {
 
     /** Those of a lower level that are there for need belong to the active level, where they may be spared. */
     boolean standsBy(EndpointState state) {
-        return isForNeed(state) ? state.backupLevel() > activeLevel : state.backupLevel() != activeLevel;
+        return standsBy(state, activeLevel);
+    }
+
+    private boolean standsBy(EndpointState state, int level) {
+        return isForNeed(state) ? state.backupLevel() > level : state.backupLevel() != level;
     }
 
     /** Whether endpoints that are there for need are left out. */
@@ -332,34 +399,37 @@ public final class EndpointSelection {
         return share >= 1 ? WHOLE : (long) (share * WHOLE);
     }
 
-    private void fill(EndpointTier tier, long nowNanos) {
-        tier.clear();
-        for (int index : tier.configured()) {
-            var state = balancer.endpoint(index);
-            if (isLeftOut(state)) {
-                continue;
-            }
-            if (state.available()) {
-                tier.add(state, state.spec().weight() * slowStartPermille(state, nowNanos));
-            } else if ((state.rank().compareTo(reach) <= 0 && mayHelpOut(state)) || isLastResort(state)) {
-                tier.add(state, state.spec().weight() * FULL_PERMILLE);
-            }
+    /** Returns the configured weight times the slow start's permille; 0 if the endpoint is not usable. */
+    private int effectiveWeight(EndpointState state) {
+        if (isLeftOut(state)) {
+            return 0;
         }
-        tier.filled();
+        if (state.available()) {
+            return state.spec().weight()
+                    * (FIRST_PERMILLE + (FULL_PERMILLE - FIRST_PERMILLE) * slowStartStep(state) / SLOW_START_STEPS);
+        }
+        boolean helpsOut = (state.rank().compareTo(reach) <= 0 && mayHelpOut(state)) || isLastResort(state);
+        return helpsOut ? state.spec().weight() * FULL_PERMILLE : 0;
     }
 
     private boolean isLastResort(EndpointState state) {
         return !scope.isWhole() && available == 0 && state.ejected() && state.health() == EndpointHealth.HEALTHY;
     }
 
-    private int slowStartPermille(EndpointState state, long nowNanos) {
-        long stepNanos = plan.config().slowStart().toNanos() / SLOW_START_STEPS;
-        long elapsedNanos = nowNanos - state.availableSinceNanos();
-        if (stepNanos == 0 || elapsedNanos >= stepNanos * SLOW_START_STEPS) {
-            return FULL_PERMILLE;
+    private long stepNanos() {
+        return plan.config().slowStart().toNanos() / SLOW_START_STEPS;
+    }
+
+    private int slowStartStep(EndpointState state) {
+        return stepNanos() == 0
+                ? SLOW_START_STEPS
+                : Math.clamp((refreshedNanos - state.availableSinceNanos()) / stepNanos(), 0, SLOW_START_STEPS);
+    }
+
+    private void scheduleSlowStart(EndpointState state) {
+        int step = slowStartStep(state);
+        if (step < SLOW_START_STEPS && state.available() && !isLeftOut(state)) {
+            balancer.wakeBy(state.availableSinceNanos() + (step + 1) * stepNanos(), refreshedNanos);
         }
-        long step = elapsedNanos / stepNanos;
-        balancer.wakeBy(state.availableSinceNanos() + (step + 1) * stepNanos, nowNanos);
-        return (int) (FIRST_PERMILLE + (FULL_PERMILLE - FIRST_PERMILLE) * step / SLOW_START_STEPS);
     }
 }

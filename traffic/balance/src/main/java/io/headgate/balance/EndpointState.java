@@ -1,11 +1,12 @@
 package io.headgate.balance;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runtime state of one endpoint: requests in flight, latency, failures and availability. Confined to one event
- * loop.
+ * The runtime state of one endpoint: requests in flight, latency, failures and availability. Thread-safe: the
+ * first three are updated without a lock, and availability changes only under the balancer's lock.
  *
  * <p>It outlives the {@link Balancer} it was taken from: a successor goes on with the same object as long as the pool
  * lists the id, so a request that began before a change of the pool ends where it is counted.
@@ -14,16 +15,16 @@ public final class EndpointState {
     private final PeakLatency latency = new PeakLatency();
 
     /** As last configured; the only thing about an endpoint that a change of the pool replaces. */
-    private EndpointSpec spec;
+    private volatile EndpointSpec spec;
 
     /** The balancer that decides over this endpoint now; null once the pool no longer lists it. */
-    private @Nullable Balancer owner;
+    private volatile @Nullable Balancer owner;
 
     /** Position in {@link #owner}, -1 without one. */
-    private int index = -1;
+    private volatile int index = -1;
 
-    private int inFlight;
-    private EndpointHealth health;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private volatile EndpointHealth health;
 
     /**
      * Whether it counts as missing while it is down: it was there when the pool began, or has passed since. Never gets
@@ -32,9 +33,9 @@ public final class EndpointState {
     private boolean settled;
 
     /** Failures since the last success or return. */
-    private int failures;
+    private final AtomicInteger failures = new AtomicInteger();
 
-    private boolean ejected;
+    private volatile boolean ejected;
 
     /** Beginning and end of the ejection; have meaning while {@link #ejected}. */
     private long ejectedSinceNanos;
@@ -69,7 +70,7 @@ public final class EndpointState {
 
     /** Requests begun and not yet ended. */
     public int inFlight() {
-        return inFlight;
+        return inFlight.get();
     }
 
     /** What active checks last said. */
@@ -154,22 +155,34 @@ public final class EndpointState {
         settled |= verdict == EndpointHealth.HEALTHY;
     }
 
-    void begin() {
-        inFlight++;
+    /** Counts a request unless {@code limit} are in flight already. */
+    boolean begin(int limit) {
+        for (int count = inFlight.get(); count < limit; count = inFlight.get()) {
+            if (inFlight.compareAndSet(count, count + 1)) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    void end(EndpointOutcome outcome, long latencyNanos, long nowNanos, double halfLivesPerNano) {
-        if (inFlight == 0) {
+    /** Ends a request without an outcome; see {@link Balancer#record}. */
+    public void end() {
+        if (inFlight.decrementAndGet() < 0) {
+            inFlight.incrementAndGet();
             throw new IllegalStateException(id() + ": end without begin (expected: as many as begun)");
         }
-        inFlight--;
+    }
+
+    void record(EndpointOutcome outcome, long latencyNanos, long nowNanos, double halfLivesPerNano) {
         switch (outcome) {
             case SUCCESS -> {
-                failures = 0;
+                if (failures.get() != 0) {
+                    failures.set(0);
+                }
                 latency.observe(latencyNanos, nowNanos, halfLivesPerNano);
             }
             case FAILURE, CONNECT_FAILURE -> {
-                failures++;
+                failures.incrementAndGet();
                 latency.observeFailure(latencyNanos, nowNanos, halfLivesPerNano);
             }
             case CANCELLED -> {}
@@ -177,7 +190,7 @@ public final class EndpointState {
     }
 
     int failures() {
-        return failures;
+        return failures.get();
     }
 
     double latencyNanos(long nowNanos, double halfLivesPerNano) {
@@ -212,7 +225,7 @@ public final class EndpointState {
 
     void takeBack(long nowNanos) {
         ejected = false;
-        failures = 0;
+        failures.set(0);
         returnedNanos = nowNanos;
         availableSinceNanos = nowNanos;
     }

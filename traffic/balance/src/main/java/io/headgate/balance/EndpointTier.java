@@ -1,14 +1,20 @@
 package io.headgate.balance;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 
 /**
- * The usable endpoints of equal priority, densely numbered by slot so that a random number selects one. It is rebuilt
- * when the usable set changes, not per pick. Confined to one event loop; allocates nothing after construction.
+ * The usable endpoints of equal priority, densely numbered by slot so that a random number selects one. It is replaced
+ * when the usable set changes, not per pick. Thread-safe.
  */
 final class EndpointTier {
-    /** Configured endpoints of the tier, by index in the pool, ascending. */
-    private final int[] configured;
+    /**
+     * A usable endpoint.
+     *
+     * @param index in the pool
+     */
+    record Member(EndpointState state, int index, int weight) {}
 
     private final int requestLimit;
     private final EndpointChooser chooser;
@@ -22,37 +28,30 @@ final class EndpointTier {
     /** By index in the pool; -1 for endpoints that are not usable or in the other tier. */
     private final int[] slots;
 
-    private int size;
+    private final int size;
 
-    EndpointTier(int[] configured, int poolSize, int requestLimit, EndpointChooser chooser) {
-        this.configured = configured;
+    EndpointTier(List<Member> members, int poolSize, int requestLimit, Function<EndpointTier, EndpointChooser> policy) {
         this.requestLimit = requestLimit;
-        this.chooser = chooser;
-        this.states = new EndpointState[configured.length];
-        this.indexes = new int[configured.length];
-        this.weights = new int[configured.length];
-        this.slots = new int[poolSize];
-    }
-
-    int[] configured() {
-        return configured;
-    }
-
-    /** First of refilling: then {@link #add} for each usable endpoint, then {@link #filled}. */
-    void clear() {
-        size = 0;
+        size = members.size();
+        states = new EndpointState[size];
+        indexes = new int[size];
+        weights = new int[size];
+        slots = new int[poolSize];
         Arrays.fill(slots, -1);
+        for (int slot = 0; slot < size; slot++) {
+            Member member = members.get(slot);
+            states[slot] = member.state;
+            indexes[slot] = member.index;
+            weights[slot] = member.weight;
+            slots[member.index] = slot;
+        }
+        chooser = policy.apply(this);
     }
 
-    void add(EndpointState state, int effectiveWeight) {
-        states[size] = state;
-        indexes[size] = state.index();
-        weights[size] = effectiveWeight;
-        slots[state.index()] = size++;
-    }
-
-    void filled() {
-        chooser.rebuild(this);
+    /** Returns the pool index of the endpoint that had the last turn of round robin, or else {@code otherwise}. */
+    int lastServed(int otherwise) {
+        int slot = chooser instanceof RoundRobinChooser roundRobin ? roundRobin.lastSlot() : -1;
+        return slot < 0 ? otherwise : indexes[slot];
     }
 
     int size() {

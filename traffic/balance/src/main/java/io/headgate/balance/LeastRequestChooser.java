@@ -9,14 +9,9 @@ final class LeastRequestChooser implements EndpointChooser {
     private final WeightedSampler draw;
     private final int choices;
 
-    LeastRequestChooser(int capacity, int choices) {
-        this.draw = new WeightedSampler(capacity);
+    LeastRequestChooser(EndpointTier tier, int choices) {
+        this.draw = new WeightedSampler(tier);
         this.choices = choices;
-    }
-
-    @Override
-    public void rebuild(EndpointTier tier) {
-        draw.rebuild(tier);
     }
 
     @Override

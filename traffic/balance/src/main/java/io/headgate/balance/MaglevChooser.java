@@ -23,9 +23,6 @@ final class MaglevChooser implements EndpointChooser {
     }
 
     @Override
-    public void rebuild(EndpointTier tier) {}
-
-    @Override
     public int choose(EndpointTier tier, long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
         int slot = tier.slotOf(backends[table.at(hash)]);
         if (slot >= 0 && !tier.blocked(slot, tried)) {

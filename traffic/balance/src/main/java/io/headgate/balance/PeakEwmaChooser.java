@@ -15,16 +15,12 @@ final class PeakEwmaChooser implements EndpointChooser {
 
     private final WeightedSampler draw;
     private final double halfLivesPerNano;
-    private double meanWeight;
+    private final double meanWeight;
 
-    PeakEwmaChooser(int capacity, double halfLivesPerNano) {
-        this.draw = new WeightedSampler(capacity);
+    PeakEwmaChooser(EndpointTier tier, double halfLivesPerNano) {
+        this.draw = new WeightedSampler(tier);
         this.halfLivesPerNano = halfLivesPerNano;
-    }
 
-    @Override
-    public void rebuild(EndpointTier tier) {
-        draw.rebuild(tier);
         long total = 0;
         for (int slot = 0; slot < tier.size(); slot++) {
             total += tier.weight(slot);

@@ -1,7 +1,8 @@
 package io.headgate.balance;
 
 /**
- * A peak-EWMA estimate of an endpoint's latency, which rises immediately and decays slowly. Confined to one event loop.
+ * A peak-EWMA estimate of an endpoint's latency, which rises immediately and decays slowly. Thread-safe without
+ * a lock: of two simultaneous samples one may be lost.
  *
  * <p>Source: the peak EWMA of Finagle's {@code p2c} balancers (Twitter, 2015), where the cost of an endpoint is this
  * estimate times its load. A latency above the estimate replaces it, one below is averaged in with the weight of the
@@ -17,17 +18,18 @@ final class PeakLatency {
     private static final int EXPONENT_BIAS = 1023;
 
     /** Estimate as of {@link #updatedNanos}; 0 until the first latency. */
-    private double nanos;
+    private volatile double nanos;
 
-    private long updatedNanos;
+    private volatile long updatedNanos;
 
     void observe(long latencyNanos, long nowNanos, double halfLivesPerNano) {
         double latency = Math.max(1, latencyNanos);
-        if (latency >= nanos) {
+        double before = nanos;
+        if (latency >= before) {
             nanos = latency;
         } else {
-            double past = decay((nowNanos - updatedNanos) * halfLivesPerNano);
-            nanos = nanos * past + latency * (1 - past);
+            double past = decayUntil(nowNanos, halfLivesPerNano);
+            nanos = before * past + latency * (1 - past);
         }
         updatedNanos = nowNanos;
     }
@@ -41,7 +43,12 @@ final class PeakLatency {
 
     /** The estimate in nanoseconds; 0 if nothing was observed yet, or so long ago that it says nothing. */
     double at(long nowNanos, double halfLivesPerNano) {
-        return nanos * decay((nowNanos - updatedNanos) * halfLivesPerNano);
+        return nanos * decayUntil(nowNanos, halfLivesPerNano);
+    }
+
+    /** Another thread may have added a sample after this one read the clock. */
+    private double decayUntil(long nowNanos, double halfLivesPerNano) {
+        return decay(Math.max(0, nowNanos - updatedNanos) * halfLivesPerNano);
     }
 
     static double decay(double halfLives) {

@@ -7,13 +7,8 @@ final class RandomChooser implements EndpointChooser {
 
     private final WeightedSampler draw;
 
-    RandomChooser(int capacity) {
-        draw = new WeightedSampler(capacity);
-    }
-
-    @Override
-    public void rebuild(EndpointTier tier) {
-        draw.rebuild(tier);
+    RandomChooser(EndpointTier tier) {
+        draw = new WeightedSampler(tier);
     }
 
     @Override

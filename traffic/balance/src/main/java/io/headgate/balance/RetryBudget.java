@@ -1,7 +1,11 @@
 package io.headgate.balance;
 
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
+
 /**
- * Limits retries to a share of the requests, so that they do not amplify an outage. Confined to one event loop.
+ * Limits retries to a share of the requests, so that they do not amplify an outage. Thread-safe: a retry takes the
+ * lock, and counting a request never waits for it.
  *
  * <p>Source: the retry budgets of Finagle (Twitter, 2016) and "Addressing Cascading Failures" in "Site Reliability
  * Engineering" (2016). A retry is paid from one of two accounts. First the share: within the current second and the
@@ -9,7 +13,7 @@ package io.headgate.balance;
  * little traffic: a token bucket of {@code minPerSecond} tokens that refills at that rate and starts full.
  *
  * <p>Bound: over any {@code t} seconds at most {@code percent} of the requests of these and the ten seconds before
- * them, plus {@code minPerSecond * (t + 1)}. Cost: constant time and 80 bytes. Worked number: 20% and 3 per second,
+ * them, plus {@code minPerSecond * (t + 1)}. Cost: constant time. Worked number: 20% and 3 per second,
  * 1000 requests per second that all fail: 200 to 203 retries per second, that is a fifth more load and not twice.
  */
 public final class RetryBudget {
@@ -20,6 +24,15 @@ public final class RetryBudget {
 
     private final int percent;
     private final int minPerSecond;
+
+    /** All requests so far. */
+    private final LongAdder started = new LongAdder();
+
+    /** Guards all writes to the following fields. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** The part of {@link #started} that has been assigned to a second. */
+    private long assigned;
 
     /** By second, modulo {@link #SECONDS}. */
     private final int[] requests = new int[SECONDS];
@@ -33,7 +46,7 @@ public final class RetryBudget {
     private long recentRetries;
 
     /** Start of the current second, and its place in the arrays. */
-    private long secondNanos;
+    private volatile long secondNanos;
 
     private int second;
 
@@ -60,14 +73,28 @@ public final class RetryBudget {
 
     /** Counts a request, once, however often it is retried. */
     public void requestStarted(long nowNanos) {
-        advance(nowNanos);
-        requests[second]++;
-        recentRequests++;
+        if (nowNanos - secondNanos >= NANOS_PER_SECOND && lock.tryLock()) {
+            try {
+                advance(nowNanos);
+            } finally {
+                lock.unlock();
+            }
+        }
+        started.increment();
     }
 
     /** Takes one retry from the budget, if there is one; otherwise false, and nothing is taken. */
     public boolean tryRetry(long nowNanos) {
-        advance(nowNanos);
+        lock.lock();
+        try {
+            advance(nowNanos);
+            return take(nowNanos);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean take(long nowNanos) {
         if ((recentRetries + 1) * 100 <= recentRequests * percent) {
             retries[second]++;
             recentRetries++;
@@ -82,8 +109,13 @@ public final class RetryBudget {
     }
 
     private void advance(long nowNanos) {
-        long passed = (nowNanos - secondNanos) / NANOS_PER_SECOND;
-        secondNanos += passed * NANOS_PER_SECOND;
+        int added = (int) (started.sum() - assigned);
+        assigned += added;
+        requests[second] += added;
+        recentRequests += added;
+        long startNanos = secondNanos;
+        long passed = Math.max(0, nowNanos - startNanos) / NANOS_PER_SECOND;
+        secondNanos = startNanos + passed * NANOS_PER_SECOND;
         for (long i = Math.min(passed, SECONDS); i > 0; i--) {
             second = (second + 1) % SECONDS;
             recentRequests -= requests[second];
@@ -94,6 +126,9 @@ public final class RetryBudget {
     }
 
     private void refill(long nowNanos) {
+        if (nowNanos - refilledNanos < 0) {
+            return; // Another thread read the clock later, but took the lock first.
+        }
         long elapsedNanos = Math.min(nowNanos - refilledNanos, NANOS_PER_SECOND);
         floor = Math.min(floor + elapsedNanos * minPerSecond, minPerSecond * NANOS_PER_SECOND);
         refilledNanos = nowNanos;

@@ -1,5 +1,10 @@
 package io.headgate.balance;
 
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
 /**
  * Implements {@link BalancingPolicy.RoundRobin}: smooth weighted round robin, scheduled earliest deadline first.
  *
@@ -12,108 +17,112 @@ package io.headgate.balance;
  * serving each endpoint's turns in a row sends bursts; nginx's algorithm is as smooth but looks at every endpoint per
  * pick, while a heap costs {@code O(log n)}. Worked number: weights 5, 1, 1 give a a a b c a a.
  *
- * <p>An endpoint that is blocked when its turn comes loses the turn, and does not catch up in a burst later. A rebuild
- * starts a new cycle behind the endpoint served last, and the first one at a place given by the seed, so that event
- * loops do not march in step.
+ * <p>Turns are scheduled in batches, so that taking one is a single atomic addition and all threads follow one order.
+ * Usually a batch is the whole cycle and repeats. Otherwise the threads that find it used up compute the next one.
+ *
+ * <p>An endpoint that is blocked when its turn comes loses the turn, and does not catch up in a burst later.
  */
 final class RoundRobinChooser implements EndpointChooser {
-    /**
-     * Turns lost in one pick before looking at one after the other: a heavy blocked endpoint has many turns to lose.
-     */
+    /** The turns that one pick may lose before it scans: a heavy blocked endpoint has many turns to lose. */
     private static final int LOST_TURNS = 16;
 
-    private final int poolSize;
+    /** The turns of a batch, unless the cycle is shorter or the tier is larger. */
+    private static final int BATCH_TURNS = 1024;
 
-    /** Binary heap of slots, the next one first. */
-    private final int[] heap;
+    private static final class Batch {
+        private final int[] slots;
 
-    /** By slot: turns taken since the rebuild. */
-    private final long[] turns;
+        /** By slot: the turns in this and all earlier batches. */
+        private final long[] turns;
 
-    /** By slot: when the next turn is due, in cycles since the rebuild. */
-    private final double[] due;
+        private final AtomicLong taken = new AtomicLong();
 
-    /** By slot: position behind the endpoint that was served last at the rebuild; decides ties. */
-    private final int[] rank;
-
-    private int size;
-
-    /** Pool index of the endpoint served last. */
-    private int last;
-
-    RoundRobinChooser(int capacity, int poolSize, long seed) {
-        this.poolSize = poolSize;
-        this.heap = new int[capacity];
-        this.turns = new long[capacity];
-        this.due = new double[capacity];
-        this.rank = new int[capacity];
-        this.last = (int) Math.unsignedMultiplyHigh(KeyHash.mix(seed), poolSize);
+        Batch(int[] slots, long[] turns) {
+            this.slots = slots;
+            this.turns = turns;
+        }
     }
 
-    @Override
-    public void rebuild(EndpointTier tier) {
-        size = tier.size();
-        for (int slot = 0; slot < size; slot++) {
-            heap[slot] = slot;
-            turns[slot] = 0;
-            due[slot] = 0.5 / tier.weight(slot);
+    /** By slot: the position behind the endpoint that was served last; decides ties. */
+    private final int[] rank;
+
+    private final boolean repeats;
+    private final AtomicReference<Batch> batch;
+
+    /** The slot that the last scan found. Read and written by any thread. */
+    private volatile int scanned = -1;
+
+    /** @param last the pool index of the endpoint behind which the first cycle starts */
+    RoundRobinChooser(EndpointTier tier, int poolSize, int last) {
+        rank = new int[tier.size()];
+        long total = 0;
+        int divisor = 0;
+        for (int slot = 0; slot < rank.length; slot++) {
             rank[slot] = Math.floorMod(tier.index(slot) - last - 1, poolSize);
+            total += tier.weight(slot);
+            divisor = greatestCommonDivisor(tier.weight(slot), divisor);
         }
-        for (int i = size / 2 - 1; i >= 0; i--) {
-            siftDown(i);
+        long cycle = total / divisor;
+        int length = (int) Math.min(cycle, Math.max(BATCH_TURNS, rank.length));
+        repeats = length == cycle;
+        batch = new AtomicReference<>(schedule(tier, new long[rank.length], length));
+    }
+
+    private static int greatestCommonDivisor(int a, int b) {
+        return b == 0 ? a : greatestCommonDivisor(b, a % b);
+    }
+
+    /** Schedules the next {@code length} turns, and adds them to {@code turns}. */
+    private Batch schedule(EndpointTier tier, long[] turns, int length) {
+        PriorityQueue<Integer> due = new PriorityQueue<>(
+                Comparator.<Integer>comparingDouble(slot -> (2 * turns[slot] + 1) / (2.0 * tier.weight(slot)))
+                        .thenComparingInt(slot -> rank[slot]));
+        for (int slot = 0; slot < rank.length; slot++) {
+            due.add(slot);
         }
+        int[] slots = new int[length];
+        for (int i = 0; i < length; i++) {
+            Integer slot = due.remove();
+            slots[i] = slot;
+            turns[slot]++;
+            due.add(slot);
+        }
+        return new Batch(slots, turns);
     }
 
     @Override
     public int choose(EndpointTier tier, long hash, long randomBits, TriedEndpoints tried, long nowNanos) {
-        int slot = 0;
-        for (int i = Math.min(size, LOST_TURNS); i > 0; i--) {
-            slot = heap[0];
-            takeTurn(slot, tier.weight(slot));
+        if (rank.length == 1) {
+            return tier.scan(0, tried);
+        }
+        for (int i = Math.min(rank.length, LOST_TURNS); i > 0; i--) {
+            int slot = takeTurn(tier);
             if (!tier.blocked(slot, tried)) {
-                last = tier.index(slot);
                 return slot;
             }
         }
-        slot = tier.scan(nextAfterLast(tier), tried);
+        int slot = tier.scan((scanned + 1) % rank.length, tried);
         if (slot >= 0) {
-            last = tier.index(slot);
+            scanned = slot;
         }
         return slot;
     }
 
-    private void takeTurn(int slot, int weight) {
-        long turn = ++turns[slot];
-        due[slot] = (2 * turn + 1) / (2.0 * weight);
-        siftDown(0);
-    }
-
-    private int nextAfterLast(EndpointTier tier) {
-        int slot = tier.slotOf(last);
-        return slot < 0 || slot + 1 == size ? 0 : slot + 1;
-    }
-
-    private void siftDown(int from) {
-        int slot = heap[from];
-        int parent = from;
+    private int takeTurn(EndpointTier tier) {
         while (true) {
-            int child = 2 * parent + 1;
-            if (child >= size) {
-                break;
+            Batch current = batch.get();
+            long turn = current.taken.getAndIncrement();
+            if (repeats || turn < current.slots.length) {
+                return current.slots[(int) (turn % current.slots.length)];
             }
-            if (child + 1 < size && before(heap[child + 1], heap[child])) {
-                child++;
-            }
-            if (!before(heap[child], slot)) {
-                break;
-            }
-            heap[parent] = heap[child];
-            parent = child;
+            batch.compareAndSet(current, schedule(tier, current.turns.clone(), current.slots.length));
         }
-        heap[parent] = slot;
     }
 
-    private boolean before(int slot, int other) {
-        return due[slot] < due[other] || (due[slot] == due[other] && rank[slot] < rank[other]);
+    /** Returns the slot that had the last turn, or -1 before the first. */
+    int lastSlot() {
+        Batch current = batch.get();
+        long taken = current.taken.get();
+        return taken == 0 ? -1 : current.slots[(int) ((taken - 1) % current.slots.length)];
     }
 }

@@ -1,8 +1,7 @@
 package io.headgate.balance;
 
 /**
- * Samples slots at random by weight, in constant time. Confined to one event loop; allocates nothing after
- * construction.
+ * Samples slots at random by weight, in constant time. Immutable.
  *
  * <p>Source: the alias method (Walker 1977) with the linear-time set-up of Vose, "A linear algorithm for generating
  * random numbers with a given distribution", 1991. Cut the total weight into {@code n} columns of equal size, each of
@@ -12,7 +11,7 @@ package io.headgate.balance;
  * <p>Where we differ: the columns are cut in integers, so nothing is left over by rounding, and one 32-bit number gives
  * both the column and the height in it. Error bound: of the {@code 2^32} numbers, a slot gets at most one too many or
  * too few in each column it has a piece of, and the rounded thresholds make up for one more, so its probability is off
- * by less than {@code (n + 1) / 2^32}. Cost: {@code O(n)} to rebuild, two multiplications and two loads to draw. Worked
+ * by less than {@code (n + 1) / 2^32}. Cost: {@code O(n)} to build, two multiplications and two loads to draw. Worked
  * number: weights 1 and 3: the first column is slot 0 up to half its height and slot 1 above, the second is all slot 1.
  */
 final class WeightedSampler {
@@ -27,23 +26,16 @@ final class WeightedSampler {
     private final long[] threshold;
     private final int[] alias;
 
-    /** Weight left in a column times the number of columns; meaningful during a rebuild only. */
-    private final long[] left;
+    private final int size;
 
-    /** Light columns from the bottom, heavy ones from the top; meaningful during a rebuild only. */
-    private final int[] work;
-
-    private int size;
-
-    WeightedSampler(int capacity) {
-        threshold = new long[capacity];
-        alias = new int[capacity];
-        left = new long[capacity];
-        work = new int[capacity];
-    }
-
-    void rebuild(EndpointTier tier) {
+    WeightedSampler(EndpointTier tier) {
         size = tier.size();
+        threshold = new long[size];
+        alias = new int[size];
+        // The weight left in a column, times the number of columns.
+        long[] left = new long[size];
+        // Light columns from the bottom, heavy ones from the top.
+        int[] work = new int[size];
         long total = 0;
         for (int slot = 0; slot < size; slot++) {
             left[slot] = (long) tier.weight(slot) * size;

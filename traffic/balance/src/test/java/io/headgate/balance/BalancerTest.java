@@ -224,7 +224,7 @@ class BalancerTest {
     }
 
     @Test
-    void aRetiredBalancerEndsWhatItBeganAndNothingElse() {
+    void retiredBalancerKeepsServingByItsOwnIndexes() {
         var before = Pools.balancer(BalancerConfig.of(RANDOM), Pools.equal(3));
         var kept = before.begin(2);
         var removed = before.begin(0);
@@ -239,7 +239,10 @@ class BalancerTest {
         before.end(kept, EndpointOutcome.SUCCESS, 1, 0);
         before.end(removed, EndpointOutcome.FAILURE, 1, 0);
         assertThat(after.endpoint(1).inFlight()).isZero();
-        assertThatThrownBy(() -> before.pick(0, 0, tried, 0)).isInstanceOf(IllegalStateException.class);
+        tried.add(before.endpoint(0));
+        tried.add(before.endpoint(1));
+        assertThat(before.pick(0, 0, tried, 0)).isEqualTo(2);
+        assertThatThrownBy(() -> before.health(0, EndpointHealth.HEALTHY, 0)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> after.end(kept, EndpointOutcome.SUCCESS, 1, 0))
                 .hasMessage("e2: end without begin (expected: as many as begun)");
     }

@@ -1,5 +1,6 @@
 package io.headgate.http;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ public final class ResponseHead extends MessageHead {
     private int reasonStart;
     private int reasonEnd;
     private boolean bodyOnNoContent;
+    private int headEnd;
 
     public ResponseHead(HeadLimits limits) {
         super(limits);
@@ -73,8 +75,13 @@ public final class ResponseHead extends MessageHead {
             startHeaders(past);
             place = Place.HEADERS;
         }
-        int past = parseHeadersWithinLimit(to);
-        return past < 0 ? past : finish(readMeaning(requestMethod), past);
+        headEnd = parseHeadersWithinLimit(to);
+        return headEnd < 0 ? headEnd : finish(readMeaning(requestMethod), headEnd);
+    }
+
+    /** Returns a copy of the bytes that this complete head was parsed from. */
+    public byte[] toByteArray() {
+        return Arrays.copyOfRange(bytes(), lineStart, headEnd);
     }
 
     private int parseStatusLine(byte[] octets, int end) {

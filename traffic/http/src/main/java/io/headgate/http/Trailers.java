@@ -1,5 +1,6 @@
 package io.headgate.http;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
@@ -64,6 +65,7 @@ public final class Trailers extends HeaderBlock {
                     HeaderId.SEC_WEBSOCKET_PROTOCOL);
 
     private final boolean ofRequests;
+    private final HeadLimits limits;
     private final int maxBytes;
     private byte[] copy = new byte[SLICE_BYTES];
     private int length;
@@ -76,6 +78,7 @@ public final class Trailers extends HeaderBlock {
     private Trailers(boolean ofRequests, HeadLimits limits) {
         super(limits.headerCount());
         this.ofRequests = ofRequests;
+        this.limits = limits;
         maxBytes = limits.headBytes();
     }
 
@@ -171,6 +174,21 @@ public final class Trailers extends HeaderBlock {
         return id == HeaderId.OTHER
                 ? HeaderNameAliases.isForged(bytes(), nameStart(i), nameEnd(i), /* byTrustedProxy= */ false)
                 : (LEFT_OUT_OF_REQUESTS >>> id & 1) != 0;
+    }
+
+    /** Returns the same fields in storage of their own, which another thread may use. */
+    public Trailers detachedCopy() {
+        var lines = new ByteArrayOutputStream();
+        for (int i = 0; i < headerCount(); i++) {
+            lines.write(bytes(), lineStart(i), lineEnd(i) - lineStart(i));
+        }
+        lines.write('\r');
+        lines.write('\n');
+        var detached = new Trailers(ofRequests, limits);
+        if (!detached.parse(lines.toByteArray(), lines.size())) {
+            throw new IllegalStateException("a copy of valid trailers was rejected: " + detached.error());
+        }
+        return detached;
     }
 
     /** Leaves out the fields whose index {@code unwanted} accepts; those behind them move up. */

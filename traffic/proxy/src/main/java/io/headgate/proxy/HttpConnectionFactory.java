@@ -5,9 +5,10 @@ import io.headgate.proxy.cgi.ErrorOutputLog;
 import io.headgate.proxy.http1.Http1Upstream;
 import io.headgate.proxy.http2.Http2UpstreamConnection;
 import io.headgate.proxy.upstream.ConnectionFactory;
-import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.ExclusiveConnection;
+import io.headgate.proxy.upstream.ExclusiveConnections;
 import io.headgate.proxy.upstream.MultiplexedConnection;
+import io.headgate.proxy.upstream.MultiplexedConnections;
 import io.headgate.proxy.worker.ProxyWorker;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ public final class HttpConnectionFactory implements ConnectionFactory {
     }
 
     @Override
-    public ExclusiveConnection exclusive(ConnectionPool upstream) {
+    public ExclusiveConnection exclusive(ExclusiveConnections upstream) {
         return switch (upstream.pool().protocol()) {
             case HTTP1, HTTP2 -> new Http1Upstream(worker, upstream);
             case FASTCGI, UWSGI -> new CgiUpstream(worker, upstream, errorLog());
@@ -37,7 +38,7 @@ public final class HttpConnectionFactory implements ConnectionFactory {
     }
 
     @Override
-    public MultiplexedConnection multiplexed(ConnectionPool upstream) {
+    public MultiplexedConnection multiplexed(MultiplexedConnections upstream) {
         return new Http2UpstreamConnection(worker, upstream);
     }
 }

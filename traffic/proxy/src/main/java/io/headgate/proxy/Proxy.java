@@ -24,7 +24,7 @@ import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ManagedCertificates;
-import io.headgate.proxy.upstream.WorkerPool;
+import io.headgate.proxy.upstream.SharedPools;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -73,6 +73,7 @@ public final class Proxy implements AutoCloseable {
     private final AtomicInteger outboundRequests = new AtomicInteger();
 
     private final ProxyEvent.Sink events;
+    private final SharedPools pools = new SharedPools(this::publish);
     private final HealthFeed health = new HealthFeed();
     private final HealthProber prober;
     private final EventThrottle<HealthPeers.Endpoint> tlsFailures = new EventThrottle<>();
@@ -127,12 +128,13 @@ public final class Proxy implements AutoCloseable {
                         this.transport,
                         this::publish,
                         descriptors,
+                        pools,
                         HttpConnectionFactory::new,
                         seeds.nextLong()));
             }
             layer4 = this.workers.stream().map(Layer4Listeners::new).toList();
             sockets = new ListenSocketFactory(this.workers, layer4, this.transport, group);
-            health.subscribe(Runnable::run, this::updateWorkers);
+            health.subscribe(Runnable::run, this::updatePools);
             prober = new HealthProber(health, this::recovered, this.transport);
         }
     }
@@ -248,6 +250,7 @@ public final class Proxy implements AutoCloseable {
             // Linking the native calls takes tens of milliseconds the first time, too long for an event loop.
             var _ = new TcpSyscalls();
         }
+        pools.adopt(next.pools());
         onEachWorker(worker -> {
             worker.adopt(next);
             layer4(worker).adopt(next);
@@ -256,7 +259,7 @@ public final class Proxy implements AutoCloseable {
             onEachWorker(worker -> worker.stopListening(listener.name()));
         }
         sockets.files().retain(next.listeners());
-        // Every worker must have adopted an endpoint before it receives a health update for it.
+        // The pools must have adopted an endpoint before they receive a health update for it.
         health.setPools(next.pools());
         prober.adopt(next);
         if (!bound.isEmpty() || firstHealthTimeout.isPositive()) {
@@ -268,7 +271,7 @@ public final class Proxy implements AutoCloseable {
         snapshot = next;
     }
 
-    /** Waits until the workers have the inherited health statuses, and then for the first checks. */
+    /** Waits until the pools have the inherited health statuses, and then for the first checks. */
     private void awaitKnownHealth(Duration firstHealthTimeout) {
         prober.awaitAdopted();
         try {
@@ -305,7 +308,7 @@ public final class Proxy implements AutoCloseable {
         return found.getFirst();
     }
 
-    /** Returns the feed of endpoint health updates. The workers are its first subscriber. */
+    /** Returns the feed of endpoint health updates. The pools are its first subscriber. */
     public HealthFeed health() {
         return health;
     }
@@ -318,11 +321,8 @@ public final class Proxy implements AutoCloseable {
      */
     public boolean awaitFirstHealth(Duration maxWait) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + maxWait.toNanos();
-        boolean all = prober.awaitFirstResults(maxWait)
+        return prober.awaitFirstResults(maxWait)
                 && health.awaitDelivered(Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime())));
-        // Updates reach workers as tasks, so this empty task is a barrier: once it has run, all are applied.
-        onEachWorker(_ -> {});
-        return all;
     }
 
     /** Shares health checks with peer nodes, from the next swap on. */
@@ -371,15 +371,9 @@ public final class Proxy implements AutoCloseable {
         return (isAnonymous ? anonymousClients : rejectedClients).admits(event, System.nanoTime());
     }
 
-    /** Sends health updates to all workers. Order is preserved because each loop runs its tasks in FIFO order. */
-    private void updateWorkers(List<HealthUpdate> updates) {
-        for (ProxyWorker worker : workers) {
-            worker.loop().execute(() -> {
-                for (HealthUpdate update : updates) {
-                    HealthPeers.Endpoint endpoint = update.endpoint();
-                    worker.pools().healthChecked(endpoint.pool(), endpoint.id(), update.to(), update.reason());
-                }
-            });
+    private void updatePools(List<HealthUpdate> updates) {
+        for (HealthUpdate update : updates) {
+            pools.healthChecked(update.endpoint().pool(), update.endpoint().id(), update.to(), update.reason());
         }
     }
 
@@ -424,14 +418,7 @@ public final class Proxy implements AutoCloseable {
     }
 
     private void recovered(HealthPeers.Endpoint endpoint, long startNanos) {
-        for (ProxyWorker worker : workers) {
-            worker.loop().execute(() -> {
-                WorkerPool pool = worker.findPool(endpoint.pool());
-                if (pool != null) {
-                    pool.checkPassed(endpoint.id(), startNanos);
-                }
-            });
-        }
+        pools.checkPassed(endpoint.pool(), endpoint.id(), startNanos);
     }
 
     /**
@@ -459,6 +446,7 @@ public final class Proxy implements AutoCloseable {
     public ProxyStats stats() {
         ProxyStats total = new ProxyStats();
         onEachWorker(worker -> worker.addTo(total));
+        pools.addTo(total);
         return total;
     }
 
@@ -566,6 +554,7 @@ public final class Proxy implements AutoCloseable {
     @Override
     public synchronized void close() {
         prober.close();
+        pools.close();
         onEachWorker(worker -> {
             worker.closeListenSockets();
             worker.closeConnections();

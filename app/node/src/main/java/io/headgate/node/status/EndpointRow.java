@@ -28,19 +28,19 @@ import io.headgate.telemetry.Relation;
 import io.headgate.telemetry.RowCells;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status row of one endpoint of a pool. Each worker balances independently, so only some of them may have ejected
- * it.
+ * The status row of one endpoint of a pool.
  *
- * @param views one for each worker; none: it is no longer configured, and its last connections end
+ * @param workers the number of workers
+ * @param view null if it is no longer configured, and its last connections end
  * @param isChecked whether there are active checks
  * @param counted by all workers
  * @param hostName null: it has an address instead
@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 record EndpointRow(
         String pool,
         String id,
-        List<EndpointView> views,
+        int workers,
+        @Nullable EndpointView view,
         boolean isChecked,
         EndpointStats counted,
         @Nullable ResolvedHost hostName) {
@@ -86,7 +87,7 @@ record EndpointRow(
                     count(
                             "weight",
                             "Configured weight of the endpoint.",
-                            row -> row.isConfigured() ? row.first().spec().weight() : 0,
+                            row -> row.isConfigured() ? row.configured().spec().weight() : 0,
                             gauge("headgate_endpoint_weight"),
                             shown("WEIGHT")),
                     flag(
@@ -98,7 +99,8 @@ record EndpointRow(
                             "draining",
                             "Whether the endpoint is draining: it keeps its existing clients and gets no new"
                                     + " ones.",
-                            row -> !row.isConfigured() || row.first().spec().draining()),
+                            row -> !row.isConfigured()
+                                    || row.configured().spec().draining()),
                     text(
                             "health",
                             "Result of active health checks: healthy, unhealthy or pending; unchecked if there"
@@ -107,18 +109,18 @@ record EndpointRow(
                     flag(
                             "healthy",
                             "1 if the endpoint passes its active health checks or has none.",
-                            row -> row.isConfigured() && row.first().health() == EndpointHealth.HEALTHY,
+                            row -> row.isConfigured() && row.configured().health() == EndpointHealth.HEALTHY,
                             gauge("headgate_endpoint_healthy"),
                             notInJson()),
                     count(
                             "ejectedWorkers",
                             "Workers that have ejected the endpoint because requests failed.",
-                            row -> workers(row.views, EndpointView::ejected),
+                            row -> row.workersIf(EndpointView::ejected),
                             gauge("headgate_endpoint_ejected_workers")),
                     count(
                             "availableWorkers",
                             "Workers that send new requests to the endpoint, not counting panic mode.",
-                            row -> workers(row.views, EndpointView::available),
+                            row -> row.workersIf(EndpointView::available),
                             gauge("headgate_endpoint_available_workers")),
                     count(
                             "inFlight",
@@ -174,8 +176,7 @@ record EndpointRow(
                             notInJson()),
                     millis(
                             "latencyMillis",
-                            "Recent latency (a moving average that rises at once and decays slowly), highest of"
-                                    + " all workers; 0 if unknown.",
+                            "Recent latency (a moving average that rises at once and decays slowly); 0 if unknown.",
                             EndpointRow::latencyMillis,
                             gauge("headgate_endpoint_latency_seconds"),
                             shown("LATENCY")),
@@ -192,7 +193,7 @@ record EndpointRow(
                     count(
                             "backupLevel",
                             "Backup level of the endpoint; 0 for a primary.",
-                            row -> row.isConfigured() ? row.first().spec().backupLevel() : 0),
+                            row -> row.isConfigured() ? row.configured().spec().backupLevel() : 0),
                     optionalText(
                             "healthReason",
                             "Reason why the endpoint turned unhealthy, with the last line of a check command's output;"
@@ -209,26 +210,25 @@ record EndpointRow(
     }
 
     /** All that are configured, then those that still have connections open. */
-    static List<EndpointRow> of(PoolConfig pool, List<PoolView> workers, ProxyStats stats) {
-        Map<String, List<EndpointView>> views = new LinkedHashMap<>();
-        for (PoolView worker : workers) {
-            for (EndpointView view : worker.endpoints()) {
-                views.computeIfAbsent(view.spec().id(), _ -> new ArrayList<>()).add(view);
-            }
+    static List<EndpointRow> of(PoolConfig pool, @Nullable PoolView state, ProxyStats stats) {
+        if (state == null) {
+            return ofRemoved(pool.name(), stats);
         }
         Map<String, ResolvedHost> names = names(pool);
         var counted = new HashMap<>(stats.endpoints().getOrDefault(pool.name(), Map.of()));
-        List<EndpointRow> rows = new ArrayList<>(views.size());
-        views.forEach((id, its) -> {
+        List<EndpointRow> rows = new ArrayList<>(state.endpoints().size());
+        for (EndpointView view : state.endpoints()) {
+            String id = view.spec().id();
             EndpointStats endpointStats = counted.remove(id);
             rows.add(new EndpointRow(
                     pool.name(),
                     id,
-                    its,
+                    state.workers(),
+                    view,
                     pool.health() != null,
                     endpointStats == null ? NOTHING : endpointStats,
                     names.get(id)));
-        });
+        }
         rows.addAll(removed(pool.name(), counted));
         return rows;
     }
@@ -241,8 +241,8 @@ record EndpointRow(
     private static List<EndpointRow> removed(String pool, Map<String, EndpointStats> counted) {
         List<EndpointRow> rows = new ArrayList<>();
         new TreeMap<>(counted)
-                .forEach(
-                        (id, its) -> rows.add(new EndpointRow(pool, id, List.of(), /* isChecked= */ false, its, null)));
+                .forEach((id, its) ->
+                        rows.add(new EndpointRow(pool, id, /* workers= */ 0, null, /* isChecked= */ false, its, null)));
         return rows;
     }
 
@@ -263,25 +263,21 @@ record EndpointRow(
         return name.addresses().stream().map(AddressText::of).toList();
     }
 
-    private static long workers(List<EndpointView> views, Predicate<EndpointView> predicate) {
-        long count = 0;
-        for (EndpointView view : views) {
-            count += predicate.test(view) ? 1 : 0;
-        }
-        return count;
+    /** The workers share one balancer, so a state holds for all of them or for none. */
+    private long workersIf(Predicate<EndpointView> state) {
+        return view != null && state.test(view) ? workers : 0;
     }
 
     private boolean isConfigured() {
-        return !views.isEmpty();
+        return view != null;
     }
 
-    /** As one worker sees it; what checks and the configuration say is the same for all. */
-    private EndpointView first() {
-        return views.getFirst();
+    private EndpointView configured() {
+        return Objects.requireNonNull(view);
     }
 
     private String site() {
-        return isConfigured() ? first().spec().site() : "";
+        return isConfigured() ? configured().spec().site() : "";
     }
 
     private String health() {
@@ -289,22 +285,18 @@ record EndpointRow(
             return "removed";
         }
         // Without checks only a name that has no address makes it anything but healthy.
-        EndpointHealth health = first().health();
+        EndpointHealth health = configured().health();
         return isChecked || health != EndpointHealth.HEALTHY ? health.name().toLowerCase(Locale.ROOT) : UNCHECKED;
     }
 
     private @Nullable String healthReason() {
-        boolean isUnhealthy = isConfigured() && first().health() == EndpointHealth.UNHEALTHY;
+        boolean isUnhealthy = isConfigured() && configured().health() == EndpointHealth.UNHEALTHY;
         return isUnhealthy && !counted.healthReason.isEmpty() ? counted.healthReason : null;
     }
 
     /** To a microsecond: more would not be true. */
     private double latencyMillis() {
-        long worstNanos = 0;
-        for (EndpointView view : views) {
-            worstNanos = Math.max(worstNanos, view.latencyNanos());
-        }
-        return RouteRow.rounded(worstNanos / NANOS_PER_MILLI);
+        return view == null ? 0 : RouteRow.rounded(view.latencyNanos() / NANOS_PER_MILLI);
     }
 
     /** An endpoint of a TCP or UDP listener gets no requests, so its connections show how much it is used. */
@@ -316,7 +308,7 @@ record EndpointRow(
 
     private static String formatHealth(RowCells row) {
         RowCells pool = row.parent();
-        long workers = pool.parent().count("workers");
+
         var words = new StringBuilder(row.text("health"));
         if (row.flag("configured") && row.flag("draining")) {
             words.append(", draining");
@@ -325,16 +317,10 @@ record EndpointRow(
             words.append(", backup ").append(row.count("backupLevel"));
         }
         if (row.count("ejectedWorkers") > 0) {
-            words.append(", ejected ")
-                    .append(row.count("ejectedWorkers"))
-                    .append('/')
-                    .append(workers);
+            words.append(", ejected");
         }
         if (pool.count("panicWorkers") > 0) {
-            words.append(", panic ")
-                    .append(pool.count("panicWorkers"))
-                    .append('/')
-                    .append(workers);
+            words.append(", panic");
         }
         RowCells name = row.part("name");
         if (name != null && name.has("problem")) {

@@ -18,11 +18,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status row of a pool: its configuration and each worker's view of it.
+ * The status row of a pool: its configuration and its balancer's state.
  *
  * @param config null: it is no longer configured, and its last connections end
  */
-record PoolRow(String name, @Nullable PoolConfig config, List<PoolView> views, List<EndpointRow> endpoints) {
+record PoolRow(
+        String name, @Nullable PoolConfig config, @Nullable PoolView view, List<EndpointRow> endpoints) {
     static final Relation<PoolRow> RELATION = Relation.<PoolRow>of("pool")
             .labelled("pool", PoolRow::name)
             .scraping(PoolRow::isConfigured)
@@ -37,7 +38,7 @@ record PoolRow(String name, @Nullable PoolConfig config, List<PoolView> views, L
                     count(
                             "panicWorkers",
                             "Workers in panic mode: they use unavailable endpoints because too few are available.",
-                            row -> row.views.stream().filter(PoolView::inPanic).count(),
+                            row -> row.view != null && row.view.inPanic() ? row.view.workers() : 0,
                             gauge("headgate_pool_panic_workers")),
                     rows("endpoints", "The endpoints of the pool.", EndpointRow.RELATION, PoolRow::endpoints));
 
@@ -47,10 +48,10 @@ record PoolRow(String name, @Nullable PoolConfig config, List<PoolView> views, L
         var gone = new TreeSet<>(stats.endpoints().keySet());
         for (PoolConfig config : configuration.pools()) {
             gone.remove(config.name());
-            List<PoolView> views = stats.pools().getOrDefault(config.name(), List.of());
-            rows.add(new PoolRow(config.name(), config, views, EndpointRow.of(config, views, stats)));
+            PoolView view = stats.pools().get(config.name());
+            rows.add(new PoolRow(config.name(), config, view, EndpointRow.of(config, view, stats)));
         }
-        gone.forEach(name -> rows.add(new PoolRow(name, null, List.of(), EndpointRow.ofRemoved(name, stats))));
+        gone.forEach(name -> rows.add(new PoolRow(name, null, null, EndpointRow.ofRemoved(name, stats))));
         return rows;
     }
 

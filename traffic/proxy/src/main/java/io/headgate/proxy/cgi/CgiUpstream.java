@@ -9,8 +9,8 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.cgi.CgiCodec.Part;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.upstream.AttemptFailure;
-import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.ExclusiveConnection;
+import io.headgate.proxy.upstream.ExclusiveConnections;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -45,7 +45,7 @@ public final class CgiUpstream extends ChannelInboundHandlerAdapter implements E
     }
 
     private final ProxyWorker worker;
-    private final ConnectionPool upstream;
+    private final ExclusiveConnections upstream;
     private final long createdNanos = System.nanoTime();
     private final ErrorOutputLog errorLog;
     private final CgiCodec codec;
@@ -59,7 +59,7 @@ public final class CgiUpstream extends ChannelInboundHandlerAdapter implements E
     /** Whether the rest of the request is discarded, so that a client that is still sending gets the response. */
     private boolean discardsRequest;
 
-    public CgiUpstream(ProxyWorker worker, ConnectionPool upstream, ErrorOutputLog errorLog) {
+    public CgiUpstream(ProxyWorker worker, ExclusiveConnections upstream, ErrorOutputLog errorLog) {
         this.worker = worker;
         this.upstream = upstream;
         this.errorLog = errorLog;

@@ -214,17 +214,21 @@ public final class EndpointSelector {
         if (index < 0 && cookies != null) {
             index = cookies.endpoint(persistedTag);
         }
-        if (index < 0
-                || tried.contains(balancer.endpoint(index))
-                || !candidates.accepts(index, /* persisted= */ true)) {
+        boolean stays = index >= 0
+                && !tried.contains(balancer.endpoint(index))
+                && candidates.accepts(index, /* persisted= */ true);
+        EndpointState begun = stays ? balancer.tryBegin(index) : null;
+        // Repeats only if another worker has taken the endpoint's last place since the pick.
+        while (begun == null) {
             index = candidates.pick(keyHash, worker.random(), tried, nowNanos);
             if (index < 0) {
                 from.publishEvents();
                 return index;
             }
+            begun = balancer.tryBegin(index);
         }
         setsCookie = cookies != null && !cookies.isNewest(persistedTag, index);
-        EndpointState begun = balancer.begin(index);
+
         state = begun;
         tried.add(begun);
         ConnectionPool chosen = from.upstream(index);

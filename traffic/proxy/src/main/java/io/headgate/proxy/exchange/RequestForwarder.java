@@ -816,7 +816,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     private void phaseExpired() {
         ConnectionPool queue = queuedAt;
-        boolean overloaded = queue != null && !queue.connecting();
+        boolean overloaded = queue != null && !queue.isConnectingFor(this);
         AttemptFailure failure = state == State.WAITING
                 ? (overloaded ? AttemptFailure.OVERLOADED : AttemptFailure.CONNECT)
                 : AttemptFailure.TIMEOUT;

@@ -153,7 +153,9 @@ abstract class SecondaryRequest extends TimerWheel.Timer implements UpstreamCall
         if (isSent) {
             failure = AttemptFailure.TIMEOUT;
         } else {
-            failure = queuedAt == null || queuedAt.connecting() ? AttemptFailure.CONNECT : AttemptFailure.OVERLOADED;
+            failure = queuedAt == null || queuedAt.isConnectingFor(this)
+                    ? AttemptFailure.CONNECT
+                    : AttemptFailure.OVERLOADED;
         }
         disconnect();
         attemptFailed(failure);

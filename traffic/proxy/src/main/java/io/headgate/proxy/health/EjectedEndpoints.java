@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the endpoints that a worker has ejected, until a health check that started after the ejection passes. Workers
- * are notified of that check only. Confined to the prober's event loop.
+ * Tracks the ejected endpoints, until a health check that started after the ejection passes. The balancer is notified
+ * of that check only. Confined to the prober's event loop.
  */
 final class EjectedEndpoints {
     private record EjectionPeriod(long sinceNanos, long untilNanos) {}
 
     private final Map<HealthPeers.Endpoint, EjectionPeriod> ejections = new HashMap<>();
 
-    /** Records that a worker has ejected an endpoint for {@code duration}. */
+    /** Records that the balancer has ejected an endpoint for {@code duration}. */
     void add(HealthPeers.Endpoint endpoint, Duration duration, long nowNanos) {
         ejections.put(endpoint, new EjectionPeriod(nowNanos, nowNanos + duration.toNanos()));
     }

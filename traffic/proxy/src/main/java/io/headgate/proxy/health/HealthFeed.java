@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes endpoint health changes to all subscribers of a node: workers, DNS, nftables and the event log.
+ * Publishes endpoint health changes to all subscribers of a node: pools, DNS, nftables and the event log.
  * Thread-safe.
  *
  * <p>Guarded by {@link #lock}, which is never held during a callback. {@link HealthTable} tracks the updates and each

@@ -7,8 +7,8 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.io.HalfClose;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.upstream.AttemptFailure;
-import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.ExclusiveConnection;
+import io.headgate.proxy.upstream.ExclusiveConnections;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -51,11 +51,13 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
         public void expired(long nowNanos) {
             if (state == State.IDLE) {
                 close();
+                // At once, or a request could take it before the channel reports that it has closed.
+                closeNow(/* wasIdle= */ true);
             }
         }
     }
 
-    private final ConnectionPool upstream;
+    private final ExclusiveConnections upstream;
     private final long createdNanos = System.nanoTime();
     private final ProxyWorker worker;
     private final IdleTimer timer = new IdleTimer();
@@ -89,7 +91,7 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
     /** Whether a read has failed. A later end of input then does not complete a close-delimited body. */
     private boolean broken;
 
-    public Http1Upstream(ProxyWorker worker, ConnectionPool upstream) {
+    public Http1Upstream(ProxyWorker worker, ExclusiveConnections upstream) {
         this.upstream = upstream;
         this.worker = worker;
     }

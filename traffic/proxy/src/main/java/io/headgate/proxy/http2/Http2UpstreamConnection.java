@@ -3,8 +3,8 @@ package io.headgate.proxy.http2;
 import io.headgate.http.Http2HeadTranslator;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.upstream.AttemptFailure;
-import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.MultiplexedConnection;
+import io.headgate.proxy.upstream.MultiplexedConnections;
 import io.headgate.proxy.upstream.UpstreamCallback;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.worker.ProxyWorker;
@@ -53,7 +53,7 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
         }
     }
 
-    private final ConnectionPool upstream;
+    private final MultiplexedConnections upstream;
     private final ProxyWorker worker;
     private final Http2Connection connection;
     private final Http2Keepalive keepalive;
@@ -64,7 +64,7 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
     private final ArrayList<Http2UpstreamStream> touched = new ArrayList<>();
 
     private int nextStreamId = 1;
-    private long streamsAllowed;
+    private int streamsAllowed;
     /** No new streams: the endpoint or the configuration wants this connection to end. */
     private boolean goingAway;
     /** Streams reset since {@link #resetsSinceNanos}. */
@@ -76,7 +76,7 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
     /** Counted among the idle connections. */
     private boolean idle;
 
-    public Http2UpstreamConnection(ProxyWorker worker, ConnectionPool upstream) {
+    public Http2UpstreamConnection(ProxyWorker worker, MultiplexedConnections upstream) {
         this.upstream = upstream;
         this.worker = worker;
         streamsAllowed = upstream.streamsAllowed();
@@ -122,8 +122,10 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
     }
 
     @Override
-    public boolean hasCapacity() {
-        return !goingAway && !connection.isClosed() && connection.streamCount() < streamsAllowed && !avoided();
+    public int freeStreams() {
+        return goingAway || connection.isClosed() || avoided()
+                ? 0
+                : Math.max(0, streamsAllowed - connection.streamCount());
     }
 
     @Override
@@ -133,7 +135,7 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
 
     /** Returns whether this connection is suspect, and a replacement can be or is being opened. */
     private boolean avoided() {
-        return keepalive.isSuspect(worker.recentNanos()) && (upstream.hasCapacity() || upstream.connecting());
+        return keepalive.isSuspect(worker.recentNanos()) && upstream.canReplace();
     }
 
     @Override
@@ -283,7 +285,7 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
 
     @Override
     public void settings() {
-        streamsAllowed = Math.min(connection.peerMaxStreams(), MAX_STREAMS);
+        streamsAllowed = (int) Math.min(connection.peerMaxStreams(), MAX_STREAMS);
         upstream.streamsAllowed(streamsAllowed);
         upstream.onStreamCapacity();
     }

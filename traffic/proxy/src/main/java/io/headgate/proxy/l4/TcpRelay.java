@@ -1,9 +1,7 @@
 package io.headgate.proxy.l4;
 
-import io.headgate.balance.Balancer;
 import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointOutcome;
-import io.headgate.balance.EndpointState;
 import io.headgate.balance.TriedEndpoints;
 import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.io.TcpKeepAlive;
@@ -13,10 +11,10 @@ import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.PoolShares;
 import io.headgate.proxy.stats.DisconnectReason;
-import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ConnectErrors;
 import io.headgate.proxy.upstream.ConnectionPool;
 import io.headgate.proxy.upstream.FullBacklog;
+import io.headgate.proxy.upstream.RelayPermit;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.worker.DownstreamConnection;
@@ -97,9 +95,9 @@ public final class TcpRelay extends TimerWheel.Timer
     private @Nullable AddressState target;
 
     private @Nullable TcpSocket endpoint;
-    private @Nullable EndpointStats endpointStats;
-    /** Counts as a request in flight; null when the pool no longer lists the endpoint. */
-    private @Nullable EndpointState inFlight;
+
+    /** Null while the relay has no endpoint. */
+    private @Nullable RelayPermit permit;
 
     private long connectStartNanos;
 
@@ -264,24 +262,21 @@ public final class TcpRelay extends TimerWheel.Timer
             return;
         }
         attempts++;
-        int index = to.pick(keyHash, tried == null ? worker.nothingTried() : tried, nowNanos);
-        if (index < 0) {
+        permit = to.acquireRelay(keyHash, tried == null ? worker.nothingTried() : tried, nowNanos);
+        if (permit == null) {
             to.publishEvents();
             disconnectWith(
-                    index == Balancer.FULL
+                    !to.selection(/* ofRoute= */ null).isEmpty()
                             ? DisconnectReason.OVERLOADED
                             : attempts > 1 ? DisconnectReason.CONNECT_FAILURE : DisconnectReason.NO_ENDPOINT);
             return;
         }
-        ConnectionPool chosen = to.upstream(index);
+        ConnectionPool chosen = permit.upstream();
         upstream = chosen;
         chosen.relayOpened(this);
         addresses = chosen.addresses().order(nowNanos);
         triedAddresses = 0;
-        inFlight = to.balancer().begin(index);
-        EndpointStats stats = chosen.stats();
-        endpointStats = stats;
-        stats.openConnections++;
+
         connectStartNanos = nowNanos;
         connectToNextAddress(chosen, ConnectErrors.NO_ADDRESS, nowNanos);
     }
@@ -344,7 +339,7 @@ public final class TcpRelay extends TimerWheel.Timer
 
     private void connectFailed(String error, long nowNanos) {
         WorkerPool from = requirePool();
-        EndpointState failed = inFlight;
+        RelayPermit failed = permit;
         if (upstream != null) {
             upstream.reportConnectError(error);
             upstream.recordConnectFailure();
@@ -353,7 +348,7 @@ public final class TcpRelay extends TimerWheel.Timer
         from.publishEvents();
         if (failed != null) {
             TriedEndpoints avoided = tried == null ? new TriedEndpoints() : tried;
-            avoided.add(failed);
+            avoided.add(failed.state());
             tried = avoided;
         }
         if (attempts < MAX_ATTEMPTS && from.retryBudget().tryRetry(nowNanos)) {
@@ -367,17 +362,14 @@ public final class TcpRelay extends TimerWheel.Timer
         WorkerPool to = requirePool();
         TcpSocket accepted = requireEndpoint();
         state = State.PASSING;
-        if (endpointStats != null) {
-            endpointStats.connects++;
-        }
+
         if (target != null && upstream != null) {
             upstream.addresses().accepted(target);
         }
-        EndpointState accepting = inFlight;
-        if (accepting != null) {
+        if (permit != null) {
+            permit.upstream().stats().connects++;
             // Report success now, with the connect latency: the connection's lifetime is no measure of the endpoint.
-            to.balancer().end(accepting, EndpointOutcome.SUCCESS, nowNanos - connectStartNanos, nowNanos);
-            inFlight = accepting.index() < 0 ? null : to.balancer().begin(accepting.index());
+            to.balancer().record(permit.state(), EndpointOutcome.SUCCESS, nowNanos - connectStartNanos, nowNanos);
         }
         lastActivityNanos = nowNanos;
         worker.wheel().arm(this, nowNanos + Math.min(listener.idleNanos(), TcpKeepAlive.POLL_NANOS));
@@ -639,14 +631,11 @@ public final class TcpRelay extends TimerWheel.Timer
         if (upstream != null) {
             upstream.relayClosed(this);
         }
-        if (endpointStats != null) {
-            endpointStats.openConnections--;
-            endpointStats = null;
-        }
-        EndpointState counted = inFlight;
-        if (counted != null) {
-            inFlight = null;
-            requirePool().balancer().end(counted, outcome, nowNanos - connectStartNanos, nowNanos);
+        RelayPermit held = permit;
+        if (held != null) {
+            permit = null;
+            held.release();
+            requirePool().balancer().record(held.state(), outcome, nowNanos - connectStartNanos, nowNanos);
         }
     }
 

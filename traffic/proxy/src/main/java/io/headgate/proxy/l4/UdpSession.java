@@ -9,8 +9,8 @@ import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.UdpListener;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
-import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.upstream.ConnectionPool;
+import io.headgate.proxy.upstream.RelayPermit;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -55,7 +55,7 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
     private final Client client;
     private final WorkerPool pool;
     private final ConnectionPool upstream;
-    private final EndpointStats endpointStats;
+    private final RelayPermit permit;
 
     // These change together when the session moves to another address of its endpoint.
     private AddressState target;
@@ -82,7 +82,7 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
             UdpWorkerListener listener,
             Client client,
             WorkerPool pool,
-            int index,
+            RelayPermit permit,
             AddressState target,
             Socket socket) {
         this.worker = worker;
@@ -90,15 +90,14 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
         this.client = client;
         this.pool = pool;
         this.socket = socket;
-        endpoint = pool.balancer().begin(index);
+        this.permit = permit;
+        endpoint = permit.state();
         pool.udpSessionOpened();
-        upstream = pool.upstream(index);
+        upstream = permit.upstream();
         upstream.relayOpened(this);
         this.target = target;
         upstream.addresses().opened(target);
-        endpointStats = upstream.stats();
-        endpointStats.openConnections++;
-        endpointStats.connects++;
+        upstream.stats().connects++;
         kernelDrops = new KernelDropMonitor(socket, worker.wheel(), this::overflowed);
     }
 
@@ -111,15 +110,16 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
      *
      * @throws IOException if the endpoint has no address, or the process is out of file descriptors
      */
-    static UdpSession open(ProxyWorker worker, UdpWorkerListener listener, Client client, WorkerPool pool, int index)
+    static UdpSession open(
+            ProxyWorker worker, UdpWorkerListener listener, Client client, WorkerPool pool, RelayPermit permit)
             throws IOException {
-        List<AddressState> addresses = pool.upstream(index).addresses().order(worker.recentNanos());
+        List<AddressState> addresses = permit.upstream().addresses().order(worker.recentNanos());
         if (addresses.isEmpty()) {
             throw new IOException(
-                    "no address for " + pool.upstream(index).endpoint().label());
+                    "no address for " + permit.upstream().endpoint().label());
         }
         AddressState target = addresses.getFirst();
-        UdpSession session = new UdpSession(worker, listener, client, pool, index, target, connect(worker, target));
+        UdpSession session = new UdpSession(worker, listener, client, pool, permit, target, connect(worker, target));
         if (addresses.size() > 1) {
             session.fallback = new UdpFallback(addresses.subList(1, addresses.size()));
         }
@@ -160,7 +160,7 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
             AddressState target,
             Socket socket,
             boolean awaitsReply) {
-        UdpSession session = new UdpSession(worker, listener, client, pool, index, target, socket);
+        UdpSession session = new UdpSession(worker, listener, client, pool, pool.inheritRelay(index), target, socket);
         session.awaitsReply = awaitsReply;
         session.requests = 1;
         session.replies = awaitsReply ? 0 : 1;
@@ -231,7 +231,12 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
 
     @Override
     public void evict() {
-        listener.evict(this);
+        if (worker.loop().inEventLoop()) {
+            listener.evict(this);
+        } else {
+            permit.release();
+            worker.loop().execute(this::evict);
+        }
     }
 
     @Override
@@ -258,11 +263,13 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
                 || (at.health() != EndpointHealth.UNHEALTHY && !at.ejected() && !target.isGone())) {
             return false;
         }
-        if (!target.isGone() && pool.selection(/* ofRoute= */ null).accepts(at.index(), /* persisted= */ false)) {
+        // During a reload, the index in the newest balancer may not be this worker's yet.
+        int index = pool.balancer().indexOf(at.id());
+        if (!target.isGone() && pool.selection(/* ofRoute= */ null).accepts(index, /* persisted= */ false)) {
             return false; // The balancer still uses the endpoint, as in panic mode.
         }
         int better = pool.pick(keyHash, worker.nothingTried(), nowNanos);
-        return better >= 0 && (better != at.index() || target.isGone());
+        return better >= 0 && (better != index || target.isGone());
     }
 
     /**
@@ -435,8 +442,7 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
         EndpointState at = endpoint;
         if (at != null && at.index() >= 0) {
             long nowNanos = System.nanoTime();
-            pool.balancer().end(at, EndpointOutcome.SUCCESS, nowNanos - startNanos, nowNanos);
-            endpoint = pool.balancer().begin(at.index());
+            pool.balancer().record(at, EndpointOutcome.SUCCESS, nowNanos - startNanos, nowNanos);
         }
     }
 
@@ -447,8 +453,8 @@ final class UdpSession implements EpollIoHandle, UdpEvictionQueue.Session, Conne
             return;
         }
         endpoint = null;
-        pool.balancer().end(counted, outcome, 0, nowNanos);
-        endpointStats.openConnections--;
+        permit.release();
+        pool.balancer().record(counted, outcome, 0, nowNanos);
         upstream.evictionQueue().remove(this);
         upstream.relayClosed(this);
         closeSocket();

@@ -1,6 +1,5 @@
 package io.headgate.proxy.l4;
 
-import io.headgate.balance.Balancer;
 import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointOutcome;
 import io.headgate.balance.TriedEndpoints;
@@ -13,6 +12,7 @@ import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.DropReason;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.proxy.upstream.RelayPermit;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UdpEvictionQueue;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -206,19 +206,21 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
             dropped(rejection == DisconnectReason.NO_WRITER ? DropReason.NO_WRITER : DropReason.WRITER_ELSEWHERE, 1);
             return null;
         }
-        int index = pool.pick(keyHash(client, pool), tried, nowNanos);
-        if (index < 0) {
+        RelayPermit permit = pool.acquireRelay(keyHash(client, pool), tried, nowNanos);
+        if (permit == null) {
             pool.publishEvents();
-            stats.disconnected(index == Balancer.FULL ? DisconnectReason.OVERLOADED : DisconnectReason.NO_ENDPOINT);
-            dropped(index == Balancer.FULL ? DropReason.OVERLOADED : DropReason.NO_ENDPOINT, 1);
+            boolean isFull = !pool.selection(/* ofRoute= */ null).isEmpty();
+            stats.disconnected(isFull ? DisconnectReason.OVERLOADED : DisconnectReason.NO_ENDPOINT);
+            dropped(isFull ? DropReason.OVERLOADED : DropReason.NO_ENDPOINT, 1);
             return null;
         }
         UdpSession session;
         try {
-            session = UdpSession.open(worker, this, client, pool, index);
+            session = UdpSession.open(worker, this, client, pool, permit);
         } catch (IOException e) {
+            permit.release();
             worker.connectionError(e);
-            dropped(pool.upstream(index).addresses().isEmpty() ? DropReason.NO_ENDPOINT : DropReason.NO_SOCKET, 1);
+            dropped(permit.upstream().addresses().isEmpty() ? DropReason.NO_ENDPOINT : DropReason.NO_SOCKET, 1);
             return null;
         }
         add(client, session, nowNanos);

@@ -13,6 +13,9 @@ import java.util.Optional;
  * <p>The policy is least connections, with round robin among ties, so that a host name's addresses share its load. An
  * address whose connect failed is ordered last for a backoff period. An address without a server, often ::1 for
  * localhost, is thus tried once per period instead of delaying every request.
+ *
+ * <p>The worker's own connections count first, because its requests rotate through them. The backoff and the order of
+ * ties are those of the whole node.
  */
 public final class AddressSelector {
     /** The backoff after a failed connect: long enough to make retries cheap, short enough to notice a recovery. */
@@ -20,49 +23,51 @@ public final class AddressSelector {
 
     /** One address. Lives as long as it belongs to the endpoint, and then until its last connection has ended. */
     public static final class AddressState {
-        private final SocketAddress address;
+        private final EndpointAddress shared;
         private int connections;
         private boolean isGone;
-        private boolean isBackingOff;
-        /** Meaningful while {@link #isBackingOff}. */
-        private long backoffUntilNanos;
-        /** The sequence number of the last connection to this address; 0 if there was none. */
-        private long lastSequence;
 
-        private AddressState(SocketAddress address) {
-            this.address = address;
+        private AddressState(EndpointAddress shared) {
+            this.shared = shared;
         }
 
         public SocketAddress address() {
-            return address;
+            return shared.address;
         }
 
         /** Returns whether the address has been removed from the endpoint. */
         public boolean isGone() {
             return isGone;
         }
+    }
 
-        private boolean isBackingOff(long nowNanos) {
-            isBackingOff &= backoffUntilNanos - nowNanos > 0;
-            return isBackingOff;
-        }
+    /** The sort key of an address, read once because other workers change it. */
+    private record Rank(AddressState target, boolean isBackingOff, int nodeConnections, long lastSequence) {
+        static final Comparator<Rank> BEST_FIRST = Comparator.comparing(Rank::isBackingOff)
+                .thenComparingInt(rank -> rank.target.connections)
+                .thenComparingInt(Rank::nodeConnections)
+                .thenComparingLong(Rank::lastSequence);
     }
 
     private List<AddressState> targets = List.of();
-    private long sequence;
+    private List<EndpointAddress> adopted = List.of();
     /** The number of open connections to removed addresses. */
     private int staleConnections;
 
-    public AddressSelector(List<? extends SocketAddress> addresses) {
+    public AddressSelector(List<EndpointAddress> addresses) {
         adopt(addresses);
     }
 
     /** Replaces the endpoint's addresses. Those that remain keep their state. */
-    public void adopt(List<? extends SocketAddress> addresses) {
+    public void adopt(List<EndpointAddress> addresses) {
+        if (addresses.equals(adopted)) {
+            return;
+        }
+        adopted = addresses;
         List<AddressState> next = new ArrayList<>();
-        for (SocketAddress address : addresses) {
+        for (EndpointAddress address : addresses) {
             next.add(targets.stream()
-                    .filter(target -> target.address.equals(address))
+                    .filter(target -> target.shared.equals(address))
                     .findFirst()
                     .orElseGet(() -> new AddressState(address)));
         }
@@ -77,7 +82,9 @@ public final class AddressSelector {
 
     /** Returns the state of one of the endpoint's current addresses. */
     public Optional<AddressState> find(SocketAddress address) {
-        return targets.stream().filter(target -> target.address.equals(address)).findFirst();
+        return targets.stream()
+                .filter(target -> target.address().equals(address))
+                .findFirst();
     }
 
     public boolean isEmpty() {
@@ -99,9 +106,13 @@ public final class AddressSelector {
             return targets;
         }
         return targets.stream()
-                .sorted(Comparator.comparing((AddressState target) -> target.isBackingOff(nowNanos))
-                        .thenComparingInt(target -> target.connections)
-                        .thenComparingLong(target -> target.lastSequence))
+                .map(target -> new Rank(
+                        target,
+                        target.shared.isBackingOff(nowNanos),
+                        target.shared.connections.get(),
+                        target.shared.lastSequence))
+                .sorted(Rank.BEST_FIRST)
+                .map(Rank::target)
                 .toList();
     }
 
@@ -114,7 +125,7 @@ public final class AddressSelector {
         int most = 0;
         for (int i = 0; i < targets.size(); i++) {
             AddressState target = targets.get(i);
-            if (!target.isBackingOff(nowNanos)) {
+            if (!target.shared.isBackingOff(nowNanos)) {
                 fewest = Math.min(fewest, target.connections);
                 most = Math.max(most, target.connections);
             }
@@ -130,23 +141,28 @@ public final class AddressSelector {
     /** Records the start of a connection to {@code target}. */
     public void opened(AddressState target) {
         target.connections++;
-        target.lastSequence = ++sequence;
+        target.shared.connections.incrementAndGet();
+        long sequence = 0;
+        for (int i = 0; i < adopted.size(); i++) {
+            sequence = Math.max(sequence, adopted.get(i).lastSequence);
+        }
+        target.shared.lastSequence = sequence + 1;
         staleConnections += target.isGone ? 1 : 0;
     }
 
     /** Records that an {@link #opened} connection has closed or failed to connect. */
     public void closed(AddressState target) {
         target.connections--;
+        target.shared.connections.decrementAndGet();
         staleConnections -= target.isGone ? 1 : 0;
     }
 
     /** Records a failed connect to {@code target}, and starts its backoff. */
     public void refused(AddressState target, long nowNanos) {
-        target.isBackingOff = true;
-        target.backoffUntilNanos = nowNanos + BACKOFF_NANOS;
+        target.shared.backoffUntilNanos = nowNanos + BACKOFF_NANOS;
     }
 
     public void accepted(AddressState target) {
-        target.isBackingOff = false;
+        target.shared.backoffUntilNanos = null;
     }
 }

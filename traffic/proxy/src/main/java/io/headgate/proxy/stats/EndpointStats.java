@@ -1,9 +1,6 @@
 package io.headgate.proxy.stats;
 
-/**
- * One worker's request and connection counters for one endpoint. Confined to that worker's event loop, where totals are
- * also summed.
- */
+/** The request and connection counters of one endpoint: of one worker, or of all. Not thread-safe. */
 public final class EndpointStats {
     public long connects;
     public long connectFailures;
@@ -17,21 +14,36 @@ public final class EndpointStats {
     public int pending;
     /** The reason for the last change of the endpoint's health status; empty before the first. */
     public String healthReason = "";
-    /** Whether the active snapshot contains the endpoint; written by {@code ProxyWorker.adopt}. */
-    public boolean configured = true;
-
-    /** Returns whether the endpoint was removed and has no connections or requests, so its counters are final. */
-    public boolean gone() {
-        return !configured && openConnections == 0 && inFlight == 0 && pending == 0;
+    /** Returns whether there are no connections, requests or bound clients. */
+    public boolean isUnused() {
+        return openConnections == 0 && inFlight == 0 && pending == 0 && boundClients == 0;
     }
 
-    public void addTo(EndpointStats total) {
+    /** Adds the cumulative counters to {@code total}, and resets them. */
+    public void moveCountersTo(EndpointStats total) {
         total.connects += connects;
         total.connectFailures += connectFailures;
         total.requests += requests;
         total.failures += failures;
         total.closedWhenDown += closedWhenDown;
-        total.healthReason = healthReason;
+        connects = 0;
+        connectFailures = 0;
+        requests = 0;
+        failures = 0;
+        closedWhenDown = 0;
+    }
+
+    /** Overwrites the cumulative counters and the health reason of {@code copy}. */
+    public void copyCountersTo(EndpointStats copy) {
+        copy.connects = connects;
+        copy.connectFailures = connectFailures;
+        copy.requests = requests;
+        copy.failures = failures;
+        copy.closedWhenDown = closedWhenDown;
+        copy.healthReason = healthReason;
+    }
+
+    public void addGaugesTo(EndpointStats total) {
         total.openConnections += openConnections;
         total.idleConnections += idleConnections;
         total.boundClients += boundClients;

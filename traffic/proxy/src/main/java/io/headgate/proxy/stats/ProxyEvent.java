@@ -21,7 +21,11 @@ public sealed interface ProxyEvent {
             String listener, InetAddress client, @Nullable String serverName, TlsRejection reason, String problem)
             implements ProxyEvent {}
 
-    /** One worker's balancer ejected or restored an endpoint, or entered or left panic mode. */
+    /**
+     * A pool's balancer ejected or restored an endpoint, or entered or left panic mode.
+     *
+     * @param worker the worker that reported it; 0 if no request caused it
+     */
     record Balance(String pool, int worker, BalanceEvent event) implements ProxyEvent {}
 
     /** All workers have swapped to a snapshot. */

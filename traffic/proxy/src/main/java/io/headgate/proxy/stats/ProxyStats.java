@@ -1,7 +1,6 @@
 package io.headgate.proxy.stats;
 
 import io.headgate.balance.EndpointView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,15 +13,16 @@ public final class ProxyStats {
     private final Map<String, ListenerStats> listeners = new TreeMap<>();
     private final Map<String, Map<String, RouteStats>> routes = new TreeMap<>();
     private final Map<String, Map<String, EndpointStats>> endpoints = new TreeMap<>();
-    private final Map<String, List<PoolView>> pools = new TreeMap<>();
+    private final Map<String, PoolView> pools = new TreeMap<>();
     private long connectionErrors;
 
     /**
-     * The state of a pool in one worker's balancer.
+     * The state of a pool's balancer.
      *
+     * @param workers the number of workers, which all use that balancer
      * @param endpoints one view per endpoint, in the pool's order
      */
-    public record PoolView(int worker, boolean inPanic, int available, List<EndpointView> endpoints) {}
+    public record PoolView(int workers, boolean inPanic, int available, List<EndpointView> endpoints) {}
 
     public ListenerStats listener(String name) {
         return listeners.computeIfAbsent(name, _ -> new ListenerStats());
@@ -39,7 +39,7 @@ public final class ProxyStats {
     }
 
     public void addPool(String name, PoolView view) {
-        pools.computeIfAbsent(name, _ -> new ArrayList<>()).add(view);
+        pools.put(name, view);
     }
 
     public void addConnectionErrors(long count) {
@@ -61,8 +61,8 @@ public final class ProxyStats {
         return endpoints;
     }
 
-    /** By pool name, one view per worker. */
-    public Map<String, List<PoolView>> pools() {
+    /** By pool name. */
+    public Map<String, PoolView> pools() {
         return pools;
     }
 

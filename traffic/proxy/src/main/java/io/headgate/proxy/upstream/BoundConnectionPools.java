@@ -1,44 +1,47 @@
 package io.headgate.proxy.upstream;
 
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Tracks the connection pools of one endpoint that are each bound to one client (see {@link ClientBindings}), and
- * divides the endpoint's connection limit between them and the shared pool. Confined to one event loop.
+ * One worker's connection pools to one endpoint that are each bound to one client (see {@link ClientBindings}).
+ * Confined to one event loop.
  *
- * <p>Any client can get a binding by sending a header, so bindings must not be able to hold the limit. When a request
- * waits at the limit, an idle connection of another connection pool is closed: a shared one first, then that of the
- * oldest binding, whose client has to authenticate again. Waiting connection pools are served round-robin.
+ * <p>Any client can get a binding by sending a header, so bindings must not be able to hold the connection limit. The
+ * {@link ConnectionLimiter} therefore reclaims their idle connections, whose clients have to authenticate again.
  */
 final class BoundConnectionPools {
-    private final ConnectionPool shared;
-    /** Oldest first, each with the callback for its end. */
-    private final Map<ConnectionPool, Consumer<ConnectionPool>> members = new LinkedHashMap<>();
-    /** The connection pools, including the shared one, with a request that the limit blocks; may be stale. */
-    private final SequencedSet<ConnectionPool> waiting = new LinkedHashSet<>();
+    private record Member(long number, Consumer<ConnectionPool> whenEnded) {}
 
-    BoundConnectionPools(ConnectionPool shared) {
-        this.shared = shared;
-        waiting.add(shared);
-    }
+    private final Map<ConnectionPool, Member> members = new LinkedHashMap<>();
+
+    /** The members that had an idle connection at their last update, by number. */
+    private final NavigableMap<Long, ConnectionPool> idle = new TreeMap<>();
 
     void add(ConnectionPool bound, Consumer<ConnectionPool> whenEnded) {
-        members.put(bound, whenEnded);
-        shared.stats().boundClients++;
+        members.put(bound, new Member(bound.shared().nextBinding(), whenEnded));
+        bound.stats().boundClients++;
     }
 
-    /** Removes a connection pool that has neither connections nor pending requests. */
-    void remove(ConnectionPool bound) {
-        waiting.remove(bound);
-        Consumer<ConnectionPool> whenEnded = members.remove(bound);
-        if (whenEnded != null) {
-            shared.stats().boundClients--;
-            whenEnded.accept(bound);
+    /** @param hasEnded whether it has neither connections nor pending requests, and is to be removed */
+    void update(ConnectionPool bound, boolean hasEnded) {
+        Member member = members.get(bound);
+        if (member == null) {
+            return;
+        }
+        if (bound.connections().idle() > 0) {
+            idle.put(member.number, bound);
+        } else {
+            idle.remove(member.number);
+        }
+        if (hasEnded) {
+            members.remove(bound);
+            bound.stats().boundClients--;
+            member.whenEnded.accept(bound);
         }
     }
 
@@ -47,45 +50,17 @@ final class BoundConnectionPools {
         List.copyOf(members.keySet()).forEach(action);
     }
 
-    /** Whether a connection of {@code upstream} should close after its request, to make room for another upstream. */
-    boolean isAnotherWaiting(ConnectionPool upstream) {
-        for (ConnectionPool other : waiting) {
-            if (!other.equals(upstream) && other.needsConnection()) {
-                return true;
-            }
+    /** Returns the number of the oldest binding with an idle connection, or {@link ConnectionLimiter#NO_BINDING}. */
+    long oldestIdle() {
+        // A member that has just started a request or lost its connection has not been updated yet.
+        while (!idle.isEmpty() && idle.firstEntry().getValue().connections().idle() == 0) {
+            idle.pollFirstEntry();
         }
-        return false;
+        return idle.isEmpty() ? ConnectionLimiter.NO_BINDING : idle.firstKey();
     }
 
-    /** Connects for waiting requests, or makes room for them, after the connections or queue of one have changed. */
-    void serveWaiting(ConnectionPool changed) {
-        enqueue(changed);
-        while (!waiting.isEmpty()) {
-            ConnectionPool first = waiting.getFirst();
-            if (first.needsConnection() && !first.hasCapacity()) {
-                closeOneIdle();
-                return;
-            }
-            waiting.removeFirst();
-            first.connectForPending();
-            enqueue(first);
-        }
-    }
-
-    private void enqueue(ConnectionPool upstream) {
-        if (upstream.needsConnection()) {
-            waiting.add(upstream);
-        }
-    }
-
-    private void closeOneIdle() {
-        if (shared.stats().idleConnections == 0 || shared.closeOneIdle()) {
-            return;
-        }
-        for (ConnectionPool bound : members.keySet()) {
-            if (bound.closeOneIdle()) {
-                return;
-            }
-        }
+    /** Closes an idle connection of the binding that {@link #oldestIdle} has just found. */
+    void reclaim() {
+        idle.firstEntry().getValue().connections().reclaim();
     }
 }

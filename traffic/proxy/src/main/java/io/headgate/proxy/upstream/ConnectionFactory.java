@@ -2,7 +2,7 @@ package io.headgate.proxy.upstream;
 
 /** Creates the protocol handlers of one worker's upstream connections. They are not connected yet. */
 public interface ConnectionFactory {
-    ExclusiveConnection exclusive(ConnectionPool upstream);
+    ExclusiveConnection exclusive(ExclusiveConnections upstream);
 
-    MultiplexedConnection multiplexed(ConnectionPool upstream);
+    MultiplexedConnection multiplexed(MultiplexedConnections upstream);
 }

@@ -1,34 +1,28 @@
 package io.headgate.proxy.upstream;
 
-import io.headgate.balance.EndpointHealth;
 import io.headgate.proxy.resolve.AddressSelector;
-import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.resolve.EndpointDestination;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ProxyEvent;
-import io.netty.channel.Channel;
-import io.netty.handler.ssl.ApplicationProtocolNames;
-import io.netty.handler.ssl.SslHandler;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's connections to one endpoint: idle connections for reuse, and requests waiting for one. Confined to that
- * worker's event loop.
+ * Provides one worker's requests with connections to one endpoint. Confined to that worker's event loop; exists only
+ * while the worker uses the endpoint.
  *
- * <p>With a single address, idle connections are reused in LIFO order, so that surplus ones time out. If the endpoint's
- * name resolves to several addresses, the order is FIFO, and an address with too few connections gets another in the
- * background, so that each address receives its share of the requests.
+ * <p>A request reuses one of the worker's connections or opens another. At the endpoint's limit it waits in the {@link
+ * ConnectionLimiter}, and may then run on another worker's connection, as a {@link BorrowedStream}.
  *
- * <p>An endpoint has one shared connection pool, and one more for each client that is bound to it ({@link #bind}). They
- * share addresses, counters and limits, but never connections.
+ * <p>A worker has one common connection pool for an endpoint, and one more for each client that is bound to it ({@link
+ * #bind}). They share addresses, counters and limits, but never connections.
  */
 public final class ConnectionPool {
     /** A TCP connection or UDP session that has its own socket to the endpoint. */
@@ -37,105 +31,104 @@ public final class ConnectionPool {
         void endpointDown();
     }
 
-    private record OpenConnection(Channel channel, AddressState address) {}
+    /** A request of this connection pool that has entered the limiter's queue. */
+    final class QueuedRequest implements ConnectionLimiter.Waiter {
+        private final ConnectionPool home = ConnectionPool.this;
+        private final UpstreamCallback callback;
 
-    /** A connection that is being opened, since a {@link System#nanoTime}. */
-    private record Opening(ExclusiveConnection connection, long startedNanos) {}
+        private QueuedRequest(UpstreamCallback callback) {
+            this.callback = callback;
+        }
 
-    /** An older connection attempt has probably lost a packet, so a request is better off with its own. */
-    private static final long ADOPTABLE_NANOS = 1_000_000_000L;
+        @Override
+        public boolean isBound() {
+            return home.isBound();
+        }
+
+        @Override
+        public void permitted() {
+            worker.execute(() -> {
+                if (stopWaiting() && !connections.join(callback)) {
+                    connections.connect(callback);
+                } else {
+                    limiter.release();
+                }
+                update();
+            });
+        }
+
+        /** Returns false if the request was cancelled. Its callback may be waiting again, for a later attempt. */
+        private boolean stopWaiting() {
+            boolean wasWaiting = queued.remove(callback, this);
+            stats.pending -= wasWaiting ? 1 : 0;
+            return wasWaiting;
+        }
+    }
 
     /** Keeps a flood of failures away from the log's own rate limit, which all workers share. */
     private static final long REPORT_INTERVAL_NANOS = 1_000_000_000L;
 
-    private final WorkerPools pools;
-    private final Pool.Endpoint endpoint;
+    private final WorkerPools worker;
+    private final SharedEndpoint shared;
+    private final ConnectionLimiter<QueuedRequest> limiter;
+    private final ConnectionLimiter.Offer offer;
     private final EndpointStats stats;
     private final AddressSelector addresses;
-    /** Whether the connections are for one client only. */
-    private final boolean isBound;
-    /** Common to the endpoint's connection pools; null until the first client is bound. */
-    private @Nullable BoundConnectionPools bound;
-    /** The number of open and connecting connections of this instance alone. */
-    private int connections;
-    /** Called when the endpoint's name resolves differently. Kept in a field, so that it can be unsubscribed. */
-    private final Runnable addressListener = this::onAddressesChanged;
+    private final ConnectionSet connections;
 
-    private final ArrayDeque<ExclusiveConnection> idle = new ArrayDeque<>();
-    /** Connections that are being opened for requests that were cancelled, in the order of the cancellations. */
-    private final ArrayDeque<Opening> abandoned = new ArrayDeque<>(0);
-    /** The multiplexed connections that accept new streams, now or once they have capacity. */
-    private final ArrayList<MultiplexedConnection> shared = new ArrayList<>(1);
-    /** All established connections, exclusive and multiplexed. */
-    private final IdentityHashMap<Object, OpenConnection> open = new IdentityHashMap<>();
+    /** The worker's common connection pool if this one is bound to a client; otherwise null. */
+    private final @Nullable ConnectionPool parent;
+
+    /** Common to the worker's connection pools for the endpoint; null until the first client is bound. */
+    private @Nullable BoundConnectionPools bound;
+
+    /** The requests in the limiter's queue, and those whose permit or borrowed connection is on its way. */
+    private final SequencedMap<UpstreamCallback, QueuedRequest> queued = new LinkedHashMap<>();
+
+    /** The capacity that is reserved for requests of other workers, which have not arrived yet. */
+    private int promised;
+
     /** Tracked in every pool, because a reload may enable {@link Pool#closesWhenDown} while they are open. */
     private final Set<Relay> relays = new HashSet<>();
-    /** Incremented by {@link #closeAsDown}, so that connections that were being opened then are discarded. */
-    private int closures;
-    /** Whether the endpoint has been unhealthy since its connections were closed for that reason. */
-    private boolean isClosedAsDown;
-    /** Whether a multiplexed connection is being opened. All pending requests wait for that one connection. */
-    private boolean connectingMultiplexed;
-    /** Whether {@link #rebalance} is opening a connection in the background. It opens one at a time. */
-    private boolean rebalancing;
-    /** The endpoint's last advertised stream limit. A new connection uses it until its own SETTINGS arrive. */
-    private long streamsAllowed = MultiplexedConnection.ASSUMED_STREAMS;
-    /** Incremented for every stream, to rotate through the multiplexed connections. */
-    private int roundRobinIndex;
 
-    private final ArrayDeque<UpstreamCallback> pending = new ArrayDeque<>();
     private Pool pool;
-    private int maxConnections;
-    private int maxPending;
     private boolean retired;
-    /** The latest status from active health checks; null until it is first set. */
-    private @Nullable EndpointHealth checked;
+
+    /** Whether {@link #serveQueue} is running. Starting a request can cause further updates. */
+    private boolean isServing;
+
     /** Null until the first UDP session. */
     private @Nullable UdpEvictionQueue evictionQueue;
+
     /** When a failed connection was last reported; null before the first. */
     private @Nullable Long reportedNanos;
 
-    ConnectionPool(WorkerPools pools, Pool pool, Pool.Endpoint endpoint, EndpointStats stats) {
-        this.pools = pools;
-        this.endpoint = endpoint;
-        this.stats = stats;
-        this.pool = pool;
-        isBound = false;
-        if (endpoint.destination() instanceof EndpointDestination.Named(var name, var _)) {
-            // Subscribe before reading the addresses, so that no change is missed.
-            name.subscribe(addressListener);
-            addresses = new AddressSelector(endpoint.destination().socketAddresses());
-            if (name.isFirstLookupDone() && addresses.isEmpty()) {
-                onAddressesChanged();
-            }
-        } else {
-            addresses = new AddressSelector(endpoint.destination().socketAddresses());
-        }
+    ConnectionPool(WorkerPools worker, Pool pool, SharedEndpoint shared) {
+        this(worker, pool, shared, /* parent= */ null);
+        limiter.add(offer);
     }
 
-    private ConnectionPool(ConnectionPool shared) {
-        pools = shared.pools;
-        endpoint = shared.endpoint;
-        stats = shared.stats;
-        addresses = shared.addresses;
-        isBound = true;
-        bound = shared.bound;
-        pool = shared.pool;
-        maxConnections = shared.maxConnections;
-        maxPending = shared.maxPending;
-        streamsAllowed = shared.streamsAllowed;
-        retired = shared.retired;
+    private ConnectionPool(WorkerPools worker, Pool pool, SharedEndpoint shared, @Nullable ConnectionPool parent) {
+        this.worker = worker;
+        this.pool = pool;
+        this.shared = shared;
+        this.parent = parent;
+        limiter = shared.limiter();
+        offer = parent == null ? new ConnectionLimiter.Offer(() -> worker.execute(this::wokenUp)) : parent.offer;
+        stats = parent == null ? new EndpointStats() : parent.stats;
+        addresses = parent == null ? new AddressSelector(shared.addresses()) : parent.addresses;
+        connections = pool.protocol() == Pool.Protocol.HTTP2
+                ? new MultiplexedConnections(this)
+                : new ExclusiveConnections(this);
     }
 
-    void configure(Pool pool, int maxConnections, int maxPending) {
+    void configure(Pool pool) {
         this.pool = pool;
-        this.maxConnections = maxConnections;
-        this.maxPending = maxPending;
-        forEachBound(upstream -> upstream.configure(pool, maxConnections, maxPending));
+        forEachBound(upstream -> upstream.configure(pool));
     }
 
     public Pool.Endpoint endpoint() {
-        return endpoint;
+        return shared.endpoint();
     }
 
     public Pool pool() {
@@ -146,218 +139,24 @@ public final class ConnectionPool {
         return stats;
     }
 
-    /** Returns whether the endpoint is below its connection limit. */
-    public boolean hasCapacity() {
-        return stats.openConnections < maxConnections;
+    WorkerPools worker() {
+        return worker;
     }
 
-    public UdpEvictionQueue evictionQueue() {
-        if (evictionQueue == null) {
-            evictionQueue = new UdpEvictionQueue();
-        }
-        return evictionQueue;
+    SharedEndpoint shared() {
+        return shared;
+    }
+
+    ConnectionLimiter<QueuedRequest> limiter() {
+        return limiter;
+    }
+
+    ConnectionSet connections() {
+        return connections;
     }
 
     boolean retired() {
         return retired;
-    }
-
-    // -----------------------------------------------------------------------------------------------------------------
-    // Bindings.
-
-    /**
-     * Returns a new connection pool to the same endpoint, for one client. {@link #acquire} must follow.
-     *
-     * @param whenEnded called once it has neither connections nor pending requests; it is not used afterwards
-     */
-    ConnectionPool bind(Consumer<ConnectionPool> whenEnded) {
-        BoundConnectionPools all = bound;
-        if (all == null) {
-            all = new BoundConnectionPools(this);
-            bound = all;
-        }
-        ConnectionPool own = new ConnectionPool(this);
-        all.add(own, whenEnded);
-        return own;
-    }
-
-    /** Takes no new requests: idle connections close now, busy ones when their request ends. */
-    void unbind() {
-        retired = true;
-        closeAll();
-    }
-
-    private void forEachBound(Consumer<ConnectionPool> action) {
-        if (bound != null && !isBound) {
-            bound.forEach(action);
-        }
-    }
-
-    /** Called when a connection has closed or become idle, or the queue has changed. */
-    private void shareLimit() {
-        BoundConnectionPools all = bound;
-        if (all != null) {
-            all.serveWaiting(this);
-            if (isBound && connections == 0 && pending.isEmpty()) {
-                all.remove(this);
-            }
-        }
-    }
-
-    /** Whether a request is queued for which no connection is being made. */
-    boolean needsConnection() {
-        return !pending.isEmpty() && !connecting();
-    }
-
-    /** Returns false if no connection can be spared. */
-    boolean closeOneIdle() {
-        if (!pending.isEmpty()) {
-            return false;
-        }
-        ExclusiveConnection oldest = idle.pollFirst();
-        if (oldest != null) {
-            stats.idleConnections--;
-            oldest.close();
-            return true;
-        }
-        for (MultiplexedConnection upstreamConnection : shared) {
-            if (upstreamConnection.isIdle()) {
-                shared.remove(upstreamConnection);
-                upstreamConnection.retire();
-                return true;
-            }
-        }
-        return false;
-    }
-
-    // -----------------------------------------------------------------------------------------------------------------
-    // Addresses.
-
-    /** Returns the selector of addresses for new connections. */
-    public AddressSelector addresses() {
-        return addresses;
-    }
-
-    /** May be called on any thread. */
-    private void onAddressesChanged() {
-        pools.loop().execute(() -> {
-            if (!retired) {
-                addresses.adopt(endpoint.destination().socketAddresses());
-                closeStaleConnections();
-                pools.addressesChanged(this);
-            }
-        });
-    }
-
-    /** Closes the connections to removed addresses: idle ones now, busy ones when their requests end. */
-    private void closeStaleConnections() {
-        if (!addresses.hasStaleConnections()) {
-            return;
-        }
-        forEachBound(ConnectionPool::closeStaleConnections);
-        for (ExclusiveConnection upstreamConnection : List.copyOf(idle)) {
-            if (hasStaleAddress(upstreamConnection)) {
-                upstreamConnection.close();
-            }
-        }
-        for (MultiplexedConnection upstreamConnection : List.copyOf(shared)) {
-            if (hasStaleAddress(upstreamConnection)) {
-                shared.remove(upstreamConnection);
-                upstreamConnection.retire();
-            }
-        }
-    }
-
-    private boolean hasStaleAddress(Object upstreamConnection) {
-        OpenConnection connection = open.get(upstreamConnection);
-        return connection != null && connection.address().isGone();
-    }
-
-    /** Counts a connect failure, and asks to resolve the endpoint's name again in case its addresses have changed. */
-    public void recordConnectFailure() {
-        stats.connectFailures++;
-        if (endpoint.destination() instanceof EndpointDestination.Named(var name, var _)) {
-            name.requestRefresh();
-        }
-    }
-
-    /** Logs why a connection could not be opened, unless that was done recently. */
-    public void reportConnectError(String reason) {
-        long nowNanos = System.nanoTime();
-        if (reportedNanos == null || nowNanos - reportedNanos >= REPORT_INTERVAL_NANOS) {
-            reportedNanos = nowNanos;
-            pools.publish(new ProxyEvent.ConnectFailed(pool.name(), endpoint.label(), reason));
-        }
-    }
-
-    /** Records the status from active health checks. */
-    void checked(EndpointHealth health) {
-        checked = health;
-    }
-
-    /**
-     * Returns the health status for the balancer. An endpoint without an address is unavailable, regardless of earlier
-     * health checks.
-     *
-     * @param known the balancer's current status
-     */
-    EndpointHealth health(EndpointHealth known) {
-        if (checked == null) {
-            checked = known;
-        }
-        if (addresses.isEmpty()) {
-            boolean isKnown = endpoint.destination() instanceof EndpointDestination.Named(var name, var _)
-                    && name.isFirstLookupDone();
-            return isKnown ? EndpointHealth.UNHEALTHY : EndpointHealth.PENDING;
-        }
-        return pool.health() == null ? EndpointHealth.HEALTHY : checked;
-    }
-
-    // -----------------------------------------------------------------------------------------------------------------
-    // Closing when the endpoint is down.
-
-    /** Registers a relay until {@link #relayClosed}. */
-    public void relayOpened(Relay relay) {
-        relays.add(relay);
-    }
-
-    public void relayClosed(Relay relay) {
-        relays.remove(relay);
-    }
-
-    /** Closes everything that uses the endpoint if it has just turned unhealthy and the pool is configured so. */
-    void healthChanged(EndpointHealth before, EndpointHealth now) {
-        if (now != EndpointHealth.UNHEALTHY) {
-            isClosedAsDown = false;
-            forEachBound(upstream -> upstream.isClosedAsDown = false);
-        } else if (before != EndpointHealth.UNHEALTHY && pool.closesWhenDown()) {
-            forEachBound(ConnectionPool::closeAsDown);
-            closeAsDown();
-        }
-    }
-
-    private void closeAsDown() {
-        isClosedAsDown = true;
-        List<OpenConnection> connected = List.copyOf(open.values());
-        List<Relay> relaying = List.copyOf(relays);
-        stats.closedWhenDown += connected.size() + relaying.size();
-        closures++;
-        abandoned.clear();
-        // First, or closing a connection would open another for the queue.
-        failPending();
-        connected.forEach(connection -> connection.channel().close());
-        relaying.forEach(Relay::endpointDown);
-        shareLimit();
-    }
-
-    /**
-     * Returns the reason to log for a failed attempt, which distinguishes {@link Pool#closesWhenDown} from other
-     * resets.
-     */
-    public String reasonFor(AttemptFailure failure) {
-        return isClosedAsDown && failure == AttemptFailure.RESET
-                ? DisconnectReason.ENDPOINT_DOWN.code()
-                : failure.reason();
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -368,327 +167,309 @@ public final class ConnectionPool {
      * {@link UpstreamCallback#attemptFailed} follows, possibly inside this call.
      */
     public void acquire(UpstreamCallback callback) {
-        if (pool.protocol() == Pool.Protocol.HTTP2) {
-            acquireStream(callback);
-        } else if (!idle.isEmpty() && !(callback.wantsNewConnection() && hasCapacity())) {
-            ExclusiveConnection upstreamConnection = rotatesConnections() ? idle.removeFirst() : idle.removeLast();
-            stats.idleConnections--;
-            upstreamConnection.begin(callback);
-            rebalance();
-        } else if (!adopt(callback)) {
-            if (hasCapacity()) {
-                connect(callback);
+        boolean isFirst = isBound() || !limiter.hasWaiters();
+        if (isFirst && connections.capacity() > promised && !prefersNewConnection(callback)) {
+            connections.begin(callback);
+            connections.rebalance();
+        } else if (!isFirst || !connections.join(callback)) {
+            if (limiter.tryAcquire()) {
+                connections.connect(callback);
             } else {
-                queue(callback);
+                enqueue(callback);
             }
         }
-        shareLimit();
+        update();
     }
 
-    /**
-     * Gives a request a connection that is being opened for a cancelled one. A client that keeps cancelling therefore
-     * has no more connections opened than it has requests in flight.
-     */
-    private boolean adopt(UpstreamCallback callback) {
-        for (Opening opening = abandoned.pollLast(); opening != null; opening = abandoned.pollLast()) {
-            if (System.nanoTime() - opening.startedNanos < ADOPTABLE_NANOS) {
-                opening.connection.reserve(callback);
-                callback.connecting(opening.connection);
-                return true;
-            }
-        }
-        return false;
+    private boolean prefersNewConnection(UpstreamCallback callback) {
+        return callback.wantsNewConnection() && connections instanceof ExclusiveConnections && limiter.hasCapacity();
     }
 
-    /** Called when a request is cancelled while its connection, started at {@code startedNanos}, is still opening. */
-    public void abandoned(ExclusiveConnection upstreamConnection, long startedNanos) {
-        abandoned.addLast(new Opening(upstreamConnection, startedNanos));
-    }
-
-    private void opened(ExclusiveConnection upstreamConnection) {
-        if (!abandoned.isEmpty()) {
-            abandoned.removeIf(opening -> opening.connection.equals(upstreamConnection));
-        }
-    }
-
-    /** Whether requests rotate through the connections. A bound client stays on the one that it has authenticated. */
-    private boolean rotatesConnections() {
-        return addresses.hasSeveral() && !isBound;
-    }
-
-    /** Opens a connection in the background to an address that has too few. */
-    private void rebalance() {
-        if (rotatesConnections() && !rebalancing && hasCapacity() && addresses.isUneven(pools.recentNanos())) {
-            rebalancing = true;
-            if (pool.protocol() == Pool.Protocol.HTTP2) {
-                connectMultiplexed();
-            } else {
-                connect(null);
-            }
-        }
-    }
-
-    /** Queues a request. If the queue is full, fails its attempt and returns false. */
-    private boolean queue(UpstreamCallback callback) {
-        if (stats.pending >= maxPending) {
+    private void enqueue(UpstreamCallback callback) {
+        QueuedRequest request = new QueuedRequest(callback);
+        if (limiter.enqueue(request)) {
+            queued.put(callback, request);
+            stats.pending++;
+            callback.waiting(this);
+        } else {
             callback.attemptFailed(AttemptFailure.OVERLOADED);
-            return false;
-        }
-        pending.addLast(callback);
-        stats.pending++;
-        callback.waiting(this);
-        return true;
-    }
-
-    private void acquireStream(UpstreamCallback callback) {
-        MultiplexedConnection upstreamConnection = findWithCapacity();
-        if (upstreamConnection != null && upstreamConnection.isReadyFor(callback)) {
-            upstreamConnection.begin(callback);
-            rebalance();
-        } else if (queue(callback) && upstreamConnection == null) {
-            connectMultiplexed();
         }
     }
 
-    private @Nullable MultiplexedConnection findWithCapacity() {
-        int first = rotatesConnections() && !shared.isEmpty() ? Math.floorMod(roundRobinIndex++, shared.size()) : 0;
-        for (int i = 0; i < shared.size(); i++) {
-            MultiplexedConnection upstreamConnection = shared.get((first + i) % shared.size());
-            if (upstreamConnection.hasCapacity()) {
-                return upstreamConnection;
-            }
+    /** Returns whether a waiting request waits for a connection's set-up rather than for capacity. */
+    public boolean isConnectingFor(UpstreamCallback callback) {
+        return connections.awaitsSetup(callback);
+    }
+
+    /** Removes a cancelled request, if it is waiting. */
+    public void cancelPending(UpstreamCallback callback) {
+        QueuedRequest request = queued.get(callback);
+        if (request != null && request.stopWaiting()) {
+            limiter.dequeue(request);
+        } else {
+            connections.cancel(callback);
         }
-        return null;
-    }
-
-    private void connectMultiplexed() {
-        if (connectingMultiplexed || !hasCapacity()) {
-            return;
-        }
-        connectingMultiplexed = true;
-        connections++;
-        stats.openConnections++;
-        MultiplexedConnection upstreamConnection = pools.connections().multiplexed(this);
-        int closuresBefore = closures;
-        Dialer.connect(pools, this, upstreamConnection.handler(), new Dialer.Outcome() {
-            @Override
-            public void connected(Channel channel, AddressState address) {
-                if (channel.isActive() && negotiatedHttp2(channel) && closures == closuresBefore) {
-                    connectingMultiplexed = false;
-                    rebalancing = false;
-                    stats.connects++;
-                    open.put(upstreamConnection, new OpenConnection(channel, address));
-                    shared.add(upstreamConnection);
-                    upstreamConnection.connected();
-                    onStreamCapacity();
-                } else {
-                    channel.close();
-                    addresses.closed(address);
-                    failed();
-                }
-            }
-
-            @Override
-            public void failed() {
-                connectingMultiplexed = false;
-                boolean othersServe = rebalancing && !shared.isEmpty();
-                rebalancing = false;
-                connections--;
-                stats.openConnections--;
-                recordConnectFailure();
-                if (!othersServe) {
-                    failPending();
-                }
-                shareLimit();
-            }
-        });
-    }
-
-    private static boolean negotiatedHttp2(Channel channel) {
-        SslHandler ssl = channel.pipeline().get(SslHandler.class);
-        return ssl == null || ApplicationProtocolNames.HTTP_2.equals(ssl.applicationProtocol());
-    }
-
-    public long streamsAllowed() {
-        return streamsAllowed;
-    }
-
-    public void streamsAllowed(long advertised) {
-        streamsAllowed = advertised;
-    }
-
-    /** Returns whether pending requests are waiting for connection setup rather than for capacity. */
-    public boolean connecting() {
-        return connectingMultiplexed
-                || (!pending.isEmpty()
-                        && shared.stream()
-                                .anyMatch(upstreamConnection -> !upstreamConnection.isReadyFor(pending.getFirst())));
-    }
-
-    /** Starts pending requests when a multiplexed connection may have capacity for more streams. */
-    public void onStreamCapacity() {
-        while (!pending.isEmpty()) {
-            MultiplexedConnection upstreamConnection = findWithCapacity();
-            if (upstreamConnection == null) {
-                connectMultiplexed();
-                break;
-            }
-            if (!upstreamConnection.isReadyFor(pending.getFirst())) {
-                break;
-            }
-            stats.pending--;
-            upstreamConnection.begin(pending.removeFirst());
-        }
-        shareLimit();
-    }
-
-    /** Stops assigning new streams to a connection. */
-    public void markDraining(MultiplexedConnection upstreamConnection) {
-        shared.remove(upstreamConnection);
-    }
-
-    /** Called when a multiplexed connection has closed. */
-    public void closed(MultiplexedConnection upstreamConnection) {
-        shared.remove(upstreamConnection);
-        if (shared.isEmpty() && !pending.isEmpty() && !upstreamConnection.isReadyFor(pending.getFirst())) {
-            // The endpoint closed the connection before its settings, and would do so again.
-            reportConnectError("The endpoint closed the connection without sending HTTP/2 settings");
-            recordConnectFailure();
-            failPending();
-        }
-        connectionClosed(upstreamConnection);
+        update();
     }
 
     private void failPending() {
-        for (int waiting = pending.size(); waiting > 0; waiting--) {
-            UpstreamCallback next = nextPending();
-            if (next != null) {
-                next.attemptFailed(AttemptFailure.CONNECT);
-                next.flushResponse();
+        List<QueuedRequest> failing = List.copyOf(queued.values());
+        failing.forEach(limiter::dequeue);
+        connections.failWaiting();
+        for (QueuedRequest request : failing) {
+            if (request.stopWaiting()) {
+                request.callback.attemptFailed(AttemptFailure.CONNECT);
+                request.callback.flushResponse();
             }
         }
     }
 
-    /** Opens an exclusive connection for {@code callback} or, if that is null, for any later request. */
-    private void connect(@Nullable UpstreamCallback callback) {
-        connections++;
-        stats.openConnections++;
-        ExclusiveConnection upstreamConnection = pools.connections().exclusive(this);
-        if (callback != null) {
-            upstreamConnection.reserve(callback);
-            callback.connecting(upstreamConnection);
-        }
-        int closuresBefore = closures;
-        Dialer.connect(pools, this, upstreamConnection, new Dialer.Outcome() {
-            @Override
-            public void connected(Channel channel, AddressState address) {
-                if (closures != closuresBefore) {
-                    addresses.closed(address);
-                    failed();
-                    channel.close();
-                    return;
-                }
-                opened(upstreamConnection);
-                rebalancing &= callback != null;
-                stats.connects++;
-                open.put(upstreamConnection, new OpenConnection(channel, address));
-                upstreamConnection.connected(channel);
-            }
+    /** Returns whether an exclusive connection stays open after its request. */
+    boolean reusesConnections() {
+        boolean isWanted = retired ? !queued.isEmpty() : !worker.isDraining() || limiter.hasWaiters();
+        return isWanted && !limiter.isExceeded();
+    }
 
-            @Override
-            public void failed() {
-                opened(upstreamConnection);
-                rebalancing &= callback != null;
-                recordConnectFailure();
-                upstreamConnection.connectFailed();
+    // -----------------------------------------------------------------------------------------------------------------
+    // The queue of all workers.
+
+    /** Offers spare capacity to waiting requests. Must follow every change of the connections or of the queue. */
+    void update() {
+        if (parent != null && bound != null) {
+            serveOwnRequests();
+            bound.update(this, /* hasEnded= */ connections.isEmpty() && queued.isEmpty());
+            parent.update();
+            return;
+        }
+        publishOffer();
+        if (limiter.hasWaiters() && !isServing) {
+            serveQueue();
+        }
+    }
+
+    void publishOffer() {
+        if (!isBound()) {
+            offer.set(
+                    Math.max(0, connections.capacity() - promised),
+                    Math.max(0, connections.idle() - promised),
+                    connections.upcoming(),
+                    bound == null ? ConnectionLimiter.NO_BINDING : bound.oldestIdle());
+        }
+    }
+
+    private void wokenUp() {
+        offer.awake();
+        update();
+    }
+
+    private void serveQueue() {
+        isServing = true;
+        try {
+            for (var task = limiter.next(offer); task != null; task = limiter.next(offer)) {
+                switch (task) {
+                    case ConnectionLimiter.Task.Serve(var request) -> serve(request);
+                    case ConnectionLimiter.Task.Reclaim(var isBound) -> {
+                        if (isBound) {
+                            Objects.requireNonNull(bound).reclaim();
+                        } else {
+                            connections.reclaim();
+                        }
+                    }
+                }
+                publishOffer();
+            }
+        } finally {
+            isServing = false;
+        }
+        limiter.dispatch();
+    }
+
+    private void serve(QueuedRequest request) {
+        WorkerPools borrower = request.home.worker;
+        if (borrower.equals(worker)) {
+            if (request.stopWaiting()) {
+                connections.begin(request.callback);
+            }
+            return;
+        }
+        promised++;
+        borrower.execute(() -> {
+            if (request.stopWaiting()) {
+                BorrowedStream.start(borrower, request.callback, this);
+            } else {
+                worker.execute(() -> {
+                    promised--;
+                    update();
+                });
             }
         });
     }
 
-    /** Removes a cancelled request from the queue. */
-    public void cancelPending(UpstreamCallback callback) {
-        if (pending.remove(callback)) {
-            stats.pending--;
-            shareLimit();
-        }
-    }
-
-    /** Takes back a reusable connection whose request has completed. */
-    public void release(ExclusiveConnection upstreamConnection) {
-        boolean mustClose = (addresses.hasStaleConnections() && hasStaleAddress(upstreamConnection))
-                || (bound != null && bound.isAnotherWaiting(this));
-        UpstreamCallback next = mustClose ? null : nextPending();
-        if (next != null) {
-            upstreamConnection.begin(next);
-        } else if (mustClose || retired || pools.isDraining()) {
-            upstreamConnection.close();
+    /** Starts the request of another worker that capacity was reserved for. */
+    void lend(LentStream stream) {
+        promised--;
+        if (connections.capacity() > 0) {
+            connections.begin(stream);
+            update();
         } else {
-            idle.addLast(upstreamConnection);
-            stats.idleConnections++;
-            upstreamConnection.becameIdle();
+            // The connection has closed in the meantime.
+            acquire(stream);
         }
     }
 
-    /** Called when an exclusive connection has closed. {@code wasIdle} is set if it was awaiting reuse. */
-    public void closed(ExclusiveConnection upstreamConnection, boolean wasIdle) {
-        if (wasIdle && idle.remove(upstreamConnection)) {
-            stats.idleConnections--;
-        }
-        connectionClosed(upstreamConnection);
+    // -----------------------------------------------------------------------------------------------------------------
+    // Bindings.
+
+    private boolean isBound() {
+        return parent != null;
     }
 
-    private void connectionClosed(Object upstreamConnection) {
-        OpenConnection connection = open.remove(upstreamConnection);
-        if (connection != null) {
-            addresses.closed(connection.address());
-        }
-        connections--;
-        stats.openConnections--;
+    /**
+     * Returns a new connection pool to the same endpoint, for one client. {@link #acquire} must follow.
+     *
+     * @param whenEnded called once it has neither connections nor pending requests; it is not used afterwards
+     */
+    ConnectionPool bind(Consumer<ConnectionPool> whenEnded) {
         if (bound == null) {
-            connectForPending();
-        } else {
-            shareLimit();
+            bound = new BoundConnectionPools();
+        }
+        ConnectionPool own = new ConnectionPool(worker, pool, shared, this);
+        own.bound = bound;
+        own.retired = retired;
+        bound.add(own, whenEnded);
+        return own;
+    }
+
+    /** Takes no new requests: idle connections close now, busy ones when their request ends. */
+    void unbind() {
+        retired = true;
+        connections.retire(_ -> true);
+        update();
+    }
+
+    /** An idle connection must make room for older requests of other clients. A busy one could not. */
+    private void serveOwnRequests() {
+        while (!queued.isEmpty() && connections.capacity() > 0) {
+            QueuedRequest first = queued.firstEntry().getValue();
+            if (!(connections.idle() > 0 ? limiter.dequeueIfFirst(first) : limiter.dequeue(first))) {
+                return;
+            }
+            serve(first);
         }
     }
 
-    /** Connects for the first queued request, if there is one and the limit allows it. */
-    void connectForPending() {
-        if (!needsConnection() || !hasCapacity()) {
-            return;
-        }
-        if (pool.protocol() == Pool.Protocol.HTTP2) {
-            connectMultiplexed();
-        } else {
-            connect(nextPending());
+    private void forEachBound(Consumer<ConnectionPool> action) {
+        if (bound != null && !isBound()) {
+            bound.forEach(action);
         }
     }
 
-    private @Nullable UpstreamCallback nextPending() {
-        UpstreamCallback next = pending.pollFirst();
-        if (next != null) {
-            stats.pending--;
+    // -----------------------------------------------------------------------------------------------------------------
+    // Addresses.
+
+    /** Returns the selector of addresses for new connections. */
+    public AddressSelector addresses() {
+        return addresses;
+    }
+
+    /** Whether requests rotate through the connections. A bound client stays on the one that it has authenticated. */
+    boolean rotatesConnections() {
+        return addresses.hasSeveral() && !isBound();
+    }
+
+    /** Closes the connections to removed addresses: idle ones now, busy ones when their requests end. */
+    void closeStaleConnections() {
+        if (addresses.hasStaleConnections()) {
+            connections.retire(connections::hasStaleAddress);
+            forEachBound(ConnectionPool::closeStaleConnections);
+            update();
         }
-        return next;
+    }
+
+    /** Counts a connect failure, and asks to resolve the endpoint's name again in case its addresses have changed. */
+    public void recordConnectFailure() {
+        stats.connectFailures++;
+        if (endpoint().destination() instanceof EndpointDestination.Named(var name, var _)) {
+            name.requestRefresh();
+        }
+    }
+
+    /** Logs why a connection could not be opened, unless that was done recently. */
+    public void reportConnectError(String reason) {
+        long nowNanos = System.nanoTime();
+        if (reportedNanos == null || nowNanos - reportedNanos >= REPORT_INTERVAL_NANOS) {
+            reportedNanos = nowNanos;
+            worker.publish(new ProxyEvent.ConnectFailed(pool.name(), endpoint().label(), reason));
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Relays.
+
+    /** Registers a relay until {@link #relayClosed}. */
+    public void relayOpened(Relay relay) {
+        relays.add(relay);
+        stats.openConnections++;
+    }
+
+    public void relayClosed(Relay relay) {
+        if (relays.remove(relay)) {
+            stats.openConnections--;
+        }
+    }
+
+    public UdpEvictionQueue evictionQueue() {
+        if (evictionQueue == null) {
+            evictionQueue = new UdpEvictionQueue();
+            shared.evictionQueues().add(evictionQueue);
+        }
+        return evictionQueue;
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // Closing.
+
+    /** Closes everything that uses the endpoint, which has turned unhealthy. */
+    void closeAsDown() {
+        List<Relay> relaying = List.copyOf(relays);
+        int aborted = connections.abort();
+        stats.closedWhenDown += aborted + relaying.size();
+        failPending();
+        forEachBound(ConnectionPool::closeAsDown);
+        relaying.forEach(Relay::endpointDown);
+        update();
+    }
+
+    /**
+     * Returns the reason to log for a failed attempt, which distinguishes {@link Pool#closesWhenDown} from other
+     * resets.
+     */
+    public String reasonFor(AttemptFailure failure) {
+        return shared.isClosedAsDown() && failure == AttemptFailure.RESET
+                ? DisconnectReason.ENDPOINT_DOWN.code()
+                : failure.reason();
     }
 
     /** Retires the connection pool: idle connections close now, and busy ones when their requests end. */
     void retire() {
         retired = true;
-        if (!isBound && endpoint.destination() instanceof EndpointDestination.Named(var name, var _)) {
-            name.unsubscribe(addressListener);
-        }
-        closeAll();
+        connections.retire(_ -> true);
         failPending();
         forEachBound(ConnectionPool::retire);
-        shareLimit();
+        update();
     }
 
-    private void closeAll() {
-        for (ExclusiveConnection upstreamConnection : List.copyOf(idle)) {
-            upstreamConnection.close();
+    /** Returns whether no connection, request or bound client refers to this connection pool. */
+    boolean isUnused() {
+        return stats.isUnused() && promised == 0;
+    }
+
+    /** Leaves the endpoint's shared state, which keeps the counters. The connection pool must be {@link #isUnused}. */
+    void discard() {
+        limiter.remove(offer);
+        if (evictionQueue != null) {
+            shared.evictionQueues().remove(evictionQueue);
         }
-        for (MultiplexedConnection upstreamConnection : List.copyOf(shared)) {
-            upstreamConnection.retire();
-        }
+        shared.takeCounters(stats);
     }
 }

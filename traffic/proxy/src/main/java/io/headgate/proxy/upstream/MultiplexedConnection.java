@@ -17,8 +17,8 @@ public interface MultiplexedConnection {
     /** Called when the connection is established, TLS included. */
     void connected();
 
-    /** Returns whether another stream may be opened. */
-    boolean hasCapacity();
+    /** Returns the number of further streams that may be opened. */
+    int freeStreams();
 
     boolean isIdle();
 

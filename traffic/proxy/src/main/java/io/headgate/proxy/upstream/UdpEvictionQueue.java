@@ -1,11 +1,12 @@
 package io.headgate.proxy.upstream;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The UDP sessions of one endpoint that may be evicted when the endpoint is at its connection limit. Sans-I/O; confined
- * to one event loop; constant time per operation.
+ * One worker's UDP sessions of one endpoint that may be evicted when the endpoint is at its connection limit. Sans-I/O.
+ * Guarded by this object's lock, which other workers take only at the limit.
  *
  * <p>UDP does not signal the end of a session. DNS, NTP and syslog clients use a new port for each message, so with an
  * idle timeout of 30 s, 34 messages per second would occupy all 1,000 connections of an endpoint. Their sessions are
@@ -18,7 +19,7 @@ public final class UdpEvictionQueue {
     /** A reply is no longer expected after this time, which is the default timeout of stub resolvers. */
     public static final long REPLY_TIMEOUT_NANOS = 5_000_000_000L;
 
-    /** A session and its traffic. */
+    /** A session and its traffic. Other workers call it too, and see at least the values of the last update. */
     public interface Session {
         /** Returns the number of datagrams from the client. */
         long requests();
@@ -31,7 +32,7 @@ public final class UdpEvictionQueue {
         /** Returns whether the session's listener has never seen a reply, as with syslog. */
         boolean isOneWay();
 
-        /** Ends the session to make room at its endpoint. */
+        /** Frees the session's place at its endpoint at once, and ends the session on its own worker. */
         void evict();
     }
 
@@ -39,17 +40,49 @@ public final class UdpEvictionQueue {
     private final LinkedHashSet<Session> answered = new LinkedHashSet<>();
     private final LinkedHashSet<Session> unanswered = new LinkedHashSet<>();
 
+    /** The size of both sets. Written under the lock, read by any worker. */
+    private volatile int size;
+
     /** Records that a session has just carried a datagram. */
-    public void update(Session session) {
-        remove(session);
+    public synchronized void update(Session session) {
+        answered.remove(session);
+        unanswered.remove(session);
         if (isShort(session) || session.replies() == 0) {
             (session.replies() >= session.requests() ? answered : unanswered).add(session);
         }
+        size = answered.size() + unanswered.size();
     }
 
-    public void remove(Session session) {
+    public synchronized void remove(Session session) {
         answered.remove(session);
         unanswered.remove(session);
+        size = answered.size() + unanswered.size();
+    }
+
+    /**
+     * Removes the session to evict from the queues of all workers, or returns null. Evicting from this queue needs no
+     * other worker, so it is preferred while it is at least half as long as the longest; its oldest session is then not
+     * much younger than the others'.
+     */
+    @Nullable
+    Session takeFromAny(List<UdpEvictionQueue> all, boolean isPoolFull, long nowNanos) {
+        UdpEvictionQueue longest = this;
+        for (UdpEvictionQueue queue : all) {
+            longest = queue.size > longest.size ? queue : longest;
+        }
+        Session session = (2 * size >= longest.size ? this : longest).take(isPoolFull, nowNanos);
+        for (var others = all.iterator(); session == null && others.hasNext(); ) {
+            session = others.next().take(isPoolFull, nowNanos);
+        }
+        return session;
+    }
+
+    private synchronized @Nullable Session take(boolean isPoolFull, long nowNanos) {
+        Session session = next(isPoolFull, nowNanos);
+        if (session != null) {
+            remove(session);
+        }
+        return session;
     }
 
     /**
@@ -57,8 +90,7 @@ public final class UdpEvictionQueue {
      *
      * @param isPoolFull whether no other endpoint has room either; only then is an active one-way flow evicted
      */
-    @Nullable
-    Session next(boolean isPoolFull, long nowNanos) {
+    synchronized @Nullable Session next(boolean isPoolFull, long nowNanos) {
         if (!unanswered.isEmpty()) {
             Session eldest = unanswered.getFirst();
             boolean hasTimedOut = nowNanos - eldest.lastRequestNanos() >= REPLY_TIMEOUT_NANOS;

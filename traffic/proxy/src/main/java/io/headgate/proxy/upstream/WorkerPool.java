@@ -1,9 +1,9 @@
 package io.headgate.proxy.upstream;
 
-import io.headgate.balance.BalanceEvent;
 import io.headgate.balance.Balancer;
 import io.headgate.balance.CookieSecret;
 import io.headgate.balance.EndpointSelection;
+import io.headgate.balance.EndpointState;
 import io.headgate.balance.RetryBudget;
 import io.headgate.balance.StickyCookies;
 import io.headgate.balance.TriedEndpoints;
@@ -13,110 +13,130 @@ import io.headgate.proxy.stats.ProxyEvent;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker's state for a {@link Pool}: its load balancer, connections and retry budget. Confined to that worker's
- * event loop. Lives while a pool of that name is configured; {@link #adopt} moves it from one snapshot to the next.
+ * One worker's access to a {@link Pool}: the shared load balancer and retry budget, and its own connections. Confined
+ * to that worker's event loop. Lives from its first use while a pool of that name is configured.
  */
 public final class WorkerPool {
+    private static final @Nullable ConnectionPool[] NO_UPSTREAMS = {};
+
+    /** How often a relay selects again because other workers have taken the room that it saw. */
+    private static final int MAX_RACES = 64;
+
     private final WorkerPools pools;
+    private SharedPool shared;
     private Pool pool;
     private Balancer balancer;
-    private ConnectionPool[] upstreams;
-    private RetryBudget retryBudget;
+
+    /** By endpoint index; null for an endpoint that this worker does not use, and empty if it uses none. */
+    private @Nullable ConnectionPool[] upstreams = NO_UPSTREAMS;
+
+    private int upstreamCount;
+    private boolean isRemoved;
     /** Created on first use. */
     private @Nullable StickyCookies cookies;
-
-    private boolean hasUdpSessions;
 
     /** The tie of all traffic to the pool; null for none. */
     private @Nullable WriterTie tie;
 
-    WorkerPool(WorkerPools pools, Pool pool, long nowNanos) {
+    WorkerPool(WorkerPools pools, SharedPool shared) {
         this.pools = pools;
-        this.pool = pool;
+        this.shared = shared;
+        pool = shared.pool();
+        balancer = shared.balancer();
         tie = pools.writers().ties().byPool().get(pool.name());
-        balancer = new Balancer(pool.plan(), nowNanos);
-        upstreams = new ConnectionPool[0];
-        retryBudget = newBudget(pool, nowNanos);
-        connectUpstreams(Map.of());
     }
 
     /**
-     * Applies a new configuration of the same pool. Exchanges in flight keep their endpoints and connections.
+     * Applies a new configuration. Exchanges in flight keep their endpoints and connections.
      *
-     * @return whether the configuration has changed
+     * @param next null if the pool has been removed; its endpoints then remain, for retries of requests in flight
+     * @param unusable receives the connection pools that the caller must retire
      */
-    boolean adopt(Pool next, long nowNanos) {
-        tie = pools.writers().ties().byPool().get(next.name());
-        if (next.equals(pool)) {
-            return false;
+    void adopt(@Nullable SharedPool next, List<ConnectionPool> unusable) {
+        if (next == null) {
+            isRemoved = true;
+            unusable.addAll(upstreamsInUse());
+            return;
         }
-        Map<String, ConnectionPool> old = new HashMap<>();
-        boolean sameWire = Objects.equals(next.tls(), pool.tls()) && next.protocol() == pool.protocol();
-        for (ConnectionPool upstream : upstreams) {
-            old.put(upstream.endpoint().id(), upstream);
+        tie = pools.writers().ties().byPool().get(pool.name());
+        if (next.balancer().equals(balancer)) {
+            return;
         }
-        if (!next.retryBudget().equals(pool.retryBudget())) {
-            retryBudget = newBudget(next, nowNanos);
-        }
-        balancer = balancer.successor(next.plan(), nowNanos);
-        pool = next;
-        Map<String, ConnectionPool> kept = new HashMap<>();
-        for (Pool.Endpoint endpoint : next.endpoints()) {
-            ConnectionPool upstream = old.get(endpoint.id());
-            if (upstream != null
-                    && sameWire
-                    && upstream.endpoint().destination().equals(endpoint.destination())) {
-                kept.put(endpoint.id(), upstream);
-                old.remove(endpoint.id());
+        List<ConnectionPool> before = upstreamsInUse();
+        shared = next;
+        pool = next.pool();
+        balancer = next.balancer();
+        clear();
+        for (ConnectionPool upstream : before) {
+            int index = next.indexOf(upstream.shared());
+            if (index < 0) {
+                unusable.add(upstream);
+            } else {
+                upstream.configure(pool);
+                put(index, upstream);
             }
         }
-        connectUpstreams(kept);
-        for (ConnectionPool removed : old.values()) {
-            removed.retire();
-        }
-        return true;
     }
 
-    private void connectUpstreams(Map<String, ConnectionPool> kept) {
-        int perWorkerConnections =
-                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().connections(), pools.workerCount()));
-        int perWorkerPending =
-                Math.max(1, -Math.floorDiv(-pool.plan().config().limits().pending(), pools.workerCount()));
-        ConnectionPool[] next = new ConnectionPool[pool.endpoints().size()];
-        for (int i = 0; i < next.length; i++) {
-            Pool.Endpoint endpoint = pool.endpoints().get(i);
-            ConnectionPool upstream = kept.get(endpoint.id());
-            if (upstream == null) {
-                upstream = new ConnectionPool(pools, pool, endpoint, pools.endpointStats(pool.name(), endpoint.id()));
-            }
-            upstream.configure(pool, perWorkerConnections, perWorkerPending);
-            next[i] = upstream;
-        }
-        upstreams = next;
+    private List<ConnectionPool> upstreamsInUse() {
+        return Arrays.stream(upstreams).filter(Objects::nonNull).toList();
+    }
+
+    private void clear() {
+        upstreams = NO_UPSTREAMS;
+        upstreamCount = 0;
         cookies = null;
     }
 
-    private RetryBudget newBudget(Pool pool, long nowNanos) {
-        return new RetryBudget(
-                pool.retryBudget().percent(),
-                Math.max(1, -Math.floorDiv(-pool.retryBudget().minPerSecond(), pools.workerCount())),
-                nowNanos);
+    private void put(int index, ConnectionPool upstream) {
+        if (upstreamCount++ == 0) {
+            upstreams = new @Nullable ConnectionPool[balancer.size()];
+        }
+        upstreams[index] = upstream;
     }
 
-    /**
-     * Retires a pool that has been removed. Idle connections close, but the endpoints remain, so that requests in
-     * flight can still be retried.
-     */
-    void retire() {
-        for (ConnectionPool upstream : upstreams) {
-            upstream.retire();
+    private @Nullable ConnectionPool existing(int index) {
+        return index >= 0 && index < upstreams.length ? upstreams[index] : null;
+    }
+
+    /** Returns this worker's connection pool for an endpoint. It is valid while a request or connection uses it. */
+    public ConnectionPool upstream(int index) {
+        ConnectionPool upstream = existing(index);
+        if (upstream == null) {
+            upstream = new ConnectionPool(pools, pool, shared.endpoints().get(index));
+            put(index, upstream);
+            pools.created(upstream, this);
+            if (isRemoved) {
+                upstream.retire();
+            }
+        }
+        // The balancer may select a newly resolved endpoint before this worker has been notified.
+        upstream.addresses().adopt(upstream.shared().addresses());
+        return upstream;
+    }
+
+    void ifInUse(SharedEndpoint endpoint, Consumer<ConnectionPool> action) {
+        int index = shared.indexOf(endpoint);
+        if (existing(index) != null) {
+            action.accept(upstream(index));
+        }
+    }
+
+    /** Removes a connection pool that has been discarded. */
+    void forget(ConnectionPool upstream) {
+        int index = shared.indexOf(upstream.shared());
+        if (index >= 0) {
+            upstreams[index] = null;
+            if (--upstreamCount == 0) {
+                clear();
+            }
         }
     }
 
@@ -172,9 +192,36 @@ public final class WorkerPool {
                 && (site.equals(WriterTie.NO_WRITER) || !site.equals(pool.plan().siteOf(endpoint.site())));
     }
 
-    void reportOnWriter() {
-        balancer.reportOn(pools.writers().site(tie));
-        publishEvents();
+    /**
+     * Selects an endpoint as {@link #pick} does, and takes a place under its limits.
+     *
+     * @return null if there is none; the endpoints are then full unless the {@link #selection} is empty
+     */
+    public @Nullable RelayPermit acquireRelay(long keyHash, TriedEndpoints tried, long nowNanos) {
+        for (int races = 0; races < MAX_RACES; races++) {
+            int index = pick(keyHash, tried, nowNanos);
+            if (index < 0 && !evictUdpSessions(selection(/* ofRoute= */ null), nowNanos)) {
+                return null;
+            }
+            EndpointState state = index < 0 ? null : balancer.tryBegin(index);
+            if (state != null) {
+                if (limiter(index).tryAcquire()) {
+                    return new RelayPermit(state, upstream(index));
+                }
+                state.end();
+            }
+        }
+        return null;
+    }
+
+    /** Takes a place at an endpoint regardless of its limits, for a session of the previous process. */
+    public RelayPermit inheritRelay(int index) {
+        limiter(index).acquireAnyway();
+        return new RelayPermit(balancer.begin(index), upstream(index));
+    }
+
+    private ConnectionLimiter<?> limiter(int index) {
+        return shared.endpoints().get(index).limiter();
     }
 
     /**
@@ -186,56 +233,63 @@ public final class WorkerPool {
      */
     public int pick(long keyHash, TriedEndpoints tried, long nowNanos) {
         EndpointSelection candidates = selection(/* ofRoute= */ null);
-        if (hasUdpSessions) {
-            evictUdpSessions(candidates, nowNanos);
-        }
+        evictUdpSessions(candidates, nowNanos);
         return pickWithCapacity(candidates, keyHash, tried, nowNanos);
     }
 
     /** Enables eviction. Other pools do not pay for it. */
     public void udpSessionOpened() {
-        hasUdpSessions = true;
-    }
-
-    private void evictUdpSessions(EndpointSelection candidates, long nowNanos) {
-        boolean isPoolFull = true;
-        for (int i = 0; i < upstreams.length; i++) {
-            makeRoom(i, /* isPoolFull= */ false, nowNanos);
-            isPoolFull &= isFull(i) || !candidates.accepts(i, /* persisted= */ false);
-        }
-        for (int i = 0; isPoolFull && i < upstreams.length; i++) {
-            makeRoom(i, /* isPoolFull= */ true, nowNanos);
+        if (!shared.hasUdpSessions().get()) {
+            shared.hasUdpSessions().set(true);
         }
     }
 
-    private void makeRoom(int index, boolean isPoolFull, long nowNanos) {
+    /** Returns whether the pool has UDP sessions, and a usable endpoint had room afterwards. */
+    private boolean evictUdpSessions(EndpointSelection candidates, long nowNanos) {
+        return shared.hasUdpSessions().get()
+                && (makeRoom(candidates, /* isPoolFull= */ false, nowNanos)
+                        || makeRoom(candidates, /* isPoolFull= */ true, nowNanos));
+    }
+
+    private boolean makeRoom(EndpointSelection candidates, boolean isPoolFull, long nowNanos) {
+        boolean hasRoom = false;
+        for (int i = 0; i < balancer.size(); i++) {
+            hasRoom |= makeRoomAt(i, isPoolFull, nowNanos) && candidates.isUsable(i);
+        }
+        return hasRoom;
+    }
+
+    private boolean makeRoomAt(int index, boolean isPoolFull, long nowNanos) {
         while (isFull(index)) {
-            UdpEvictionQueue.Session session = upstreams[index].evictionQueue().next(isPoolFull, nowNanos);
+            UdpEvictionQueue own = upstream(index).evictionQueue();
+            UdpEvictionQueue.Session session =
+                    own.takeFromAny(shared.endpoints().get(index).evictionQueues(), isPoolFull, nowNanos);
             if (session == null) {
-                return;
+                return false;
             }
             session.evict();
         }
+        return true;
     }
 
     private boolean isFull(int index) {
-        return !upstreams[index].hasCapacity()
+        return !limiter(index).hasCapacity()
                 || balancer.endpoint(index).inFlight()
                         >= pool.plan().config().limits().requests();
     }
 
     private int pickWithCapacity(EndpointSelection candidates, long keyHash, TriedEndpoints tried, long nowNanos) {
         boolean hasFailed = tried.count() > 0;
-        for (int full = 0; full <= upstreams.length; full++) {
+        for (int full = 0; full <= balancer.size(); full++) {
             int index = candidates.pick(keyHash, pools.random(), tried, nowNanos);
             if (index < 0) {
                 return index;
             }
-            if (full > 0 && !hasFailed && !candidates.accepts(index, /* persisted= */ false)) {
+            if (full > 0 && !hasFailed && !candidates.isUsable(index)) {
                 // The preferred endpoints are full, which does not justify failing over to lower-priority ones.
                 return Balancer.FULL;
             }
-            if (upstreams[index].hasCapacity()) {
+            if (limiter(index).hasCapacity()) {
                 return index;
             }
             tried.add(balancer.endpoint(index));
@@ -243,16 +297,8 @@ public final class WorkerPool {
         return Balancer.FULL;
     }
 
-    public ConnectionPool upstream(int index) {
-        return upstreams[index];
-    }
-
-    int size() {
-        return upstreams.length;
-    }
-
     public RetryBudget retryBudget() {
-        return retryBudget;
+        return shared.retryBudget();
     }
 
     /** Returns the codec of sticky cookies for the currently valid secrets; null if the pool uses no such cookies. */
@@ -270,20 +316,9 @@ public final class WorkerPool {
         return known;
     }
 
-    /** Reports that an endpoint with failed requests has passed a health check that began at {@code startNanos}. */
-    public void checkPassed(String endpoint, long startNanos) {
-        int index = balancer.indexOf(endpoint);
-        if (index >= 0) {
-            balancer.checkPassed(index, startNanos, System.nanoTime());
-            publishEvents();
-        }
-    }
-
     /** Publishes the balancer's pending events and the last TLS failure, for example after a failed attempt. */
     public void publishEvents() {
-        for (BalanceEvent event : balancer.takeEvents()) {
-            pools.publish(new ProxyEvent.Balance(pool.name(), pools.workerIndex(), event));
-        }
+        pools.publishEvents(shared);
         UpstreamTls tls = pool.tls();
         UpstreamTls.Failure failure = tls == null ? null : tls.takeFailure();
         if (failure != null) {

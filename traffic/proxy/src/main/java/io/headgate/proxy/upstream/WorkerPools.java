@@ -1,7 +1,6 @@
 package io.headgate.proxy.upstream;
 
-import io.headgate.balance.Balancer;
-import io.headgate.balance.EndpointHealth;
+import io.headgate.http.ResponseHead;
 import io.headgate.proxy.io.DeadPeerDetector;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.io.TimerWheel;
@@ -17,19 +16,24 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All pools of one worker, their endpoints' counters, and the event loop facilities that their connections use.
- * Confined to that worker's event loop.
+ * The pools that one worker uses, and the event loop facilities that their connections need. Confined to that worker's
+ * event loop. State is created on first use and dropped when unused, so an idle worker's memory does not grow with the
+ * number of endpoints.
  */
 public final class WorkerPools {
     private static final ChannelHandler NO_OP_HANDLER = new ChannelInitializer<>() {
@@ -37,8 +41,10 @@ public final class WorkerPools {
         protected void initChannel(Channel channel) {}
     };
 
+    private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final int workerIndex;
-    private final int workerCount;
+    private final SharedPools shared;
     private final EventLoop loop;
     private final IoTransport transport;
     private final Map<ChannelOption<?>, Integer> keepAlive;
@@ -48,16 +54,33 @@ public final class WorkerPools {
     private final SplittableRandom random;
     private final ConnectionFactory connections;
 
+    /** The pools of the configuration that this worker serves. */
+    private Map<String, SharedPool> configured;
+
     private final Map<String, WorkerPool> pools = new HashMap<>();
-    private final Map<EndpointKey, EndpointStats> endpointStats = new HashMap<>();
+
+    /** All connection pools that are not bound to a client, including those of removed endpoints, with their owners. */
+    private Map<ConnectionPool, WorkerPool> upstreams = new HashMap<>();
+
+    /** The tasks that wait for the next {@link #adopt}. */
+    private final Queue<Runnable> deferred = new ArrayDeque<>(0);
+
+    private final TimerWheel.Timer sweeper = new TimerWheel.Timer() {
+        @Override
+        public void expired(long nowNanos) {
+            sweep();
+        }
+    };
+
+    /** Allocated on first use. */
+    private @Nullable ResponseHead borrowedHead;
+
     private final WriterSites writers = new WriterSites();
     private boolean isDraining;
 
-    private record EndpointKey(String pool, String endpoint) {}
-
     public WorkerPools(
             int workerIndex,
-            int workerCount,
+            SharedPools shared,
             EventLoop loop,
             IoTransport transport,
             TimerWheel wheel,
@@ -65,7 +88,8 @@ public final class WorkerPools {
             SplittableRandom random,
             ConnectionFactory connections) {
         this.workerIndex = workerIndex;
-        this.workerCount = workerCount;
+        this.shared = shared;
+        configured = shared.current();
         this.loop = loop;
         this.transport = transport;
         keepAlive = transport.keepAlive();
@@ -74,56 +98,24 @@ public final class WorkerPools {
         this.events = events;
         this.random = random;
         this.connections = connections;
+        shared.add(this);
     }
 
-    /** Switches to the pools of a new configuration, and returns the names of those that were removed. */
-    public Set<String> adopt(List<Pool> next, long nowNanos) {
-        List<WorkerPool> changed = new ArrayList<>();
-        for (Pool pool : next) {
-            WorkerPool workerPool = pools.get(pool.name());
-            if (workerPool == null) {
-                workerPool = new WorkerPool(this, pool, nowNanos);
-                pools.put(pool.name(), workerPool);
-                changed.add(workerPool);
-            } else if (workerPool.adopt(pool, nowNanos)) {
-                changed.add(workerPool);
-            }
+    /** Switches to the current pools of {@link SharedPools}, and returns the names of those that were removed. */
+    public Set<String> adopt() {
+        Map<String, SharedPool> before = configured;
+        configured = shared.current();
+        List<ConnectionPool> unusable = new ArrayList<>();
+        pools.forEach((name, pool) -> pool.adopt(configured.get(name), unusable));
+        pools.keySet().retainAll(configured.keySet());
+        // Last, because the requests that waited there are retried at once.
+        unusable.forEach(ConnectionPool::retire);
+        while (!deferred.isEmpty()) {
+            deferred.remove().run();
         }
-        Map<String, WorkerPool> old = new HashMap<>();
-        if (pools.size() > next.size()) {
-            old.putAll(pools);
-            next.forEach(pool -> old.remove(pool.name()));
-            old.keySet().forEach(pools::remove);
-        }
-        for (WorkerPool pool : changed) {
-            for (int i = 0; i < pool.size(); i++) {
-                updateHealth(pool, i);
-            }
-        }
-        old.values().forEach(WorkerPool::retire);
-        if (!changed.isEmpty() || !old.isEmpty()) {
-            dropUnconfiguredStats(changed, old.keySet());
-        }
-        return old.keySet();
-    }
-
-    /** Keeps counters from piling up over reloads. A removed endpoint's stay while it is still in use. */
-    private void dropUnconfiguredStats(List<WorkerPool> changed, Set<String> removed) {
-        Map<String, Set<String>> endpoints = new HashMap<>();
-        removed.forEach(name -> endpoints.put(name, Set.of()));
-        for (WorkerPool workerPool : changed) {
-            Pool pool = workerPool.pool();
-            endpoints.put(
-                    pool.name(),
-                    pool.endpoints().stream().map(Pool.Endpoint::id).collect(Collectors.toSet()));
-        }
-        endpointStats.entrySet().removeIf(entry -> {
-            Set<String> configured = endpoints.get(entry.getKey().pool());
-            if (configured != null) {
-                entry.getValue().configured = configured.contains(entry.getKey().endpoint());
-            }
-            return entry.getValue().gone();
-        });
+        return before.keySet().stream()
+                .filter(name -> !configured.containsKey(name))
+                .collect(Collectors.toSet());
     }
 
     public WriterSites writers() {
@@ -132,47 +124,42 @@ public final class WorkerPools {
 
     /** Makes each tied pool report the state of its writer's site. */
     public void writersChanged() {
-        pools.values().forEach(WorkerPool::reportOnWriter);
+        // All workers receive the same changes, so one reports them.
+        if (workerIndex == 0) {
+            shared.reportOn(writers);
+        }
     }
 
     /** Returns null if no pool of that name is configured. */
     public @Nullable WorkerPool find(String name) {
-        return pools.get(name);
+        WorkerPool pool = pools.get(name);
+        SharedPool version = pool == null ? configured.get(name) : null;
+        if (version != null) {
+            pool = new WorkerPool(this, version);
+            pools.put(name, pool);
+        }
+        return pool;
     }
 
     /**
-     * Applies the result of active health checks. An endpoint that is no longer configured is ignored.
-     *
-     * @param reason the reason for the result, for the status
+     * Applies {@code action} to this worker's connection pool for an endpoint, if it has one. Any thread may call this.
+     * During a reload it waits for the new balancer, because the old one could select the endpoint again.
      */
-    public void healthChecked(String poolName, String endpoint, EndpointHealth health, String reason) {
-        WorkerPool pool = pools.get(poolName);
-        int index = pool == null ? -1 : pool.balancer().indexOf(endpoint);
-        if (pool != null && index >= 0) {
-            pool.upstream(index).checked(health);
-            pool.upstream(index).stats().healthReason = reason;
-            updateHealth(pool, index);
-        }
-    }
-
-    /** Called when an endpoint's name is first resolved or its addresses change. Does not wait for a health check. */
-    void addressesChanged(ConnectionPool upstream) {
-        WorkerPool pool = pools.get(upstream.pool().name());
-        int index =
-                pool == null ? -1 : pool.balancer().indexOf(upstream.endpoint().id());
-        if (pool != null && index >= 0) {
-            updateHealth(pool, index);
-        }
-    }
-
-    private static void updateHealth(WorkerPool pool, int index) {
-        EndpointHealth known = pool.balancer().endpoint(index).health();
-        ConnectionPool upstream = pool.upstream(index);
-        EndpointHealth health = upstream.health(known);
-        pool.balancer().health(index, health, System.nanoTime());
-        // After the balancer has changed, so that retries go to other endpoints.
-        upstream.healthChanged(known, health);
-        pool.publishEvents();
+    @SuppressWarnings("ReferenceEquality") // each configuration has its own map
+    void ifInUse(String poolName, SharedEndpoint endpoint, Consumer<ConnectionPool> action) {
+        Runnable task = () -> {
+            WorkerPool pool = pools.get(poolName);
+            if (pool != null) {
+                pool.ifInUse(endpoint, action);
+            }
+        };
+        execute(() -> {
+            if (configured == shared.current()) {
+                task.run();
+            } else {
+                deferred.add(task);
+            }
+        });
     }
 
     /** Stops keeping HTTP/1 connections for reuse. */
@@ -182,27 +169,46 @@ public final class WorkerPools {
 
     /** Closes idle connections now, and busy ones when their requests end. */
     public void retire() {
-        pools.values().forEach(WorkerPool::retire);
+        List.copyOf(upstreams.keySet()).forEach(ConnectionPool::retire);
     }
 
-    EndpointStats endpointStats(String pool, String endpoint) {
-        return endpointStats.computeIfAbsent(new EndpointKey(pool, endpoint), _ -> new EndpointStats());
+    void created(ConnectionPool upstream, WorkerPool owner) {
+        upstreams.put(upstream, owner);
+        scheduleSweep();
     }
 
-    /** Adds this worker's endpoint counters and balancer states to {@code total}. */
-    public void addTo(ProxyStats total) {
-        endpointStats.values().removeIf(EndpointStats::gone);
-        endpointStats.forEach((key, stats) -> stats.addTo(total.endpoint(key.pool(), key.endpoint())));
-        pools.forEach((name, pool) -> {
-            Balancer balancer = pool.balancer();
-            total.addPool(
-                    name,
-                    new ProxyStats.PoolView(
-                            workerIndex,
-                            balancer.inPanic(),
-                            balancer.availableCount(),
-                            balancer.views(System.nanoTime())));
+    private void scheduleSweep() {
+        if (!upstreams.isEmpty() && !sweeper.armed()) {
+            wheel.arm(sweeper, recentNanos() + SWEEP_INTERVAL_NANOS);
+        }
+    }
+
+    /** Drops the connection pools that are not in use. */
+    private void sweep() {
+        // A new map, because a hash table never shrinks.
+        Map<ConnectionPool, WorkerPool> used = new HashMap<>();
+        upstreams.forEach((upstream, owner) -> {
+            if (upstream.isUnused()) {
+                upstream.discard();
+                owner.forget(upstream);
+            } else {
+                used.put(upstream, owner);
+            }
         });
+        upstreams = used;
+        scheduleSweep();
+    }
+
+    /** Adds this worker's connections and requests to {@code total}, and hands its counters to the endpoints. */
+    public void addTo(ProxyStats total) {
+        sweep();
+        for (ConnectionPool upstream : upstreams.keySet()) {
+            EndpointStats row =
+                    total.endpoint(upstream.pool().name(), upstream.endpoint().id());
+            upstream.stats().addGaugesTo(row);
+            upstream.shared().takeCounters(upstream.stats());
+            upstream.shared().copyCountersTo(row);
+        }
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -235,12 +241,25 @@ public final class WorkerPools {
         return connections;
     }
 
-    int workerIndex() {
-        return workerIndex;
+    /** Runs a task on this worker's event loop. Any thread may call this. */
+    void execute(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException _) {
+            // The proxy is closed, and with it all connections.
+        }
     }
 
-    int workerCount() {
-        return workerCount;
+    /** Returns the parser for the response heads of borrowed connections; valid until the next use. */
+    ResponseHead borrowedHead() {
+        if (borrowedHead == null) {
+            borrowedHead = new ResponseHead(UpstreamStream.RESPONSE_HEAD_LIMITS);
+        }
+        return borrowedHead;
+    }
+
+    void publishEvents(SharedPool pool) {
+        pool.publishEvents(events, workerIndex);
     }
 
     EventLoop loop() {

@@ -1,10 +1,12 @@
 /**
  * Pools of endpoints, and each worker's connections to them.
  *
- * <p>A {@code Pool} is immutable configuration, shared by all workers. Everything else is confined to one event loop:
- * {@code WorkerPools} holds a {@code WorkerPool} per pool, with its load balancer and retry budget, and that holds a
- * {@code ConnectionPool} per endpoint. Clients share the connections to an endpoint, except for those that NTLM or
- * Negotiate authenticates: see {@code ClientBindings}.
+ * <p>A {@code Pool} is immutable configuration. {@code SharedPools} holds what counts for the whole node: each pool's
+ * load balancer and retry budget, and each endpoint's {@code ConnectionLimiter}. Connections are confined to one event
+ * loop: {@code WorkerPools} holds a {@code WorkerPool} for each pool that the worker uses, and that holds a {@code
+ * ConnectionPool} for each endpoint in use. At an endpoint's connection limit, requests run on the connections of other
+ * workers: see {@code BorrowedStream}. Clients share connections, except for those that NTLM or Negotiate
+ * authenticates: see {@code ClientBindings}.
  *
  * <p>This package implements no version of HTTP. A {@code ConnectionFactory} creates each {@code ExclusiveConnection}
  * (HTTP/1) and {@code MultiplexedConnection} (HTTP/2), and a request uses either through an {@code UpstreamStream}.

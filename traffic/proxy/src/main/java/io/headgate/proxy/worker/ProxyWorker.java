@@ -32,6 +32,7 @@ import io.headgate.proxy.stats.RouteStats;
 import io.headgate.proxy.tls.ManagedCertificates;
 import io.headgate.proxy.upstream.ConnectionFactory;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.SharedPools;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.upstream.UpstreamStream;
 import io.headgate.proxy.upstream.WorkerPool;
@@ -185,6 +186,7 @@ public final class ProxyWorker {
             IoTransport transport,
             ProxyEvent.Sink events,
             FileDescriptorGuard descriptors,
+            SharedPools sharedPools,
             Function<ProxyWorker, ConnectionFactory> upstreamConnections,
             long randomSeed) {
         this.index = index;
@@ -195,7 +197,8 @@ public final class ProxyWorker {
         random = new SplittableRandom(randomSeed);
         allocator = ByteBufAllocator.DEFAULT;
         wheel = new TimerWheel(System.nanoTime());
-        pools = new WorkerPools(index, count, loop, transport, wheel, events, random, upstreamConnections.apply(this));
+        pools = new WorkerPools(
+                index, sharedPools, loop, transport, wheel, events, random, upstreamConnections.apply(this));
     }
 
     /** Starts the timer wheel. No timers exist before the first listener or pool, so the loop can sleep until then. */
@@ -295,7 +298,7 @@ public final class ProxyWorker {
         }
         long nowNanos = System.nanoTime();
         boolean tiesChanged = pools.writers().adopt(next.ties());
-        Set<String> removedPools = pools.adopt(next.pools(), nowNanos);
+        Set<String> removedPools = pools.adopt();
         identityHeaders = next.identityHeaders();
         secretParameters = next.secretParameters();
         maskSecretParameters();

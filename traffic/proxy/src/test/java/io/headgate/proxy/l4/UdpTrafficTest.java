@@ -97,7 +97,6 @@ class UdpTrafficTest {
 
     private EndpointView endpointView() {
         return Objects.requireNonNull(proxy.proxy().stats().pools().get(SnapshotBuilder.POOL))
-                .getFirst()
                 .endpoints()
                 .getFirst();
     }

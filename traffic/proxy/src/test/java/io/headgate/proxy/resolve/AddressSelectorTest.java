@@ -18,6 +18,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AddressSelectorTest {
+    private List<EndpointAddress> shared = List.of();
+
+    private List<EndpointAddress> resolved(List<InetSocketAddress> addresses) {
+        shared = EndpointAddress.update(shared, addresses);
+        return shared;
+    }
+
     private static List<InetSocketAddress> addresses(Collection<Integer> ports) {
         return ports.stream()
                 .sorted()
@@ -39,7 +46,7 @@ class AddressSelectorTest {
     void newConnectionsAreSharedEquallyGiveOrTakeOne(TestCase tc) {
         var ports = tc.draw(sets(integers(1, 9)).minSize(1), "ports");
         int connections = tc.draw(integers(9, 50), "connections");
-        Map<SocketAddress, Integer> made = connect(new AddressSelector(addresses(ports)), connections);
+        Map<SocketAddress, Integer> made = connect(new AddressSelector(resolved(addresses(ports))), connections);
         assertThat(made.keySet()).containsExactlyInAnyOrderElementsOf(addresses(ports));
         assertThat(made.values())
                 .allMatch(count -> count == connections / ports.size() || count == connections / ports.size() + 1);
@@ -54,7 +61,7 @@ class AddressSelectorTest {
         for (int steps = tc.draw(integers(1, 30), "steps"); steps > 0; steps--) {
             if (now.isEmpty() || tc.draw(booleans(0.3), "moves")) {
                 now = addresses(tc.draw(sets(integers(1, 5)), "ports"));
-                choice.adopt(now);
+                choice.adopt(resolved(now));
             } else if (tc.draw(booleans(), "ends") && !open.isEmpty()) {
                 choice.closed(open.remove((int) tc.draw(integers(0, open.size() - 1), "which")));
             } else {
@@ -74,8 +81,16 @@ class AddressSelectorTest {
     }
 
     @Test
+    void workersShareTheOrderAndTheBackoff() {
+        var one = new AddressSelector(resolved(addresses(List.of(1, 2, 3))));
+        connect(one, 1);
+        one.refused(one.order(0).getFirst(), 0);
+        assertThat(connect(new AddressSelector(shared), 1)).containsOnlyKeys(addresses(List.of(3)));
+    }
+
+    @Test
     void anAddressThatRefusedIsTriedAgainLater() {
-        var choice = new AddressSelector(addresses(List.of(1, 2)));
+        var choice = new AddressSelector(resolved(addresses(List.of(1, 2))));
         AddressState refusing = choice.order(0).getFirst();
         choice.refused(refusing, 0);
         assertThat(choice.order(AddressSelector.BACKOFF_NANOS - 1).getFirst()).isNotSameAs(refusing);
@@ -84,10 +99,10 @@ class AddressSelectorTest {
 
     @Test
     void anAddressThatIsNewOrBackGetsConnectionsUntilItHasHalfOfTheOthers() {
-        var choice = new AddressSelector(addresses(List.of(1)));
+        var choice = new AddressSelector(resolved(addresses(List.of(1))));
         connect(choice, 4);
         assertThat(choice.isUneven(0)).isFalse();
-        choice.adopt(addresses(List.of(1, 2)));
+        choice.adopt(resolved(addresses(List.of(1, 2))));
         int more = 0;
         while (choice.isUneven(0)) {
             connect(choice, 1);

@@ -25,7 +25,12 @@ public final class RunningProxy implements AutoCloseable {
 
     /** @param workers event loops; 1 where a test counts what one loop does */
     public RunningProxy(int workers) {
-        proxy = new Proxy(workers, IoTransport.AUTO, events::add);
+        this(workers, IoTransport.AUTO);
+    }
+
+    /** With {@link IoTransport#NIO}, successive connections go to successive workers. */
+    public RunningProxy(int workers, IoTransport transport) {
+        proxy = new Proxy(workers, transport, events::add);
         proxy.health().subscribe(Runnable::run, verdicts::addAll);
     }
 

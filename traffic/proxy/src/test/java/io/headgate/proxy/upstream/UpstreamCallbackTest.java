@@ -15,6 +15,7 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.message.WebSocketHandshake;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.stats.EndpointStats;
+import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.testing.Http2Endpoint;
 import io.headgate.proxy.testing.Http2ProxyFixture;
 import io.headgate.proxy.testing.NettyHttp1Endpoint;
@@ -43,6 +44,7 @@ class UpstreamCallbackTest {
     private final Http2ProxyFixture settings = new Http2ProxyFixture();
     private final MultiThreadIoEventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, IoTransport.AUTO.ioHandlerFactory());
+    private final SharedPools pools = new SharedPools(_ -> {});
     private final ProxyWorker worker = new ProxyWorker(
             /* index= */ 0,
             /* count= */ 1,
@@ -50,6 +52,7 @@ class UpstreamCallbackTest {
             IoTransport.AUTO.resolve(),
             _ -> {},
             new FileDescriptorGuard(FileDescriptorGuard.allowed(), _ -> {}),
+            pools,
             HttpConnectionFactory::new,
             /* randomSeed= */ 1);
 
@@ -86,13 +89,16 @@ class UpstreamCallbackTest {
     }
 
     private void adopt(Pool pool) throws Exception {
+        pools.adopt(List.of(pool));
         group.submit(() -> worker.adopt(new ProxySnapshot(/* revision= */ 1, List.of(), List.of(pool))))
                 .get();
     }
 
     private EndpointStats stats(InetSocketAddress endpoint) throws Exception {
-        return group.submit(() -> worker.pools().endpointStats("pool", "127.0.0.1:" + endpoint.getPort()))
-                .get();
+        var total = new ProxyStats();
+        group.submit(() -> worker.addTo(total)).get();
+        pools.addTo(total);
+        return total.endpoint("pool", "127.0.0.1:" + endpoint.getPort());
     }
 
     private String send(String event) throws Exception {

@@ -1,0 +1,334 @@
+package io.headgate.proxy.upstream;
+
+import io.headgate.balance.EndpointLimits;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces one endpoint's {@code connections} and {@code pending} limits for all workers. Sans-I/O and thread-safe.
+ * Opening, reusing and closing a connection take the lock only while requests wait.
+ *
+ * <p>Requests that find neither a connection of their own worker nor room for a new one wait in one queue, in order of
+ * arrival. The first gets the next connection that is free on any worker, or the permit of the next one that closes. A
+ * request of a {@linkplain ClientBindings bound} client cannot use a shared connection, nor the reverse, so an idle
+ * connection is closed for it: a shared one if possible, otherwise that of the oldest binding.
+ *
+ * <p>No wake-up is lost: a worker writes its {@link Offer} and then reads {@link #hasWaiters}, while {@link #enqueue}
+ * writes the queue's length before {@link #dispatch} reads the offers. The same holds for the number of connections.
+ *
+ * @param <W> a waiting request
+ */
+final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
+    static final long NO_BINDING = Long.MAX_VALUE;
+
+    /** A request in the queue. */
+    interface Waiter {
+        boolean isBound();
+
+        /** Receives, on any thread, the permit to open a connection. {@link ConnectionLimiter#release} must follow. */
+        void permitted();
+    }
+
+    /** The capacity that one worker has for waiting requests. Written by that worker, read by all. */
+    static final class Offer {
+        private final Runnable wakeUp;
+        private volatile int spare;
+        private volatile int idle;
+        private volatile int upcoming;
+        private volatile long oldestBinding = NO_BINDING;
+
+        /** Set by {@link #dispatch}, so that a worker has at most one wake-up outstanding. */
+        private volatile boolean isWoken;
+
+        /** @param wakeUp makes the worker call {@link #awake} and then {@link #next}; runs on any thread */
+        Offer(Runnable wakeUp) {
+            this.wakeUp = wakeUp;
+        }
+
+        /**
+         * Publishes the worker's state.
+         *
+         * @param spare the requests that its shared connections can start now
+         * @param idle its shared connections that can be closed now
+         * @param upcoming the further requests that the connections being opened will take
+         * @param oldestBinding the number of its oldest binding with an idle connection, or {@link #NO_BINDING}
+         */
+        void set(int spare, int idle, int upcoming, long oldestBinding) {
+            if (this.spare != spare) {
+                this.spare = spare;
+            }
+            if (this.idle != idle) {
+                this.idle = idle;
+            }
+            if (this.upcoming != upcoming) {
+                this.upcoming = upcoming;
+            }
+            if (this.oldestBinding != oldestBinding) {
+                this.oldestBinding = oldestBinding;
+            }
+        }
+
+        void awake() {
+            isWoken = false;
+        }
+    }
+
+    /** Something that a worker must do for the queue. */
+    sealed interface Task<W> {
+        /** Start a request, which has left the queue, on a shared connection. */
+        record Serve<W>(W waiter) implements Task<W> {}
+
+        /** Close an idle connection, and call {@link #reclaimed} when it has closed. */
+        record Reclaim<W>(boolean isBound) implements Task<W> {}
+    }
+
+    /** The state that a limiter has in common with its successors. */
+    private static final class Permits {
+        private final AtomicInteger taken = new AtomicInteger();
+        private volatile @Nullable ConnectionLimiter<?> newest;
+    }
+
+    private final Permits permits;
+
+    /** Written by {@link #configure}. */
+    private volatile EndpointLimits limits;
+
+    /** The length of both queues. Written under the lock. */
+    private volatile int waiting;
+
+    // Guarded by this object's lock. The queues map each request to its number in the order of arrival.
+    private final SequencedMap<W, Long> sharedQueue = new LinkedHashMap<>();
+    private final SequencedMap<W, Long> boundQueue = new LinkedHashMap<>();
+    private final List<Offer> offers = new ArrayList<>();
+    private long arrivals;
+    private int reclaiming;
+
+    ConnectionLimiter(EndpointLimits limits) {
+        this(limits, new Permits());
+    }
+
+    private ConnectionLimiter(EndpointLimits limits, Permits permits) {
+        this.limits = limits;
+        this.permits = permits;
+    }
+
+    /** Returns a limiter for another protocol or TLS configuration. It counts these connections but never uses them. */
+    ConnectionLimiter<W> successor() {
+        var next = new ConnectionLimiter<W>(limits, permits);
+        permits.newest = next;
+        return next;
+    }
+
+    void configure(EndpointLimits next) {
+        limits = next;
+        dispatch();
+    }
+
+    synchronized void add(Offer offer) {
+        offers.add(offer);
+    }
+
+    synchronized void remove(Offer offer) {
+        offers.remove(offer);
+    }
+
+    /** Returns the number of connections that are open or being opened. */
+    int connections() {
+        return permits.taken.get();
+    }
+
+    boolean hasCapacity() {
+        return connections() < limits.connections();
+    }
+
+    /** Returns whether there are too many connections, as after a reload has lowered the limit. */
+    boolean isExceeded() {
+        return connections() > limits.connections();
+    }
+
+    boolean hasWaiters() {
+        return waiting > 0;
+    }
+
+    /** Takes the permit for one connection, unless the limit is reached or requests wait for one. */
+    boolean tryAcquire() {
+        return !hasWaiters() && takePermit();
+    }
+
+    private boolean takePermit() {
+        for (int count = connections(); count < limits.connections(); count = connections()) {
+            if (permits.taken.compareAndSet(count, count + 1)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Takes a permit regardless of the limit, for a socket that is open already. */
+    void acquireAnyway() {
+        permits.taken.incrementAndGet();
+    }
+
+    /** Returns the permit of a connection that has closed or was never opened. */
+    void release() {
+        permits.taken.decrementAndGet();
+        dispatch();
+        ConnectionLimiter<?> newest = permits.newest;
+        if (newest != null) {
+            newest.dispatch();
+        }
+    }
+
+    /** Like {@link #release}, for a connection that was closed by a {@link Task.Reclaim}. */
+    void reclaimed() {
+        release();
+        // Only now, or a worker could close a second connection for the request that has just got this permit.
+        synchronized (this) {
+            reclaiming--;
+        }
+        dispatch();
+    }
+
+    /**
+     * Adds a request to the queue; {@link #dispatch} must follow. Requests for which some worker has capacity are only
+     * in transit, and do not count towards the limit.
+     *
+     * @return false if the queue is full
+     */
+    synchronized boolean enqueue(W waiter) {
+        if (waiting >= limits.pending() && waiting - limits.pending() >= freeCapacity()) {
+            return false;
+        }
+        queueOf(waiter).put(waiter, arrivals++);
+        recount();
+        return true;
+    }
+
+    private long freeCapacity() {
+        long free = Math.max(0, limits.connections() - connections());
+        for (Offer offer : offers) {
+            free += (long) offer.spare + offer.upcoming;
+        }
+        return free;
+    }
+
+    /** Removes a request. Returns false if it has left the queue already. */
+    synchronized boolean dequeue(W waiter) {
+        boolean wasQueued = queueOf(waiter).remove(waiter) != null;
+        recount();
+        return wasQueued;
+    }
+
+    /** Removes a request if none has waited longer. */
+    synchronized boolean dequeueIfFirst(W waiter) {
+        return hasWaiters() && oldestQueue().firstEntry().getKey().equals(waiter) && dequeue(waiter);
+    }
+
+    /**
+     * Returns the next task of the worker that owns {@code offer}, which must be up to date. After null, {@link
+     * #dispatch} must follow, in case the worker has less capacity than it was woken for.
+     */
+    synchronized @Nullable Task<W> next(Offer offer) {
+        int spare = offer.spare;
+        boolean canServe = spare > 0 && !sharedQueue.isEmpty();
+        if (offer.idle > 0 && boundQueue.size() > reclaiming && (!canServe || isBoundFirst())) {
+            reclaiming++;
+            return new Task.Reclaim<>(/* isBound= */ false);
+        }
+        if (canServe) {
+            offer.spare = spare - 1;
+            return new Task.Serve<>(poll(sharedQueue));
+        }
+        if (offer.oldestBinding != NO_BINDING && offer.equals(bindingToReclaim())) {
+            reclaiming++;
+            return new Task.Reclaim<>(/* isBound= */ true);
+        }
+        return null;
+    }
+
+    /** Gives free permits to the oldest requests, and wakes as many workers as the others need. */
+    void dispatch() {
+        if (hasWaiters()) {
+            planDispatch().forEach(Runnable::run);
+        }
+    }
+
+    private synchronized List<Runnable> planDispatch() {
+        List<Runnable> effects = new ArrayList<>();
+        while (hasWaiters() && takePermit()) {
+            effects.add(poll(oldestQueue())::permitted);
+        }
+        int shared = sharedQueue.size();
+        int bound = boundQueue.size() - reclaiming;
+        Offer reclaimer = bindingToReclaim();
+        for (Offer offer : offers) {
+            int spare = offer.spare;
+            int idle = offer.idle;
+
+            if ((shared > 0 && spare > 0) || (bound > 0 && idle > 0) || offer.equals(reclaimer)) {
+                shared -= spare;
+                bound -= idle;
+
+                if (!offer.isWoken) {
+                    offer.isWoken = true;
+                    effects.add(offer.wakeUp);
+                }
+            }
+        }
+        return effects;
+    }
+
+    /** Returns the worker with the oldest idle binding, if waiting requests need its connection's place. */
+    private @Nullable Offer bindingToReclaim() {
+        Offer holder = null;
+        long oldest = NO_BINDING;
+        for (Offer offer : offers) {
+            long binding = offer.oldestBinding;
+            if (binding < oldest) {
+                oldest = binding;
+                holder = offer;
+            }
+        }
+        return holder != null && unmet() > 0 ? holder : null;
+    }
+
+    /** Returns the number of waiting requests that neither shared connections nor closing ones make room for. */
+    private long unmet() {
+        long shared = sharedQueue.size();
+        long bound = boundQueue.size();
+        for (Offer offer : offers) {
+            shared -= (long) offer.spare + offer.upcoming;
+            bound -= offer.idle;
+        }
+        return Math.max(0, shared) + Math.max(0, bound) - reclaiming;
+    }
+
+    private boolean isBoundFirst() {
+        return !boundQueue.isEmpty()
+                && (sharedQueue.isEmpty()
+                        || boundQueue.firstEntry().getValue()
+                                < sharedQueue.firstEntry().getValue());
+    }
+
+    private SequencedMap<W, Long> oldestQueue() {
+        return isBoundFirst() ? boundQueue : sharedQueue;
+    }
+
+    private SequencedMap<W, Long> queueOf(W waiter) {
+        return waiter.isBound() ? boundQueue : sharedQueue;
+    }
+
+    private W poll(SequencedMap<W, Long> queue) {
+        W first = queue.pollFirstEntry().getKey();
+        recount();
+        return first;
+    }
+
+    private void recount() {
+        waiting = sharedQueue.size() + boundQueue.size();
+    }
+}

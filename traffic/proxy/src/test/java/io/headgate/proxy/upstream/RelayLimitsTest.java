@@ -1,0 +1,73 @@
+package io.headgate.proxy.upstream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.testing.Layer4Snapshot;
+import io.headgate.proxy.testing.RawHttp1Connection;
+import io.headgate.proxy.testing.RunningProxy;
+import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.TcpEndpoint;
+import io.headgate.proxy.testing.UdpEcho;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** Checks that the limits of TCP connections and UDP sessions count for all workers. */
+@EnabledOnOs(OS.LINUX)
+class RelayLimitsTest {
+    @AutoClose
+    private final RunningProxy proxy = new RunningProxy(32, IoTransport.EPOLL);
+
+    private final List<Closeable> sockets = new ArrayList<>();
+
+    @AfterEach
+    void closeSockets() throws IOException {
+        for (Closeable socket : sockets) {
+            socket.close();
+        }
+    }
+
+    @Test
+    void tcpAdmitsExactlyTheLimit() throws Exception {
+        try (var endpoint = new TcpEndpoint()) {
+            proxy.proxy()
+                    .swap(Layer4Snapshot.to(endpoint.address())
+                            .maxConnections(10_000)
+                            .endpointConnections(40)
+                            .tcp());
+            for (int i = 0; i < 40; i++) {
+                sockets.add(proxy.connect().send("x")::close);
+                sockets.add(endpoint.take());
+            }
+            try (RawHttp1Connection surplus = proxy.connect()) {
+                assertThat(surplus.ended()).isTrue();
+            }
+            assertThat(endpoint.waiting()).isZero();
+        }
+    }
+
+    @Test
+    void udpEvictsTheFinishedSessionsOfOtherWorkers() throws Exception {
+        try (var endpoint = new UdpEcho("a")) {
+            proxy.proxy()
+                    .swap(Layer4Snapshot.to(endpoint.address())
+                            .endpointConnections(3)
+                            .udp());
+            for (int i = 0; i < 40; i++) {
+                DatagramSocket client = UdpEcho.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER));
+                sockets.add(client);
+                assertThat(UdpEcho.ask(client, "?")).startsWith("a");
+            }
+            RunningProxy.await("the evictions", () -> proxy.listenerStats().open() == 3);
+            assertThat(proxy.listenerStats().drops()).isEmpty();
+        }
+    }
+}
