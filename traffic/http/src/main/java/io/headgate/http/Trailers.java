@@ -180,7 +180,10 @@ public final class Trailers extends HeaderBlock {
     public Trailers detachedCopy() {
         var lines = new ByteArrayOutputStream();
         for (int i = 0; i < headerCount(); i++) {
-            lines.write(bytes(), lineStart(i), lineEnd(i) - lineStart(i));
+            // Not up to lineEnd, which includes the removed fields that follow.
+            lines.write(bytes(), nameStart(i), valueEnd(i) - nameStart(i));
+            lines.write('\r');
+            lines.write('\n');
         }
         lines.write('\r');
         lines.write('\n');

@@ -309,6 +309,7 @@ record EndpointRow(
     private static String formatHealth(RowCells row) {
         RowCells pool = row.parent();
 
+        long workers = pool.parent().count("workers");
         var words = new StringBuilder(row.text("health"));
         if (row.flag("configured") && row.flag("draining")) {
             words.append(", draining");
@@ -317,10 +318,16 @@ record EndpointRow(
             words.append(", backup ").append(row.count("backupLevel"));
         }
         if (row.count("ejectedWorkers") > 0) {
-            words.append(", ejected");
+            words.append(", ejected ")
+                    .append(row.count("ejectedWorkers"))
+                    .append('/')
+                    .append(workers);
         }
         if (pool.count("panicWorkers") > 0) {
-            words.append(", panic");
+            words.append(", panic ")
+                    .append(pool.count("panicWorkers"))
+                    .append('/')
+                    .append(workers);
         }
         RowCells name = row.part("name");
         if (name != null && name.has("problem")) {

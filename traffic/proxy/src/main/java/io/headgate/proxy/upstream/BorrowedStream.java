@@ -24,6 +24,7 @@ final class BorrowedStream implements UpstreamStream {
     /** Whether the attempt is over. The callback may then be in use for another. */
     private boolean isDetached;
 
+    private boolean hasSentData;
     private boolean isTunnel;
     private boolean isPaused;
 
@@ -62,6 +63,7 @@ final class BorrowedStream implements UpstreamStream {
 
     @Override
     public void sendData(ByteBuf data) {
+        hasSentData = true;
         sentBytes += data.readableBytes();
         lender.execute(() -> peer.sendData(data));
     }
@@ -156,7 +158,8 @@ final class BorrowedStream implements UpstreamStream {
     void failed(AttemptFailure failure) {
         if (!isDetached) {
             isDetached = true;
-            callback.attemptFailed(failure);
+            // A connect failure would allow a retry, without the part of the body that is gone.
+            callback.attemptFailed(hasSentData && !failure.mayHaveArrived() ? AttemptFailure.REFUSED : failure);
             callback.flushResponse();
         }
     }

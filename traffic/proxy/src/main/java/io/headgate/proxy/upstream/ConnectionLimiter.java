@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * request of a {@linkplain ClientBindings bound} client cannot use a shared connection, nor the reverse, so an idle
  * connection is closed for it: a shared one if possible, otherwise that of the oldest binding.
  *
+ * <p>Each worker would keep connections of its own even under light load. The last quarter of the permits is therefore
+ * given out through the queue, and only if no worker has capacity. That leaves room for relays, for bound clients and
+ * for the replacement of a dead connection.
+ *
  * <p>No wake-up is lost: a worker writes its {@link Offer} and then reads {@link #hasWaiters}, while {@link #enqueue}
  * writes the queue's length before {@link #dispatch} reads the offers. The same holds for the number of connections.
  *
@@ -150,6 +154,16 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         return connections() > limits.connections();
     }
 
+    /** Returns whether a request should use another worker's connection rather than open one. */
+    boolean isNearLimit() {
+        return connections() >= Math.max(1, limits.connections() * 3L / 4);
+    }
+
+    /** Returns whether a connection is being opened that will take waiting requests. */
+    synchronized boolean isOpening() {
+        return offers.stream().anyMatch(offer -> offer.upcoming > 0);
+    }
+
     boolean hasWaiters() {
         return waiting > 0;
     }
@@ -159,7 +173,8 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         return !hasWaiters() && takePermit();
     }
 
-    private boolean takePermit() {
+    /** Like {@link #tryAcquire}, for a relay, which cannot wait for its turn. */
+    boolean takePermit() {
         for (int count = connections(); count < limits.connections(); count = connections()) {
             if (permits.taken.compareAndSet(count, count + 1)) {
                 return true;
@@ -200,7 +215,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
      * @return false if the queue is full
      */
     synchronized boolean enqueue(W waiter) {
-        if (waiting >= limits.pending() && waiting - limits.pending() >= freeCapacity()) {
+        if (waiting >= limits.pending() && waiting - limits.pending() >= freePermits() + offered()) {
             return false;
         }
         queueOf(waiter).put(waiter, arrivals++);
@@ -208,8 +223,18 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         return true;
     }
 
-    private long freeCapacity() {
-        long free = Math.max(0, limits.connections() - connections());
+    /** Puts a request back at the head of the queue, because the connection that it was given has closed. */
+    synchronized void requeue(W waiter) {
+        sharedQueue.putFirst(waiter, Long.MIN_VALUE);
+        recount();
+    }
+
+    private int freePermits() {
+        return Math.max(0, limits.connections() - connections());
+    }
+
+    private long offered() {
+        long free = 0;
         for (Offer offer : offers) {
             free += (long) offer.spare + offer.upcoming;
         }
@@ -235,7 +260,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
     synchronized @Nullable Task<W> next(Offer offer) {
         int spare = offer.spare;
         boolean canServe = spare > 0 && !sharedQueue.isEmpty();
-        if (offer.idle > 0 && boundQueue.size() > reclaiming && (!canServe || isBoundFirst())) {
+        if (offer.idle > 0 && boundQueue.size() - reclaiming > freePermits() && (!canServe || isBoundFirst())) {
             reclaiming++;
             return new Task.Reclaim<>(/* isBound= */ false);
         }
@@ -250,7 +275,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         return null;
     }
 
-    /** Gives free permits to the oldest requests, and wakes as many workers as the others need. */
+    /** Gives free permits to the oldest requests that need them, and wakes as many workers as the others need. */
     void dispatch() {
         if (hasWaiters()) {
             planDispatch().forEach(Runnable::run);
@@ -259,8 +284,9 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
 
     private synchronized List<Runnable> planDispatch() {
         List<Runnable> effects = new ArrayList<>();
-        while (hasWaiters() && takePermit()) {
-            effects.add(poll(oldestQueue())::permitted);
+        long offered = offered();
+        while ((sharedQueue.size() > offered || !boundQueue.isEmpty()) && takePermit()) {
+            effects.add(poll(sharedQueue.size() > offered ? oldestQueue() : boundQueue)::permitted);
         }
         int shared = sharedQueue.size();
         int bound = boundQueue.size() - reclaiming;
@@ -296,7 +322,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         return holder != null && unmet() > 0 ? holder : null;
     }
 
-    /** Returns the number of waiting requests that neither shared connections nor closing ones make room for. */
+    /** Returns the number of waiting requests that no shared connection, closing one or free permit makes room for. */
     private long unmet() {
         long shared = sharedQueue.size();
         long bound = boundQueue.size();
@@ -304,7 +330,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
             shared -= (long) offer.spare + offer.upcoming;
             bound -= offer.idle;
         }
-        return Math.max(0, shared) + Math.max(0, bound) - reclaiming;
+        return Math.max(0, shared) + Math.max(0, bound) - reclaiming - freePermits();
     }
 
     private boolean isBoundFirst() {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Provides one worker's requests with connections to one endpoint. Confined to that worker's event loop; exists only
  * while the worker uses the endpoint.
  *
- * <p>A request reuses one of the worker's connections or opens another. At the endpoint's limit it waits in the {@link
- * ConnectionLimiter}, and may then run on another worker's connection, as a {@link BorrowedStream}.
+ * <p>A request reuses one of the worker's connections or opens another. Near the endpoint's limit it waits in the
+ * {@link ConnectionLimiter}, and may then run on another worker's connection, as a {@link BorrowedStream}.
  *
  * <p>A worker has one common connection pool for an endpoint, and one more for each client that is bound to it ({@link
  * #bind}). They share addresses, counters and limits, but never connections.
@@ -55,6 +55,12 @@ public final class ConnectionPool {
                 }
                 update();
             });
+        }
+
+        private void startWaiting() {
+            queued.put(callback, this);
+            stats.pending++;
+            callback.waiting(home);
         }
 
         /** Returns false if the request was cancelled. Its callback may be waiting again, for a later attempt. */
@@ -172,7 +178,8 @@ public final class ConnectionPool {
             connections.begin(callback);
             connections.rebalance();
         } else if (!isFirst || !connections.join(callback)) {
-            if (limiter.tryAcquire()) {
+            boolean mayOpen = isBound() || !limiter.isNearLimit() || prefersNewConnection(callback);
+            if (mayOpen && limiter.tryAcquire()) {
                 connections.connect(callback);
             } else {
                 enqueue(callback);
@@ -188,9 +195,7 @@ public final class ConnectionPool {
     private void enqueue(UpstreamCallback callback) {
         QueuedRequest request = new QueuedRequest(callback);
         if (limiter.enqueue(request)) {
-            queued.put(callback, request);
-            stats.pending++;
-            callback.waiting(this);
+            request.startWaiting();
         } else {
             callback.attemptFailed(AttemptFailure.OVERLOADED);
         }
@@ -198,7 +203,7 @@ public final class ConnectionPool {
 
     /** Returns whether a waiting request waits for a connection's set-up rather than for capacity. */
     public boolean isConnectingFor(UpstreamCallback callback) {
-        return connections.awaitsSetup(callback);
+        return connections.awaitsSetup(callback) || (!isBound() && limiter.isOpening());
     }
 
     /** Removes a cancelled request, if it is waiting. */
@@ -224,7 +229,7 @@ public final class ConnectionPool {
         }
     }
 
-    /** Returns whether an exclusive connection stays open after its request. */
+    /** Returns whether a connection stays open after its request. */
     boolean reusesConnections() {
         boolean isWanted = retired ? !queued.isEmpty() : !worker.isDraining() || limiter.hasWaiters();
         return isWanted && !limiter.isExceeded();
@@ -310,10 +315,22 @@ public final class ConnectionPool {
         promised--;
         if (connections.capacity() > 0) {
             connections.begin(stream);
-            update();
+        } else if (!connections.join(stream)) {
+            replaceReserved(stream);
+        }
+        update();
+    }
+
+    /** Finds another connection for a request whose reserved one has closed, without sending it to the back. */
+    private void replaceReserved(LentStream stream) {
+        if (limiter.takePermit()) {
+            connections.connect(stream);
+        } else if (retired) {
+            stream.attemptFailed(AttemptFailure.CONNECT);
         } else {
-            // The connection has closed in the meantime.
-            acquire(stream);
+            QueuedRequest request = new QueuedRequest(stream);
+            limiter.requeue(request);
+            request.startWaiting();
         }
     }
 

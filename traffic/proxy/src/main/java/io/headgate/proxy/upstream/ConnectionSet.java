@@ -53,7 +53,9 @@ public abstract sealed class ConnectionSet permits ExclusiveConnections, Multipl
     abstract int capacity();
 
     /** Returns the number of further requests that the connections being opened will take. */
-    abstract int upcoming();
+    int upcoming() {
+        return 0;
+    }
 
     abstract int idle();
 

@@ -33,11 +33,6 @@ public final class ExclusiveConnections extends ConnectionSet {
     }
 
     @Override
-    int upcoming() {
-        return abandoned.size();
-    }
-
-    @Override
     int idle() {
         return idle.size();
     }

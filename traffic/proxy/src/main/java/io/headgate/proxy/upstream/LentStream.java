@@ -176,12 +176,11 @@ final class LentStream implements UpstreamCallback {
         upstreamWritable();
     }
 
-    /** The request has already given its body away, so a failure to connect must not allow a retry without it. */
     @Override
     public void attemptFailed(AttemptFailure failure) {
         end();
-        AttemptFailure reported = failure.mayHaveArrived() ? failure : AttemptFailure.REFUSED;
-        borrower.execute(() -> peer.failed(reported));
+
+        borrower.execute(() -> peer.failed(failure));
     }
 
     @Override

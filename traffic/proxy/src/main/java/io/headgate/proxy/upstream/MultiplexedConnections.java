@@ -159,6 +159,11 @@ public final class MultiplexedConnections extends ConnectionSet {
             }
         }
         owner.update();
+        if (owner.retired() && setup.isEmpty() && !owner.reusesConnections()) {
+            // Established after the connection pool was retired. It would hold its permit until the idle timeout.
+            retire(_ -> true);
+            owner.update();
+        }
     }
 
     /** Stops assigning new streams to a connection. */

@@ -198,17 +198,23 @@ public final class WorkerPool {
      * @return null if there is none; the endpoints are then full unless the {@link #selection} is empty
      */
     public @Nullable RelayPermit acquireRelay(long keyHash, TriedEndpoints tried, long nowNanos) {
+        EndpointSelection candidates = selection(/* ofRoute= */ null);
+        boolean hasFailed = tried.count() > 0;
         for (int races = 0; races < MAX_RACES; races++) {
-            int index = pick(keyHash, tried, nowNanos);
-            if (index < 0 && !evictUdpSessions(selection(/* ofRoute= */ null), nowNanos)) {
+            boolean hadRoom = evictUdpSessions(candidates, nowNanos);
+            int index = pickWithCapacity(candidates, keyHash, tried, hasFailed, nowNanos);
+            if (index < 0 && !hadRoom) {
                 return null;
             }
             EndpointState state = index < 0 ? null : balancer.tryBegin(index);
             if (state != null) {
-                if (limiter(index).tryAcquire()) {
+                if (limiter(index).takePermit()) {
                     return new RelayPermit(state, upstream(index));
                 }
                 state.end();
+            }
+            if (!hasFailed) {
+                tried.clear();
             }
         }
         return null;
@@ -234,7 +240,7 @@ public final class WorkerPool {
     public int pick(long keyHash, TriedEndpoints tried, long nowNanos) {
         EndpointSelection candidates = selection(/* ofRoute= */ null);
         evictUdpSessions(candidates, nowNanos);
-        return pickWithCapacity(candidates, keyHash, tried, nowNanos);
+        return pickWithCapacity(candidates, keyHash, tried, /* hasFailed= */ tried.count() > 0, nowNanos);
     }
 
     /** Enables eviction. Other pools do not pay for it. */
@@ -278,8 +284,8 @@ public final class WorkerPool {
                         >= pool.plan().config().limits().requests();
     }
 
-    private int pickWithCapacity(EndpointSelection candidates, long keyHash, TriedEndpoints tried, long nowNanos) {
-        boolean hasFailed = tried.count() > 0;
+    private int pickWithCapacity(
+            EndpointSelection candidates, long keyHash, TriedEndpoints tried, boolean hasFailed, long nowNanos) {
         for (int full = 0; full <= balancer.size(); full++) {
             int index = candidates.pick(keyHash, pools.random(), tried, nowNanos);
             if (index < 0) {

@@ -3,6 +3,7 @@ package io.headgate.proxy.upstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.balance.EndpointLimits;
+import io.headgate.http.Trailers;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.testing.Http2Endpoint;
@@ -122,6 +123,17 @@ class BorrowedStreamTest {
                     .send("Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\nx-sum: 42\r\n\r\n");
             assertThat(client.readRest()).endsWith("1\r\nx\r\n0\r\nx-sum: 42\r\n\r\n");
         }
+    }
+
+    @Test
+    void removedTrailersStayRemoved() {
+        byte[] section = "x-a: 1\r\nx-user: admin\r\nx-b:\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1);
+        var trailers = new Trailers();
+        assertThat(trailers.parse(section, section.length)).isTrue();
+        trailers.removeIf(i -> i == 1);
+        assertThat(trailers.detachedCopy().bytes())
+                .asString(StandardCharsets.ISO_8859_1)
+                .isEqualTo("x-a: 1\r\nx-b:\r\n\r\n");
     }
 
     @Test

@@ -44,9 +44,17 @@ class ConnectionLimiterTest {
                 return isBound;
             }
 
+            void leaveQueue() {
+                assertThat(queued.stream()
+                                .filter(each -> each.isBound == isBound)
+                                .findFirst())
+                        .contains(this);
+                queued.remove(this);
+            }
+
             @Override
             public void permitted() {
-                assertThat(queued.removeFirst()).isSameAs(this);
+                leaveQueue();
                 events.add(() -> home.connect(this));
             }
         }
@@ -65,7 +73,7 @@ class ConnectionLimiterTest {
                 if (!request.isBound && idle > 0 && !limiter.hasWaiters()) {
                     idle--;
                     run(request);
-                } else if (limiter.tryAcquire()) {
+                } else if ((request.isBound || !limiter.isNearLimit()) && limiter.tryAcquire()) {
                     connect(request);
                 } else if (limiter.enqueue(request)) {
                     queued.add(request);
@@ -115,9 +123,7 @@ class ConnectionLimiterTest {
                         return;
                     }
                     case ConnectionLimiter.Task.Serve(var request) -> {
-                        assertThat(queued.stream().filter(each -> !each.isBound).findFirst())
-                                .contains(request);
-                        queued.remove(request);
+                        request.leaveQueue();
                         idle--;
                         run(request);
                     }

@@ -102,6 +102,13 @@ class ManyWorkersTest {
     }
 
     @Test
+    void lightLoadDoesNotTakeEveryPermit() throws Exception {
+        proxy.serve(limited(fast, /* connections= */ 8, /* pending= */ 1));
+        assertThat(bodies(32)).containsOnly("fast");
+        assertThat(fast.accepted()).isEqualTo(6);
+    }
+
+    @Test
     void closedConnectionMakesRoomForAnotherWorker() throws Exception {
         proxy.serve(limited(slow, /* connections= */ 1, /* pending= */ 7));
         startSlowRequests(3);
