@@ -229,7 +229,7 @@ class ArchitectureTest {
                 "PrefetchingConfigSource|WarmUp|WarmUpComponent|StubHttpEndpoint|StubUdpEndpoint",
                 // Readers of a socket, a watch or a pipe.
                 "AdminServer|HandoverRequestListener|PeerQueryServer|PrivateMemberSocket",
-                "StoreWatches|ExecPlugin|ScalingCommandRun",
+                "BufferedWatch|StoreWatches|ExecPlugin|ScalingCommandRun",
                 // Work whose result goes to its caller.
                 "DnsNode|HashingPool|KafkaWorker|PeerQueryCall|PrivateMemberClient|StoreMember",
                 "PublishHandler|HttpSubscriberClient|UrlSender");

@@ -13,6 +13,7 @@ import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.SecretRepository;
+import io.headgate.fleet.store.RangeMirror;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.LeaseHold;
@@ -34,7 +35,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Synchronizes a node with the store: loads the latest configuration, publishes the node's report, reads the other
+ * Synchronizes a node with the store: loads the latest configuration, publishes the node's report, follows the other
  * nodes' reports and runs the controllers. Blocks; confined to one thread. Created for each connection; closing it
  * deletes the node's report.
  */
@@ -47,6 +48,7 @@ public final class ConfigSync implements AutoCloseable {
     private final List<ControllerRunner<?>> controllers = new ArrayList<>();
     private final SecretRepository secretRepository;
     private final NodeRegistry registry;
+    private final RangeMirror<Optional<NodeReport>> reports;
     private final RandomGenerator random;
     private final TaskSupervisor tasks;
 
@@ -75,13 +77,14 @@ public final class ConfigSync implements AutoCloseable {
         repository = new ConfigRepository(store);
         controllers.forEach(controller -> addController(controller, node));
         secretRepository = new SecretRepository(store);
-        registry = new NodeRegistry(store, unparsable::add);
+        registry = new NodeRegistry(store, node, unparsable::add);
+        reports = new RangeMirror<>(store, NodeReport.KEYS, found -> NodeReport.read(found, unparsable::add));
         this.random = random;
         secrets = secretRepository.read(random);
     }
 
     /** Reads the current fleet secrets from the store. */
-    FleetSecrets secrets() {
+    public FleetSecrets secrets() {
         secrets = secretRepository.read(random);
         return secrets;
     }
@@ -148,6 +151,10 @@ public final class ConfigSync implements AutoCloseable {
         boolean isListed = true;
         if (published == null) {
             isListed = publish(report, held.id());
+            if (isListed) {
+                // Otherwise a watch that is behind would make the report seem lost.
+                reports.invalidate();
+            }
         } else {
             // No other node writes this key while this node's lease holds it.
             store.put(report.key(), report.value(), held.id());
@@ -195,7 +202,7 @@ public final class ConfigSync implements AutoCloseable {
     /** Returns the names in the node registry; empty if this node's role may not read it. */
     public Optional<Set<String>> registered() {
         try {
-            return Optional.of(NodeRegistry.names(store));
+            return Optional.of(registry.names());
         } catch (Unavailable failed) {
             if (failed.reason() != Unavailable.Reason.DENIED) {
                 throw failed;
@@ -204,9 +211,9 @@ public final class ConfigSync implements AutoCloseable {
         }
     }
 
-    /** Returns the reports of all live nodes. */
+    /** Returns the reports of all live nodes. In a large fleet they lag by the latency of a watch. */
     public List<NodeReport> nodes() {
-        List<NodeReport> all = NodeReport.withPlaceholders(store, unparsable::add);
+        List<NodeReport> all = reports.poll().stream().flatMap(Optional::stream).toList();
         NodeReport own = published;
         if (own != null
                 && all.stream().noneMatch(each -> each.node().equals(own.node()) && !"".equals(each.identity()))) {
@@ -236,7 +243,13 @@ public final class ConfigSync implements AutoCloseable {
 
     /** Advances the rotation of the fleet secret, if a step is due. */
     void advanceSecretRotation(List<NodeReport> nodes, Instant now) {
-        secrets = secretRepository.step(secrets, nodes, now);
+        boolean isActivationDue =
+                secrets.next() != null && secrets.missing(nodes).isEmpty();
+        if (isActivationDue) {
+            // The watch may not have delivered the report of a node that lacks the secret.
+            reports.invalidate();
+        }
+        secrets = secretRepository.step(secrets, isActivationDue ? nodes() : nodes, now);
     }
 
     /**
@@ -270,6 +283,8 @@ public final class ConfigSync implements AutoCloseable {
 
     @Override
     public void close() {
+        reports.close();
+        registry.close();
         if (lease != null) {
             lease.close();
         }

@@ -15,6 +15,7 @@ import io.headgate.fleet.leader.SingletonController;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.membership.SharedConfigRow;
+import io.headgate.fleet.secrets.AwaitedPeers;
 import io.headgate.fleet.secrets.FleetCipher;
 import io.headgate.fleet.secrets.FleetSecrets;
 import io.headgate.fleet.secrets.NodeKeyring;
@@ -156,7 +157,8 @@ public final class SharedConfigSource implements ConfigSource, PersistenceSecret
 
         @Override
         public FleetSecrets.Known knownSecrets() {
-            return secrets.now().known(traffic.present());
+            FleetSecrets now = secrets.now();
+            return now.known(now.next() == null ? List.of() : AwaitedPeers.of(node.name(), traffic.present(), nodes));
         }
     }
 

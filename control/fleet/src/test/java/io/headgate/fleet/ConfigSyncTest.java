@@ -11,6 +11,7 @@ import io.headgate.fleet.config.ConfigRepository.WatchUpdate;
 import io.headgate.fleet.membership.LocalConfigCopy;
 import io.headgate.fleet.membership.NodeRegistry;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.secrets.SecretRepository;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;
@@ -18,6 +19,7 @@ import io.headgate.store.MemberStore;
 import io.headgate.store.Subscription;
 import io.headgate.store.Watch;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -109,6 +111,21 @@ class ConfigSyncTest {
                     .isFalse();
             assertThatThrownBy(() -> NodeReport.all(store)).hasMessageContaining(key.text());
         }
+    }
+
+    @Test
+    void aSecretIsNotActivatedOnOutdatedReports() {
+        new SecretRepository(store).change("00", stored -> stored.begin("01", "now", "me", Duration.ZERO));
+        visit.report(NodeReport.starting("edge-1", null, "1", null)
+                .withSecrets(visit.secrets().known(List.of())));
+        List<NodeReport> outdated = visit.nodes();
+        NodeReport late = NodeReport.starting("edge-2", null, "2", null);
+        store.put(late.key(), late.value());
+        visit.advanceSecretRotation(outdated, Instant.EPOCH);
+        assertThat(visit.secrets().used().number()).isEqualTo(1);
+        store.delete(KeyRange.of(late.key()));
+        visit.advanceSecretRotation(outdated, Instant.EPOCH);
+        assertThat(visit.secrets().used().number()).isEqualTo(2);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.headgate.base.Json;
 import io.headgate.configuration.error.ConfigRejectedException;
 import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.configuration.yaml.SpellingSuggestions;
+import io.headgate.fleet.store.RangeMirror;
 import io.headgate.fleet.store.UnparsableRecordException;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
@@ -35,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link NodeReport} expires with its node, but a registry entry stays until an operator removes it. Every node
  * maintains the registry: when it observes a change in the set of reports, it records which nodes have joined and left.
  * If nodes recorded only themselves, the time of a loss would be unknown, and nodes of a release without the registry
- * would be missing.
+ * would be missing. So that a large fleet does not race for every entry, a change is at first recorded only by the node
+ * itself and a few others, chosen by its name. More nodes take part at each update until the entry is right.
  *
  * <pre>
  *              report has expired              report is published
@@ -44,23 +46,46 @@ import org.jspecify.annotations.Nullable;
  *              orderly shutdown
  * </pre>
  */
-public final class NodeRegistry {
+public final class NodeRegistry implements AutoCloseable {
     private static final String ROOT = "/headgate/roster/";
+    private static final KeyRange KEYS = KeyRange.prefix(Bytes.of(ROOT));
+
+    /** The nodes that record a change at once, and the number that joins them at each later update. */
+    private static final int RECORDERS = 5;
 
     private final Store store;
-    private final Consumer<Bytes> unparsable;
+    private final String self;
+    private final RangeMirror<Listing> listings;
+
+    /** The changes that the last update left to other nodes, by the name of the node that joined or left. */
+    private Map<String, Unrecorded> unrecorded = Map.of();
 
     /** The reports at the last update, by node name; null before the first. */
     private @Nullable Map<String, NodeReport> seen;
 
-    public NodeRegistry(Store store) {
-        this(store, _ -> {});
-    }
+    /** @param isThere whether the node's entry is parsable and has the state {@code THERE} */
+    private record Listing(String node, boolean isThere) {}
 
-    /** @param unparsable receives the keys of the entries that an update skips */
-    public NodeRegistry(Store store, Consumer<Bytes> unparsable) {
-        this.unparsable = unparsable;
+    /**
+     * @param last the node's report before the change; null if it had none
+     * @param recorders the number of nodes that try to record the change
+     */
+    private record Unrecorded(@Nullable NodeReport last, int recorders) {}
+
+    /**
+     * @param self the name of this node
+     * @param unparsable receives the keys of the entries that an update skips
+     */
+    public NodeRegistry(Store store, String self, Consumer<Bytes> unparsable) {
         this.store = store;
+        this.self = self;
+        listings = new RangeMirror<>(store, KEYS, found -> {
+            Optional<State> state = Entry.read(found).map(Entry::state);
+            if (state.isEmpty()) {
+                unparsable.accept(found.key());
+            }
+            return new Listing(name(found.key()), state.equals(Optional.of(State.THERE)));
+        });
     }
 
     /** A node's state, as observed by the other nodes. */
@@ -149,7 +174,7 @@ public final class NodeRegistry {
 
     private static SortedMap<String, Entry> entries(Store store, Consumer<Bytes> unparsable) {
         SortedMap<String, Entry> entries = new TreeMap<>();
-        for (KeyValue found : store.range(KeyRange.prefix(Bytes.of(ROOT)), 0)) {
+        for (KeyValue found : store.range(KEYS, 0)) {
             Entry.read(found)
                     .ifPresentOrElse(entry -> entries.put(entry.node(), entry), () -> unparsable.accept(found.key()));
         }
@@ -157,10 +182,8 @@ public final class NodeRegistry {
     }
 
     /** Returns the names of all nodes that have not been removed. */
-    public static Set<String> names(Store store) {
-        return store.range(KeyRange.prefix(Bytes.of(ROOT)), 0).stream()
-                .map(found -> name(found.key()))
-                .collect(Collectors.toSet());
+    public Set<String> names() {
+        return listings.poll().stream().map(Listing::node).collect(Collectors.toSet());
     }
 
     /** Returns the lost and stopped nodes, sorted by name. */
@@ -203,36 +226,57 @@ public final class NodeRegistry {
                     .get(key(node))
                     .map(found ->
                             Entry.read(found).orElseGet(() -> new Entry(node, null, 0, State.LOST, "", null, null)))
-                    .orElseThrow(
-                            () -> unknown(node, names(store).stream().sorted().toList()));
+                    .orElseThrow(() -> unknown(store, node));
             transaction.delete(key(node));
             return entry;
         });
     }
 
-    private static ConfigRejectedException unknown(String node, List<String> names) {
+    private static ConfigRejectedException unknown(Store store, String node) {
+        List<String> names =
+                store.range(KEYS, 0).stream().map(found -> name(found.key())).toList();
         return new ConfigRejectedException(
                 List.of("no node " + node + ProblemCollector.didYouMean(SpellingSuggestions.to(node, names))
                         + " (headgate nodes lists the lost and stopped nodes)"));
     }
 
-    /** Records the nodes that have joined or left since the last call. Sends no request if there are none. */
+    /** Records the nodes that have joined or left. Sends no request once all changes are recorded. */
     public void update(List<NodeReport> nodes, Instant now) {
         Map<String, NodeReport> live = new HashMap<>();
         nodes.forEach(node -> live.put(node.node(), node));
-        Map<String, NodeReport> before = seen == null ? Map.of() : seen;
-        if (seen == null || !before.keySet().equals(live.keySet())) {
-            SortedMap<String, Entry> entries = entries(store, unparsable);
-            SortedSet<String> names = new TreeSet<>(entries.keySet());
-            names.addAll(live.keySet());
-            for (String name : names) {
-                Entry entry = entries.get(name);
-                if (live.containsKey(name) != (entry != null && entry.state() == State.THERE)) {
-                    reconcile(name, before.get(name), now);
-                }
-            }
+        if (seen == null || !seen.keySet().equals(live.keySet()) || !unrecorded.isEmpty()) {
+            recordChanges(
+                    seen == null ? Map.of() : seen,
+                    live.keySet().stream().sorted().toList(),
+                    now);
         }
         seen = live;
+    }
+
+    private void recordChanges(Map<String, NodeReport> before, List<String> live, Instant now) {
+        int position = live.indexOf(self);
+        Map<String, Unrecorded> left = new HashMap<>();
+        for (String name : outdated(live)) {
+            Unrecorded change = unrecorded.getOrDefault(name, new Unrecorded(before.get(name), RECORDERS));
+            int rank = Math.floorMod(position - name.hashCode(), Math.max(1, live.size()));
+            if (name.equals(self) || rank < change.recorders()) {
+                reconcile(name, change.last(), now);
+            } else {
+                left.put(name, new Unrecorded(change.last(), change.recorders() + RECORDERS));
+            }
+        }
+        unrecorded = left;
+    }
+
+    /** Returns the nodes that are either live or registered as present, but not both. */
+    private SortedSet<String> outdated(List<String> live) {
+        SortedSet<String> names = new TreeSet<>(live);
+        for (Listing listing : listings.poll()) {
+            if (listing.isThere() && !names.remove(listing.node())) {
+                names.add(listing.node());
+            }
+        }
+        return names;
     }
 
     /** Rereads the entry and the report, because another node may have updated the entry, or the node may be back. */
@@ -272,5 +316,10 @@ public final class NodeRegistry {
             }
             return isOwn;
         });
+    }
+
+    @Override
+    public void close() {
+        listings.close();
     }
 }

@@ -66,6 +66,9 @@ public record NodeReport(
 
     private static final Bytes ROOT = Bytes.of("/headgate/node/");
 
+    /** The keys of all reports. */
+    public static final KeyRange KEYS = KeyRange.prefix(ROOT);
+
     /** Keeps the output of commands short. */
     private static final int MAX_PROBLEMS = 5;
 
@@ -207,7 +210,8 @@ public record NodeReport(
         return read(found, _ -> {});
     }
 
-    private static Optional<NodeReport> read(KeyValue found, Consumer<Bytes> unparsable) {
+    /** Like {@link #read(KeyValue)}, and passes on the key if its value is unparsable. */
+    public static Optional<NodeReport> read(KeyValue found, Consumer<Bytes> unparsable) {
         Optional<NodeReport> report = UnparsableRecordException.tryParse(found, NodeReport::of);
         if (report.isPresent()) {
             return report;
@@ -248,7 +252,7 @@ public record NodeReport(
 
     /** Returns the stored entries of all reports, sorted by node name. */
     static List<KeyValue> found(Store store) {
-        return store.range(KeyRange.prefix(ROOT), 0);
+        return store.range(KEYS, 0);
     }
 
     /** A builder of {@link NodeReport}, which documents the values. Not thread-safe. */

@@ -54,7 +54,8 @@ public record SharedConfigRow(
                             FleetSecrets.Known::accepts),
                     optionalItems(
                             "hears",
-                            "The nodes that this node receives gossip from; set only while a rotation is" + " pending.",
+                            "The nodes that this node receives gossip from (at most 16, and all that have no"
+                                    + " report); set only while a rotation is pending.",
                             String.class,
                             FleetSecrets.Known::hears));
 

@@ -92,7 +92,7 @@ public record FleetSecrets(Secret used, @Nullable Next next, List<Old> old) {
      *
      * @param uses the number of the active secret
      * @param accepts the numbers of all accepted secrets, including the active one
-     * @param hears the nodes that respond to its gossip, while a secret is pending; otherwise null
+     * @param hears its {@link AwaitedPeers}, while a secret is pending; otherwise null
      */
     public record Known(
             long uses, List<Long> accepts, @Nullable List<String> hears) {
@@ -251,7 +251,7 @@ public record FleetSecrets(Secret used, @Nullable Next next, List<Old> old) {
     /**
      * Returns the state for this node's report.
      *
-     * @param heard the nodes that respond to this node's gossip
+     * @param heard this node's {@link AwaitedPeers}
      */
     public Known known(Collection<String> heard) {
         return new Known(

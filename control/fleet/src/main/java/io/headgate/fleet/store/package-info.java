@@ -10,6 +10,9 @@
  * <p>A follower both watches and polls. A watch delivers changes at once, but is quiet when the store is unreachable or
  * was restored to an earlier revision. A poll notices both.
  *
+ * <p>A poll must not read a key of every node, or the store's load grows with the square of the fleet. Follow such keys
+ * with a {@code RangeMirror}, and do not rewrite them periodically.
+ *
  * <p>Each feature has its own follower and thread, so that reading thousands of certificates cannot delay a drain.
  */
 @NullMarked

@@ -84,7 +84,7 @@ class NodeRegistryTest {
             var node = new Node(
                     NodeReport.starting(name, null, name, null),
                     store.lease(Duration.ofMinutes(1)),
-                    new NodeRegistry(store));
+                    new NodeRegistry(store, name, _ -> {}));
             store.put(node.report.key(), node.report.value(), node.lease.id());
             node.roster.update(NodeReport.all(store), now);
             there.put(name, node);
@@ -155,6 +155,28 @@ class NodeRegistryTest {
     }
 
     @Test
+    void aNodeLeavesMostChangesToOthersAndRecordsThemIfTheyDoNot() {
+        try (var member = new EphemeralMember();
+                var store = new MemberStore(member, Duration.ofSeconds(20));
+                var registry = new NodeRegistry(store, "n0", _ -> {})) {
+            for (int i = 0; i < 40; i++) {
+                NodeReport report = NodeReport.starting("n" + i, null, "1", null);
+                store.put(report.key(), report.value());
+            }
+            KeyRange entries = KeyRange.prefix(Bytes.of("/headgate/roster/"));
+            List<NodeReport> nodes = NodeReport.all(store);
+            registry.update(nodes, Instant.EPOCH);
+            assertThat(store.range(entries, 0))
+                    .hasSizeLessThan(15)
+                    .anyMatch(entry -> entry.key().text().endsWith("/n0"));
+            for (int i = 0; i < 7; i++) {
+                registry.update(nodes, Instant.EPOCH);
+            }
+            assertThat(store.range(entries, 0)).hasSize(40);
+        }
+    }
+
+    @Test
     void aNodeWithoutTheSqlFormatCountsUntilItIsRemoved() {
         try (var member = new EphemeralMember();
                 var store = new MemberStore(member, Duration.ofSeconds(20))) {
@@ -168,7 +190,7 @@ class NodeRegistryTest {
             assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT))
                     .isFalse();
 
-            new NodeRegistry(store).update(NodeReport.all(store), Instant.EPOCH);
+            new NodeRegistry(store, "a", _ -> {}).update(NodeReport.all(store), Instant.EPOCH);
             store.delete(KeyRange.of(old.key()));
             assertThat(NodeRegistry.allReadSqlFormat(store, NodeReport.SQL_FORMAT))
                     .isFalse();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code node/NAME/PROCESS}: an {@link Acknowledgement}, under the lease of the process.
  * </ul>
  *
- * <p>Nodes watch only {@code data/}, so that one node's acknowledgement does not wake all the others.
+ * <p>Only a change below {@code data/} wakes the nodes. They take one another's acknowledgements at their next poll.
  */
 final class CertificateStoreLayout {
     private static final String ROOT = "/headgate/certificates/";

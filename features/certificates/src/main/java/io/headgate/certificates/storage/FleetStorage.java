@@ -19,6 +19,7 @@ import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -194,7 +195,7 @@ public final class FleetStorage implements CertificateStorage {
         mirror.use(keys.get());
         current.catchUp();
         Map<String, Set<String>> found = new HashMap<>();
-        current.liveNodes().forEach((name, its) -> found.put(name, Set.copyOf(its.keyIds())));
+        current.pollLiveNodes().forEach((name, its) -> found.put(name, Set.copyOf(its.keyIds())));
         keysByNode = Map.copyOf(found);
         logProblem();
     }

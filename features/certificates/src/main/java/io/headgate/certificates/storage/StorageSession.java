@@ -15,6 +15,7 @@ import io.headgate.certificates.storage.CertificateStoreLayout.Head;
 import io.headgate.certificates.storage.EntryMirror.Changes;
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.fleet.membership.NodeReport;
+import io.headgate.fleet.store.RangeMirror;
 import io.headgate.fleet.store.StoreWatches;
 import io.headgate.store.Bytes;
 import io.headgate.store.Event;
@@ -44,13 +45,14 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One connection's use of the store: it reads all entries into the mirror, follows their changes and commits new ones.
  * A session ends as soon as the mirror may have missed something or the outcome of a commit is unknown, and the next
  * one reads everything again. Blocks, and passes the store's exceptions on. Thread-safe, except that one thread opens,
- * acknowledges and closes.
+ * polls, acknowledges and closes.
  */
 final class StorageSession implements AutoCloseable {
     /** The time for the watch to deliver a commit. */
@@ -74,6 +76,8 @@ final class StorageSession implements AutoCloseable {
     private final EntryMirror mirror;
     private final Runnable wakeUp;
     private final LeaseHold lease;
+    private final RangeMirror<Optional<Acknowledgement>> acknowledgements;
+    private final RangeMirror<Optional<Acknowledgement>> reports;
     private final String id = UUID.randomUUID().toString();
     private final Object commitLock = new Object();
 
@@ -103,6 +107,8 @@ final class StorageSession implements AutoCloseable {
         this.process = process;
         this.mirror = mirror;
         this.wakeUp = wakeUp;
+        acknowledgements = new RangeMirror<>(store, ACKNOWLEDGEMENTS, this::ofOtherProcess);
+        reports = new RangeMirror<>(store, NodeReport.KEYS, StorageSession::ofReport);
         lease = store.lease(LEASE_TTL);
     }
 
@@ -315,21 +321,36 @@ final class StorageSession implements AutoCloseable {
      * and a node that has rejected its only revision is left out.
      */
     SortedMap<String, Acknowledgement> liveNodes() {
+        return byNode(
+                store.range(ACKNOWLEDGEMENTS, 0).stream().map(this::ofOtherProcess),
+                store.range(NodeReport.KEYS, 0).stream().map(StorageSession::ofReport));
+    }
+
+    /** Like {@link #liveNodes}, but may lag by the latency of a watch, and does not read every node's keys. */
+    SortedMap<String, Acknowledgement> pollLiveNodes() {
+        return byNode(acknowledgements.poll().stream(), reports.poll().stream());
+    }
+
+    private SortedMap<String, Acknowledgement> byNode(
+            Stream<Optional<Acknowledgement>> stored, Stream<Optional<Acknowledgement>> defaults) {
         SortedMap<String, Acknowledgement> nodes = new TreeMap<>();
         nodes.put(node, ownAcknowledgement());
-        for (KeyValue found : store.range(ACKNOWLEDGEMENTS, 0)) {
-            Acknowledgement other = parse(found, Acknowledgement.class);
-            if (other != null && !found.key().equals(CertificateStoreLayout.acknowledgement(process))) {
-                nodes.merge(other.node(), other, StorageSession::common);
-            }
-        }
-        for (NodeReport report : NodeReport.withPlaceholders(store, _ -> {})) {
-            boolean hasNoListeners = report.revision() == 0 && report.refused() != 0;
-            if (!hasNoListeners) {
-                nodes.putIfAbsent(report.node(), new Acknowledgement(report.node(), 0, List.of()));
-            }
-        }
+        stored.flatMap(Optional::stream).forEach(other -> nodes.merge(other.node(), other, StorageSession::common));
+        defaults.flatMap(Optional::stream).forEach(other -> nodes.putIfAbsent(other.node(), other));
         return nodes;
+    }
+
+    private Optional<Acknowledgement> ofOtherProcess(KeyValue found) {
+        return found.key().equals(CertificateStoreLayout.acknowledgement(process))
+                ? Optional.empty()
+                : Optional.ofNullable(parse(found, Acknowledgement.class));
+    }
+
+    /** Returns the default for a node that acknowledges nothing; empty if the node has no listeners. */
+    private static Optional<Acknowledgement> ofReport(KeyValue found) {
+        return NodeReport.read(found)
+                .filter(report -> report.revision() != 0 || report.refused() == 0)
+                .map(report -> new Acknowledgement(report.node(), 0, List.of()));
     }
 
     private static Acknowledgement common(Acknowledgement one, Acknowledgement other) {
@@ -358,6 +379,8 @@ final class StorageSession implements AutoCloseable {
     @Override
     public void close() {
         hasEnded = true;
+        acknowledgements.close();
+        reports.close();
         boolean wasInterrupted = Thread.interrupted();
         try {
             lease.close();

@@ -93,7 +93,7 @@ final class ReportingFleet implements AutoCloseable {
     }
 
     void lose(NodeReport node) {
-        var registry = new NodeRegistry(store);
+        var registry = new NodeRegistry(store, "observer", _ -> {});
         registry.update(NodeReport.all(store), Instant.EPOCH);
         store.delete(KeyRange.of(node.key()));
         registry.update(NodeReport.all(store), Instant.EPOCH);
