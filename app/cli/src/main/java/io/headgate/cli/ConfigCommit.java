@@ -3,6 +3,7 @@ package io.headgate.cli;
 import io.headgate.configuration.objects.ConfigDiff;
 import io.headgate.configuration.objects.ConfigFiles;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.delivery.node.BacklogGuard;
 import io.headgate.fleet.config.ConfigEditor;
 import io.headgate.fleet.config.ConfigEditor.Attribution;
@@ -159,7 +160,7 @@ public final class ConfigCommit {
             if (missing.isEmpty()) {
                 return isRefused ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
             }
-            work.isAt(() -> "waiting for " + String.join(", ", missing));
+            work.isAt(() -> "waiting for " + ProblemCollector.listed(missing));
             if (deadlineNanos - System.nanoTime() <= 0) {
                 return client.failed("timed out: the revision is not yet served by " + String.join(", ", missing));
             }

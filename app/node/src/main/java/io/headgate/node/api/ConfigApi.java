@@ -206,7 +206,7 @@ public final class ConfigApi implements NodeComponent {
                         AdminRole.READ,
                         "List the nodes and the revisions that they serve",
                         OpenApi.rowOf(() -> Nodes.RELATION),
-                        _ -> with(store -> Nodes.RELATION.json(nodes(store, new RolloutStatus(store, 0), 0)))),
+                        _ -> with(store -> Nodes.RELATION.json(nodes(store, new RolloutStatus(store, 0).now(), 0)))),
                 AdminRoute.post(
                         "/v1/nodes/remove",
                         AdminRole.OPERATE,
@@ -392,15 +392,10 @@ public final class ConfigApi implements NodeComponent {
         return changes;
     }
 
-    private static Nodes nodes(Store store, RolloutStatus rollout, long revision) {
-        List<RolloutStatus.NodeAnswer> results = rollout.now();
+    private static Nodes nodes(Store store, List<RolloutStatus.NodeAnswer> results, long revision) {
         List<NodeReport> nodes =
                 results.stream().map(RolloutStatus.NodeAnswer::node).toList();
-        return new Nodes(
-                revision,
-                results.stream().allMatch(each -> each.answer() == RolloutStatus.Answer.SERVES),
-                nodes,
-                NodeRegistry.absent(store));
+        return new Nodes(revision, isServed(results), nodes, NodeRegistry.absent(store));
     }
 
     private static Nodes await(Store store, Request request) throws InterruptedException {
@@ -413,13 +408,16 @@ public final class ConfigApi implements NodeComponent {
         long revision = requested == null ? new ConfigRepository(store).newest().number() : requested;
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         var rollout = new RolloutStatus(store, revision);
-        while (true) {
-            Nodes nodes = nodes(store, rollout, revision);
-            if (nodes.isServed() || deadlineNanos - System.nanoTime() <= 0) {
-                return nodes;
-            }
+        List<RolloutStatus.NodeAnswer> results = rollout.now();
+        while (!isServed(results) && deadlineNanos - System.nanoTime() > 0) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            results = rollout.now();
         }
+        return nodes(store, results, revision);
+    }
+
+    private static boolean isServed(List<RolloutStatus.NodeAnswer> results) {
+        return results.stream().allMatch(each -> each.answer() == RolloutStatus.Answer.SERVES);
     }
 
     private Applied apply(Store store, Request request) {

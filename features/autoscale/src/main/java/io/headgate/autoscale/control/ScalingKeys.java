@@ -47,6 +47,9 @@ public final class ScalingKeys {
     /** The keys that every node follows. They change when a size does, or when requests wait for a pool to wake. */
     static final KeyRange SIZES = KeyRange.prefix(Bytes.of(SIZES_ROOT));
 
+    /** {@link #SIZES} without {@code calls/}, which sorts first: it may have a key for each node, and only wakes. */
+    private static final KeyRange POLLED = new KeyRange(Bytes.of(ORDERS_ROOT), SIZES.to());
+
     static final KeyRange NODES = KeyRange.prefix(Bytes.of(NODES_ROOT));
 
     private ScalingKeys() {}
@@ -115,7 +118,7 @@ public final class ScalingKeys {
         Map<String, Map<String, List<ReplicaEndpoint>>> replicas = new TreeMap<>();
         Map<String, ResumeRequest> resumes = new TreeMap<>();
         Map<String, String> startupProblems = new TreeMap<>();
-        for (KeyValue found : store.range(SIZES, 0)) {
+        for (KeyValue found : store.range(POLLED, 0)) {
             String key = found.key().text();
             if (key.startsWith(ORDERS_ROOT)) {
                 read(found, ScalingDecision.class, problems)
