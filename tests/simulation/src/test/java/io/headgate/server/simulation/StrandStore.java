@@ -41,6 +41,10 @@ final class StrandStore implements Store {
     interface Member {
         /** Tells {@code then} once, later, and that it failed if there is no answer. */
         void ask(Ask what, Consumer<Result> then);
+
+        default Subscription watch(WatchRequest request) {
+            throw new UnsupportedOperationException("this simulated member has no watches");
+        }
     }
 
     StrandStore(Strand strand, Environment<?> environment, Member member) {
@@ -65,9 +69,13 @@ final class StrandStore implements Store {
         return response;
     }
 
-    private static List<KeyValue> first(Response found, long limit) {
-        List<KeyValue> all = ((Response.Ranged) found).keyValues();
-        return limit == 0 ? all : all.subList(0, (int) Math.min(limit, all.size()));
+    private List<KeyValue> keys(Ask read) {
+        return ((Response.Ranged) answer(read)).keyValues();
+    }
+
+    private static Operation.Range limited(KeyRange range, long revision, long limit) {
+        var all = Operation.Range.of(range);
+        return new Operation.Range(range, revision, limit, all.order(), all.target(), false, false, 0, 0, 0, 0);
     }
 
     @Override
@@ -97,7 +105,7 @@ final class StrandStore implements Store {
 
     @Override
     public List<KeyValue> range(KeyRange range, int limit) {
-        return first(answer(new Ask.ReadLatest(Operation.Range.of(range))), limit);
+        return keys(new Ask.ReadLatest(limited(range, /* revision= */ 0, limit)));
     }
 
     @Override
@@ -123,7 +131,7 @@ final class StrandStore implements Store {
 
     @Override
     public Subscription watch(WatchRequest request) {
-        throw new UnsupportedOperationException("simulated nodes look now and then");
+        return member.watch(request);
     }
 
     @Override
@@ -167,7 +175,7 @@ final class StrandStore implements Store {
 
         @Override
         public List<KeyValue> read(KeyRange range, long revision, long limit) {
-            return first(answer(new Ask.Read(Operation.Range.at(range, revision))), limit);
+            return keys(new Ask.Read(limited(range, revision, limit)));
         }
 
         @Override
