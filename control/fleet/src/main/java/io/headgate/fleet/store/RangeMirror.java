@@ -27,17 +27,18 @@ import org.jspecify.annotations.Nullable;
  *   <li>Many keys were written since the last poll. Every node rewrites its report for each revision, and one response
  *       costs the store much less than a message for each key. However fast the keys change, a poll costs at most one
  *       read of the range and the events that were sent before the watch was closed.
- *   <li>The store's revision has gone back, or the one key that each poll samples differs. A watch reports neither a
- *       restored store nor its own silence.
+ *   <li>A check at every few polls finds that the store's revision has gone back, or that one key, taken in turn,
+ *       differs. A watch reports neither a restored store nor its own silence.
  * </ul>
  *
  * @param <T> the parsed form of a key
  */
 public final class RangeMirror<T> implements AutoCloseable {
-    /** Reading this many keys takes one request, whereas checking a watch takes two. */
+    /** Reading this many keys is cheap, and unlike a watch it never lags. */
     static final int MAX_UNWATCHED_KEYS = 8;
 
     static final int MAX_PUTS_PER_POLL = 32;
+    static final int POLLS_PER_CHECK = 5;
 
     private final Store store;
     private final KeyRange range;
@@ -49,7 +50,9 @@ public final class RangeMirror<T> implements AutoCloseable {
     /** The store revision that {@link #entries} has reached while it is watched. */
     private long revision;
 
-    /** The next poll samples the first key from here on. */
+    private long watchedPolls;
+
+    /** The next check samples the first key from here on. */
     private Bytes sampleFrom;
 
     private record Parsed<T>(KeyValue stored, T value) {}
@@ -64,7 +67,7 @@ public final class RangeMirror<T> implements AutoCloseable {
         sampleFrom = range.from();
     }
 
-    /** Returns the values in the order of their keys. Fails like a read if the store is unavailable. */
+    /** Returns the values in the order of their keys. Success is no proof that the store is reachable. */
     public List<T> poll() {
         if (watch == null || !catchUp(watch)) {
             reload();
@@ -80,14 +83,25 @@ public final class RangeMirror<T> implements AutoCloseable {
         }
     }
 
-    /** Applies the watch's events, and returns whether the result agrees with a sample from the store. */
+    /** Applies the watch's events, and returns false if the range has to be read again. */
     private boolean catchUp(BufferedWatch current) {
-        Snapshot sample = read(new KeyRange(sampleFrom, range.to()), 1);
-        List<Event> events = current.take();
-        if (events == null || sample.revision() < revision) {
-            return false;
+        if (++watchedPolls % POLLS_PER_CHECK != 0) {
+            return applyEvents(current);
         }
-        events.forEach(this::apply);
+        // The sample comes first, so that the events are likely to include its version.
+        Snapshot sample = read(new KeyRange(sampleFrom, range.to()), 1);
+        return sample.revision() >= revision && applyEvents(current) && agreesWith(sample);
+    }
+
+    private boolean applyEvents(BufferedWatch current) {
+        List<Event> events = current.take();
+        if (events != null) {
+            events.forEach(this::apply);
+        }
+        return events != null;
+    }
+
+    private boolean agreesWith(Snapshot sample) {
         Map.Entry<Bytes, Parsed<T>> expected = entries.ceilingEntry(sampleFrom);
         if (expected == null) {
             sampleFrom = range.from();

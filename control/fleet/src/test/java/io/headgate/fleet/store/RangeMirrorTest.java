@@ -117,7 +117,7 @@ class RangeMirrorTest {
     @Test
     void occasionalChangesComeFromOneWatch() {
         fill(KEYS);
-        for (int i = 0; i < 3 * KEYS; i++) {
+        for (int i = 0; i < 6 * KEYS; i++) {
             KeyValue deleted = put(i * 7 % KEYS).current();
             store.delete(KeyRange.of(deleted.key()));
             List<Event> changes = List.of(new Event.Delete(deleted, null), put(i % KEYS));
@@ -159,17 +159,19 @@ class RangeMirrorTest {
                 List.of(() -> put(KEYS), () -> put(3), () -> store.delete(KeyRange.of(Bytes.of("k101"))));
         for (Runnable change : changes) {
             change.run();
-            IntStream.rangeClosed(0, KEYS).forEach(_ -> mirror.poll());
+            IntStream.range(0, (KEYS + 2) * RangeMirror.POLLS_PER_CHECK).forEach(_ -> mirror.poll());
             assertCurrent();
         }
     }
 
     @Test
-    void aRestoredStoreIsReadAgainAtOnce() {
+    void aRestoredStoreIsReadAgainAtTheNextCheck() {
         fill(KEYS);
         try (var restored = new EphemeralMember()) {
             store = new MemberStore(restored, Await.LIMIT);
-            fill(KEYS - 1);
+            IntStream.range(0, KEYS - 1).forEach(this::put);
+            IntStream.range(1, RangeMirror.POLLS_PER_CHECK).forEach(_ -> mirror.poll());
+            assertCurrent();
         }
     }
 

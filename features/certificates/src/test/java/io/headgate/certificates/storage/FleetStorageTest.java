@@ -227,6 +227,22 @@ class FleetStorageTest {
     }
 
     @Test
+    void theKeysOfAFleetThatIsLargeEnoughToBeWatchedAreFollowed() throws Exception {
+        for (int i = 0; i < 10; i++) {
+            start("n" + i);
+        }
+        Node first = nodes.getFirst();
+        first.useKeys(KEY, NEXT_KEY);
+        Await.until(
+                "nine nodes lack the new key",
+                () -> first.storage.sealingKeys().getLast().missingOn().size() == 9);
+        for (Node node : nodes) {
+            node.useKeys(KEY, NEXT_KEY);
+        }
+        first.awaitKeys(State.REMOVABLE, State.ACTIVE);
+    }
+
+    @Test
     void aLiveNodeWithAnUnparsableReportIsBehindAndStopsNoWrite() throws Exception {
         try (var lease = store.direct().lease(Duration.ofMinutes(5))) {
             store.direct()

@@ -89,7 +89,7 @@ class MembershipScaleTest {
             add(phase + ": requests per node and second", "%.1f", requests);
             add(phase + ": kB per second at the store", "%.0f", usage.bytes() / IDLE_SECONDS / 1e3);
             assertThat(bytes).isLessThan(2_000);
-            assertThat(requests).isLessThan(4);
+            assertThat(requests).isLessThan(3);
             assertThat(usage.writes()).isZero();
         }
 
