@@ -29,7 +29,7 @@ final class StoreUsageStorage implements UsageStorage {
     /** The values in one response; each has at most 512 KiB. */
     private static final int PAGE = 32;
 
-    /** The history is compacted after this process has added that much to it. */
+    /** The history is compacted after this process has written or aggregated that much. */
     private static final long COMPACTION_BYTES = 4 << 20;
 
     /** The history that a compaction leaves, for the transactions and watches of others. */
@@ -61,16 +61,21 @@ final class StoreUsageStorage implements UsageStorage {
     @Override
     public SortedMap<String, byte[]> range(String from, String to) throws IOException {
         SortedMap<String, byte[]> values = new TreeMap<>();
-        List<KeyValue> page;
+        SortedMap<String, byte[]> page;
         do {
-            var rest = new KeyRange(key(values.isEmpty() ? from : values.lastKey() + '\0'), key(to));
-            page = call(store -> store.range(rest, PAGE));
-            for (KeyValue found : page) {
-                values.put(
-                        found.key().text().substring(ROOT.length()),
-                        found.value().toArray());
-            }
+            page = first(values.isEmpty() ? from : values.lastKey() + '\0', to, PAGE);
+            values.putAll(page);
         } while (page.size() == PAGE);
+        return values;
+    }
+
+    @Override
+    public SortedMap<String, byte[]> first(String from, String to, int limit) throws IOException {
+        SortedMap<String, byte[]> values = new TreeMap<>();
+        for (KeyValue found : call(store -> store.range(new KeyRange(key(from), key(to)), limit))) {
+            values.put(
+                    found.key().text().substring(ROOT.length()), found.value().toArray());
+        }
         return values;
     }
 
@@ -95,6 +100,24 @@ final class StoreUsageStorage implements UsageStorage {
     @Override
     public void delete(String from, String to) throws IOException {
         call(store -> store.delete(new KeyRange(key(from), key(to))));
+    }
+
+    @Override
+    public void deleteAll(List<String> names) throws IOException {
+        int maxWrites = call(Store::maxCommitWrites);
+        for (int from = 0; from < names.size(); from += maxWrites) {
+            List<String> part = names.subList(from, Math.min(names.size(), from + maxWrites));
+            call(store -> store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+                part.forEach(name -> transaction.delete(key(name)));
+                return part;
+            }));
+            writtenBytes += (long) VERSION_BYTES * part.size();
+        }
+    }
+
+    @Override
+    public void countForReclaim(byte[] value) {
+        writtenBytes += VERSION_BYTES + value.length;
     }
 
     @Override
@@ -143,7 +166,7 @@ final class StoreUsageStorage implements UsageStorage {
     }
 
     private Bytes counted(byte[] value) {
-        writtenBytes += VERSION_BYTES + value.length;
+        countForReclaim(value);
         return Bytes.wrap(value);
     }
 

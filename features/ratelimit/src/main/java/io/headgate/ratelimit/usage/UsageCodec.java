@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** The stored form of heads, entries and checkpoints. Numbers are unsigned LEB128, except hashes and writers. */
+/** The stored form of the log and the inbox. Numbers are unsigned LEB128, except hashes and writers. */
 final class UsageCodec {
     private static final int VERSION = 1;
     private static final int BATCH = 1;
@@ -33,6 +36,13 @@ final class UsageCodec {
         return switch (entry) {
             case UsageEntry.Batch(var writer, var counts) ->
                 new Encoder().number(BATCH).fixed(writer).byKey(counts).bytes();
+            case UsageEntry.Sum(var aggregator, var counts, var recentWriters) ->
+                new Encoder()
+                        .number(BATCH)
+                        .fixed(aggregator)
+                        .byKey(counts)
+                        .number(recentWriters)
+                        .bytes();
             case UsageEntry.Reset(var key) ->
                 new Encoder().number(RESET).key(key).bytes();
         };
@@ -41,7 +51,13 @@ final class UsageCodec {
     static UsageEntry entry(byte[] bytes) throws IOException {
         var in = new Decoder(bytes);
         return switch ((int) in.number()) {
-            case BATCH -> new UsageEntry.Batch(in.fixed(), in.byKey());
+            case BATCH -> {
+                long writer = in.fixed();
+                Map<UsageKey, Long> counts = in.byKey();
+                yield in.hasRemaining()
+                        ? new UsageEntry.Sum(writer, counts, (int) in.number())
+                        : new UsageEntry.Batch(writer, counts);
+            }
             case RESET -> new UsageEntry.Reset(in.key());
             default -> throw damaged();
         };
@@ -67,6 +83,38 @@ final class UsageCodec {
             writers.put(in.fixed(), in.number());
         }
         return new UsageCheckpoint(position, counts, resets, writers);
+    }
+
+    static byte[] encodeInboxBatch(InboxBatch batch) {
+        return new Encoder().id(batch.id()).byKey(batch.counts()).bytes();
+    }
+
+    static InboxBatch inboxBatch(byte[] bytes) throws IOException {
+        var in = new Decoder(bytes);
+        return new InboxBatch(in.id(), in.byKey());
+    }
+
+    static byte[] encodeManifest(List<InboxBatch.Id> ids) {
+        var out = new Encoder().number(ids.size());
+        ids.forEach(out::id);
+        return out.bytes();
+    }
+
+    static Set<InboxBatch.Id> manifest(byte[] bytes) throws IOException {
+        var in = new Decoder(bytes);
+        Set<InboxBatch.Id> ids = new LinkedHashSet<>();
+        for (long left = in.number(); left > 0; left--) {
+            ids.add(in.id());
+        }
+        return ids;
+    }
+
+    static byte[] encodeReceipt(long sequence) {
+        return new Encoder().number(sequence).bytes();
+    }
+
+    static long receipt(byte[] bytes) throws IOException {
+        return new Decoder(bytes).number();
     }
 
     private static IOException damaged() {
@@ -97,6 +145,10 @@ final class UsageCodec {
 
         Encoder key(UsageKey key) {
             return fixed(key.high()).fixed(key.low());
+        }
+
+        Encoder id(InboxBatch.Id id) {
+            return number(id.position()).fixed(id.writer()).number(id.sequence());
         }
 
         Encoder byKey(Map<UsageKey, Long> numbers) {
@@ -142,6 +194,14 @@ final class UsageCodec {
 
         UsageKey key() throws IOException {
             return new UsageKey(fixed(), fixed());
+        }
+
+        InboxBatch.Id id() throws IOException {
+            return new InboxBatch.Id(number(), fixed(), number());
+        }
+
+        boolean hasRemaining() {
+            return in.hasRemaining();
         }
 
         Map<UsageKey, Long> byKey() throws IOException {

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicLongFieldUpdater;
  * The usage of one key, as one process knows it. Any thread may count; the package-private methods are confined to the
  * thread that synchronises the ledger.
  *
- * <p>The usage is {@code stored + taken - settled}. Moving a batch into the log raises {@code stored} and {@code
- * settled} alike, and event loops read only their difference, so they never see a request twice.
+ * <p>The usage is {@code stored + submitted + taken - settled}. Moving a batch into the log or the inbox raises {@code
+ * settled} as much as {@code stored} or {@code submitted}, and event loops read only the difference, so they never see
+ * a request twice.
  *
  * <p>A request reserves its units, and later commits or releases them. Only committed units reach the log, which
  * therefore never has to take any back.
@@ -28,7 +29,7 @@ public final class UsageCounter {
     /** {@link #admitted} plus the units that are reserved. */
     private volatile long taken;
 
-    /** {@code stored - settled} as of the last {@link #publish}. */
+    /** {@code stored + submitted - settled} as of the last {@link #publish}. */
     private volatile long offset;
 
     /** Whether this counter is in {@link #changes}. */
@@ -37,7 +38,10 @@ public final class UsageCounter {
     /** The units of all processes in the log. */
     private long stored;
 
-    /** The part of {@link #admitted} that is in the log, or that a reset has cancelled. */
+    /** A lower bound of this process's units that are on their way through the inbox. */
+    private long submitted;
+
+    /** The part of {@link #admitted} that went to the log or the inbox, or that a reset has cancelled. */
     private long settled;
 
     UsageCounter(UsageKey key, Queue<UsageCounter> changes) {
@@ -103,8 +107,25 @@ public final class UsageCounter {
         return stored;
     }
 
+    /** Replaces all that is known of the stored usage. */
     void store(long units) {
         stored = units;
+        submitted = 0;
+    }
+
+    void addBatch(long units) {
+        stored += units;
+    }
+
+    /** A sum does not name its writers. Assuming that it has this process's units can only understate the usage. */
+    void addSum(long units) {
+        stored += units;
+        submitted = Math.max(0, submitted - units);
+    }
+
+    void submit(long units) {
+        submitted += units;
+        settled += units;
     }
 
     void settle(long units) {
@@ -117,6 +138,6 @@ public final class UsageCounter {
 
     /** Shows the changes of the other methods to the event loops, all at once. */
     void publish() {
-        offset = stored - settled;
+        offset = stored + submitted - settled;
     }
 }

@@ -29,6 +29,9 @@ public final class UsageLedger {
     private static final int KEY_BYTES = 17;
     private static final int MIN_LOG_BYTES = 64 << 10;
 
+    /** A sum can be as large as a checkpoint. This keeps a few seconds of them in the log for its readers. */
+    private static final int MIN_SUMS_PER_CHECKPOINT = 10;
+
     private final UsagePeriod period;
     private final UsageSecret secret;
     private final long writer;
@@ -95,6 +98,14 @@ public final class UsageLedger {
         return head;
     }
 
+    long writer() {
+        return writer;
+    }
+
+    boolean hasProposal() {
+        return proposal != null;
+    }
+
     boolean hasUnsent() {
         return proposal != null || !unsent.isEmpty() || !changes.isEmpty();
     }
@@ -116,19 +127,47 @@ public final class UsageLedger {
     /** Returns the batch to append after {@link #head}, or null. It stays the same until that position is filled. */
     UsageEntry.@Nullable Batch propose(long nowNanos) {
         if (proposal == null) {
-            Map<UsageKey, Long> counts = new LinkedHashMap<>();
-            while (!unsent.isEmpty() && counts.size() < MAX_BATCH_KEYS) {
-                UsageCounter counter = unsent.removeFirst();
-                long units = counter.unsent();
-                if (units > 0) {
-                    counts.put(counter.key(), units);
-                }
-            }
+            Map<UsageKey, Long> counts = takeUnsent(MAX_BATCH_KEYS);
             if (!counts.isEmpty() || (head.position() > 0 && nowNanos - lastEntryNanos >= HEARTBEAT_NANOS)) {
                 proposal = new UsageEntry.Batch(writer, counts);
             }
         }
         return proposal;
+    }
+
+    /** Returns the counts for a batch of the inbox, which the caller must deliver. Empty if there are none. */
+    Map<UsageKey, Long> takeForInbox() {
+        if (proposal != null) {
+            throw new IllegalStateException("a batch with the same counts may still reach the log");
+        }
+        Map<UsageKey, Long> counts = takeUnsent(InboxBatch.MAX_KEYS);
+        counts.forEach((key, units) -> counter(key).submit(units));
+        return counts;
+    }
+
+    private Map<UsageKey, Long> takeUnsent(int maxKeys) {
+        Map<UsageKey, Long> counts = new LinkedHashMap<>();
+        while (!unsent.isEmpty() && counts.size() < maxKeys) {
+            UsageCounter counter = unsent.removeFirst();
+            long units = counter.unsent();
+            if (units > 0) {
+                counts.put(counter.key(), units);
+            }
+        }
+        return counts;
+    }
+
+    /** Adds up batches of the inbox, without the counts that resets up to {@link #head} have cancelled. */
+    Map<UsageKey, Long> sum(List<InboxBatch> batches) {
+        Map<UsageKey, Long> sum = new LinkedHashMap<>();
+        for (InboxBatch batch : batches) {
+            batch.counts().forEach((key, units) -> {
+                if (resets.getOrDefault(key, 0L) <= batch.id().position()) {
+                    sum.merge(key, units, Long::sum);
+                }
+            });
+        }
+        return sum;
     }
 
     /** Applies what follows {@link #head} in the log. Event loops see only the result. */
@@ -153,7 +192,7 @@ public final class UsageLedger {
         head = tail.head();
     }
 
-    /** Returns the approximate size of the entry. */
+    /** Returns the bytes that the entry counts towards the next checkpoint. */
     private long apply(UsageEntry entry, long position, List<UsageCounter> changed) {
         return switch (entry) {
             case UsageEntry.Batch(var from, var counts) -> {
@@ -161,10 +200,19 @@ public final class UsageLedger {
                 resolveProposal();
                 counts.forEach((key, units) -> {
                     UsageCounter counter = counter(key);
-                    counter.store(counter.stored() + units);
+                    counter.addBatch(units);
                     changed.add(counter);
                 });
                 yield ENTRY_BYTES + (long) KEY_BYTES * counts.size();
+            }
+            case UsageEntry.Sum(var _, var counts, var _) -> {
+                resolveProposal();
+                counts.forEach((key, units) -> {
+                    UsageCounter counter = counter(key);
+                    counter.addSum(units);
+                    changed.add(counter);
+                });
+                yield Math.min(ENTRY_BYTES + (long) KEY_BYTES * counts.size(), maxLogBytes() / MIN_SUMS_PER_CHECKPOINT);
             }
             case UsageEntry.Reset(var key) -> {
                 resets.put(key, position);
@@ -210,7 +258,11 @@ public final class UsageLedger {
     }
 
     boolean isCheckpointDue() {
-        return bytesSinceCheckpoint >= Math.max(MIN_LOG_BYTES, head.checkpointBytes());
+        return bytesSinceCheckpoint >= maxLogBytes();
+    }
+
+    private int maxLogBytes() {
+        return Math.max(MIN_LOG_BYTES, head.checkpointBytes());
     }
 
     UsageCheckpoint checkpoint() {

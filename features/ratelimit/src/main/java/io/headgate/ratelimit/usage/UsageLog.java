@@ -21,7 +21,7 @@ final class UsageLog {
     private static final int PART_BYTES = 512 << 10;
 
     /** Sorts after every character in a name, so {@code prefix + LAST} ends the range of a prefix. */
-    private static final char LAST = '\u007f';
+    static final char LAST = '\u007f';
 
     private final UsageStorage storage;
 
@@ -64,6 +64,18 @@ final class UsageLog {
         return new UsageTail(head, checkpoint, entries);
     }
 
+    /** Returns the newest checkpoint and the entries after it. */
+    UsageTail readAll(UsagePeriod period) throws IOException {
+        return read(period, /* applied= */ -1);
+    }
+
+    /** Returns whether the log has an entry at a position, and it is not the expected one. */
+    boolean differs(UsagePeriod period, long position, UsageEntry expected) throws IOException {
+        String name = entry(period, position);
+        byte[] stored = storage.get(name);
+        return stored != null && !parse(name, stored, UsageCodec::entry).equals(expected);
+    }
+
     private UsageCheckpoint readCheckpoint(UsagePeriod period, UsageHead head) throws IOException {
         if (head.checkpoint() == 0) {
             return UsageCheckpoint.EMPTY;
@@ -77,9 +89,16 @@ final class UsageLog {
         return parse(parts, whole.toByteArray(), UsageCodec::checkpoint);
     }
 
-    /** Appends an entry if the log still has this head, and returns whether it had. */
-    boolean append(UsagePeriod period, UsageHead head, UsageEntry entry) throws IOException {
-        return replace(period, head, head.next(), Map.of(entry(period, head.position() + 1), UsageCodec.encode(entry)));
+    /** Appends an entry and writes {@code others} if the log still has this head, and returns whether it had. */
+    boolean append(UsagePeriod period, UsageHead head, UsageEntry entry, Map<String, byte[]> others)
+            throws IOException {
+        Map<String, byte[]> values = new LinkedHashMap<>(others);
+        values.put(entry(period, head.position() + 1), UsageCodec.encode(entry));
+        return replace(period, head, head.next(), values);
+    }
+
+    UsageInbox inbox(UsagePeriod period) {
+        return new UsageInbox(storage, this, period);
     }
 
     /**
@@ -149,11 +168,12 @@ final class UsageLog {
     }
 
     @FunctionalInterface
-    private interface ValueParser<T> {
+    interface ValueParser<T> {
         T parse(byte[] value) throws IOException;
     }
 
-    private <T> T parse(String name, byte[] value, ValueParser<T> parser) throws IOException {
+    /** Parses a stored value, and names it if that fails. */
+    <T> T parse(String name, byte[] value, ValueParser<T> parser) throws IOException {
         try {
             return parser.parse(value);
         } catch (IOException e) {
@@ -171,7 +191,7 @@ final class UsageLog {
         return storage.replace(HEADS + period.name(), expected, UsageCodec.encode(next), others);
     }
 
-    private static String data(UsagePeriod period) {
+    static String data(UsagePeriod period) {
         return "data/" + period.name() + "/";
     }
 

@@ -1,7 +1,9 @@
 package io.headgate.ratelimit.usage;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -9,18 +11,21 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Exchanges the counts of a process's ledgers with their logs. It has no thread or clock, and its only I/O is the
- * {@link UsageStorage}, so that a simulation runs it unchanged. The methods that use the storage, and {@link
- * #hasUnsent}, are confined to one thread; any thread may call the others.
+ * {@link UsageStorage}, so that a simulation runs it unchanged. Any thread may call {@link #secret}, {@link #isIdle}
+ * and the methods that open and close series and ledgers; the others are confined to one thread.
  */
 final class UsageSync {
     private final UsageLog log;
     private final UsageSweeper sweeper;
     private final AtomicLong writers;
+    private final int crowdSize;
+    private final Map<UsageLedger, UsageExchange> exchanges = new LinkedHashMap<>();
     private final Set<UsageSeries> series = new CopyOnWriteArraySet<>();
 
     /** Ledgers that count no more, and may have unsent counts or reservations. */
@@ -29,12 +34,22 @@ final class UsageSync {
     /** Written by the synchronising thread, read by event loops. */
     private volatile UsageSecret secret;
 
+    private long roundStartNanos;
+
     /**
      * @param secret used until the storage turns out to have another; the counts until then are dropped in that case
      * @param firstWriter a random number
+     * @param crowdSize the number of writers from which they use the inbox; see {@link AggregationPolicy}
      */
-    UsageSync(UsageStorage storage, UsageSecret secret, long firstWriter, Consumer<String> problems, long nowNanos) {
+    UsageSync(
+            UsageStorage storage,
+            UsageSecret secret,
+            long firstWriter,
+            int crowdSize,
+            Consumer<String> problems,
+            long nowNanos) {
         this.secret = secret;
+        this.crowdSize = crowdSize;
         log = new UsageLog(storage);
         sweeper = new UsageSweeper(log, problems, nowNanos);
         writers = new AtomicLong(firstWriter);
@@ -73,21 +88,56 @@ final class UsageSync {
                 || series.stream().anyMatch(its -> its.latest().hasUnsent());
     }
 
+    /** Returns whether counts of this process may still be on their way through an inbox. */
+    boolean hasUnmerged() {
+        return exchanges.values().stream().anyMatch(UsageExchange::hasUnmerged);
+    }
+
+    /** Returns the pause before the next round. It varies, so that two nodes do not keep writing at the same moment. */
+    long pauseNanos(long nowNanos, RandomGenerator random) {
+        long intervalNanos = exchanges.values().stream()
+                .mapToLong(exchange -> exchange.intervalNanos(nowNanos))
+                .min()
+                .orElse(AggregationPolicy.DIRECT_INTERVAL_NANOS);
+        long pauseNanos = random.nextLong(intervalNanos * 8 / 10, intervalNanos);
+        if (intervalNanos == AggregationPolicy.DIRECT_INTERVAL_NANOS) {
+            return pauseNanos;
+        }
+        // The way through the inbox has more requests, so their time counts as pause. A slow store still gets a rest.
+        return Math.max(pauseNanos / 8, pauseNanos - (nowNanos - roundStartNanos));
+    }
+
     /**
      * Stores all that was counted before this call, and reads what other processes have stored.
      *
      * @throws IOException the first failure; one damaged log does not hold up the others
      */
     void round(long epochMillis, long nowNanos) throws IOException {
+        roundStartNanos = nowNanos;
+        try {
+            exchangeAll(epochMillis, nowNanos);
+        } catch (IOException e) {
+            exchanges.values().forEach(UsageExchange::suspectRestore);
+            throw e;
+        }
+    }
+
+    private void exchangeAll(long epochMillis, long nowNanos) throws IOException {
         secret = log.agree(secret);
+        for (UsageLedger ledger : retired) {
+            if (!ledger.secret().equals(secret) || (!exchange(ledger, nowNanos).hasUnmerged() && ledger.isSettled())) {
+                retired.remove(ledger);
+                exchanges.remove(ledger);
+            }
+        }
         List<UsageLedger> current =
                 series.stream().map(its -> its.ledger(epochMillis)).toList();
-        retired.removeIf(ledger -> ledger.isSettled() || !ledger.secret().equals(secret));
         IOException failure = null;
-        for (UsageLedger ledger :
-                Stream.concat(retired.stream(), current.stream()).toList()) {
+        for (UsageLedger ledger : Stream.concat(retired.stream(), current.stream())
+                .filter(its -> its.secret().equals(secret))
+                .toList()) {
             try {
-                exchange(ledger, nowNanos);
+                exchange(ledger, nowNanos).round(nowNanos);
             } catch (IOException e) {
                 failure = failure == null ? e : failure;
             }
@@ -100,49 +150,17 @@ final class UsageSync {
         sweeper.sweep(configured, Math.floorDiv(epochMillis, 1_000), nowNanos);
     }
 
-    private void exchange(UsageLedger ledger, long nowNanos) throws IOException {
-        ledger.collect();
-        catchUp(ledger, nowNanos);
-        int conflicts = 0;
-        for (UsageEntry batch = ledger.propose(nowNanos); batch != null; batch = ledger.propose(nowNanos)) {
-            if (!append(ledger, batch, nowNanos) && ++conflicts == UsageLog.MAX_CONFLICTS) {
-                throw UsageLog.contended();
-            }
-        }
+    private UsageExchange exchange(UsageLedger ledger, long nowNanos) {
+        return exchanges.computeIfAbsent(ledger, _ -> new UsageExchange(log, ledger, crowdSize, nowNanos));
     }
 
     /** Reads the counts that all processes have stored for a period. */
     UsageTotals totals(UsagePeriod period, long nowNanos) throws IOException {
-        UsageLedger ledger = newLedger(period);
-        catchUp(ledger, nowNanos);
-        return new UsageTotals(ledger.secret(), ledger.checkpoint().counts());
+        return new UsageExchange(log, newLedger(period), crowdSize, nowNanos).totals(nowNanos);
     }
 
     /** Sets the usage of a key to 0 in the log and in this ledger. */
     void reset(UsageLedger ledger, UsageKey key, long nowNanos) throws IOException {
-        for (int conflicts = 0; conflicts < UsageLog.MAX_CONFLICTS; conflicts++) {
-            if (append(ledger, new UsageEntry.Reset(key), nowNanos)) {
-                return;
-            }
-        }
-        throw UsageLog.contended();
-    }
-
-    /** Returns whether the entry was appended. Either way the ledger has then caught up with the log. */
-    private boolean append(UsageLedger ledger, UsageEntry entry, long nowNanos) throws IOException {
-        if (!log.append(ledger.period(), ledger.head(), entry)) {
-            catchUp(ledger, nowNanos);
-            return false;
-        }
-        ledger.apply(new UsageTail(ledger.head().next(), /* checkpoint= */ null, List.of(entry)), nowNanos);
-        if (ledger.isCheckpointDue()) {
-            log.write(ledger.period(), ledger.checkpoint());
-            catchUp(ledger, nowNanos);
-        }
-        return true;
-    }
-
-    private void catchUp(UsageLedger ledger, long nowNanos) throws IOException {
-        ledger.apply(log.read(ledger.period(), ledger.head().position()), nowNanos);
+        exchange(ledger, nowNanos).reset(key, nowNanos);
     }
 }

@@ -23,12 +23,10 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a process's {@link UsageSync} about once per second. It watches nothing, and its storage may be a directory,
+ * Runs a process's {@link UsageSync} at least once a second. It watches nothing, and its storage may be a directory,
  * so it is a plain task instead of a {@code StoreFollower}. Thread-safe.
  */
 public final class UsageSyncLoop implements AutoCloseable {
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /** The timeout for storing the last counts when the process exits. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -91,7 +89,9 @@ public final class UsageSyncLoop implements AutoCloseable {
         savedSecret = readSecret(local);
         var random = new SecureRandom();
         UsageSecret secret = savedSecret == null ? UsageSecret.generate(random) : savedSecret;
-        sync = new UsageSync(storage, secret, random.nextLong(), problems, System.nanoTime());
+        // A directory has at most a few writers, and cannot write several values atomically.
+        int crowdSize = store == null ? AggregationPolicy.NEVER : AggregationPolicy.CROWD_SIZE;
+        sync = new UsageSync(storage, secret, random.nextLong(), crowdSize, problems, System.nanoTime());
         task = tasks.platformTask("quota-usage", new Rounds());
         task.wake();
     }
@@ -189,8 +189,7 @@ public final class UsageSyncLoop implements AutoCloseable {
             if (isClosed) {
                 return SupervisedTask.UNTIL_WOKEN;
             }
-            // Varied, so that two nodes do not keep writing at the same moment.
-            long waitNanos = ThreadLocalRandom.current().nextLong(INTERVAL_NANOS * 8 / 10, INTERVAL_NANOS);
+            long waitNanos = sync.pauseNanos(System.nanoTime(), ThreadLocalRandom.current());
             Request request = requests.poll(waitNanos, TimeUnit.NANOSECONDS);
             if (!isClosed && !sync.isIdle()) {
                 attempt(request == null ? new Request(Action.NONE, new CompletableFuture<>()) : request);
@@ -206,14 +205,19 @@ public final class UsageSyncLoop implements AutoCloseable {
         @Override
         public void stop() throws InterruptedException {
             try (storage) {
-                while (sync.hasUnsent()) {
-                    try {
-                        attempt(new Request(Action.NONE, new CompletableFuture<>()));
-                        return;
-                    } catch (IOException _) {
-                        Thread.sleep(CLOSE_PAUSE);
-                    }
+                // The inbox is durable, but the nodes that remain may be of a release that reads only the log.
+                while ((sync.hasUnsent() || sync.hasUnmerged()) && !tryFinish()) {
+                    Thread.sleep(CLOSE_PAUSE);
                 }
+            }
+        }
+
+        private boolean tryFinish() {
+            try {
+                attempt(new Request(Action.NONE, new CompletableFuture<>()));
+                return !sync.hasUnmerged();
+            } catch (IOException _) {
+                return false;
             }
         }
     }

@@ -21,6 +21,27 @@
  * <p><b>Resets.</b> For the same reason a writer has seen every reset that precedes its batch, and has dropped its
  * earlier counts of that key.
  *
+ * <h2>Many writers</h2>
+ *
+ * <p>The head takes one write at a time, about 50 per second. So when {@code AggregationPolicy} sees 16 writers, each
+ * adds its batches to the {@code UsageInbox} instead, where writes do not conflict. One of them, the {@code
+ * UsageAggregator}, appends their sum. Both ways can be used at once, and a sum is readable as a batch, so releases
+ * without an inbox share the log.
+ *
+ * <p><b>Into the inbox once.</b> A batch is written together with its writer's <i>receipt</i>, a sequence number, by
+ * compare-and-set on that receipt. The receipt outlives the batch, so a repeated or delayed write has no effect.
+ *
+ * <p><b>Out of it once.</b> etcd cannot delete hundreds of batches in the transaction that appends their sum. That
+ * transaction lists them in the <i>manifest</i>, and they are deleted before the next sum. A batch records how far its
+ * writer had read the log, so the aggregator can apply later resets to it.
+ *
+ * <p><b>No lease.</b> The writer of the last sum is the aggregator, and any process claims the role when sums stop. The
+ * head fences every sum, so the timeout can be much shorter than a lease of the store.
+ *
+ * <p><b>No acknowledgements.</b> A list of writers in the head or in a sum would make every node's reads grow with the
+ * fleet. Without it, a {@code UsageCounter} keeps a lower bound of the usage, which is exact once its batches are
+ * merged.
+ *
  * <h2>Layout</h2>
  *
  * <pre>
@@ -28,9 +49,12 @@
  * head/PERIOD                           a UsageHead
  * data/PERIOD/entry/POSITION            a UsageEntry
  * data/PERIOD/checkpoint/POSITION/FROM  a part of a UsageCheckpoint
+ * data/PERIOD/inbox/POSITION/WRITER/N   an InboxBatch
+ * data/PERIOD/receipt/WRITER            the last N of that writer
+ * data/PERIOD/manifest                  the batches of the last sum
  * </pre>
  *
- * PERIOD is {@code SERIES/START/END}, in seconds since 1970. Heads, entries and checkpoints begin with the version of
+ * PERIOD is {@code SERIES/START/END}, in seconds since 1970. All values but the secret begin with the version of
  * their format. In the store the names have the prefix {@code /headgate/usage/}.
  */
 @NullMarked

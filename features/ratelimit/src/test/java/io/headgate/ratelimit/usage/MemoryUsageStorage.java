@@ -1,6 +1,8 @@
 package io.headgate.ratelimit.usage;
 
+import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class MemoryUsageStorage implements UsageStorage {
     final SortedMap<String, byte[]> values = new TreeMap<>();
     long writtenBytes;
+    boolean failsDeletes;
     int largestValueBytes;
 
     @Override
@@ -42,6 +45,18 @@ final class MemoryUsageStorage implements UsageStorage {
     @Override
     public void delete(String from, String to) {
         values.subMap(from, to).clear();
+    }
+
+    @Override
+    public void deleteAll(List<String> names) throws IOException {
+        if (failsDeletes && !names.isEmpty()) {
+            throw new IOException("the deletion failed");
+        }
+        names.forEach(values::remove);
+    }
+
+    List<String> inbox() {
+        return values.keySet().stream().filter(name -> name.contains("/inbox/")).toList();
     }
 
     long storedBytes() {

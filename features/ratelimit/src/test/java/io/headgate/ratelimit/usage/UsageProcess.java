@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Random;
 
 /** A process with one daily quota, whose clocks the test sets. */
-final class UsageProcess {
+final class UsageProcess implements CountingProcess {
     static final long DAY_MILLIS = 86_400_000;
     static final long TODAY_MILLIS = 20_000 * DAY_MILLIS + DAY_MILLIS / 2;
 
-    private static final UsageSecret SECRET = UsageSecret.generate(new Random(1));
+    static final UsageSecret SECRET = UsageSecret.generate(new Random(1));
 
     final List<String> problems = new ArrayList<>();
     final UsageSync sync;
@@ -25,7 +25,15 @@ final class UsageProcess {
     }
 
     UsageProcess(UsageStorage storage, int number, UsageSecret secret) {
-        sync = new UsageSync(storage, secret, (long) number << 32, problems::add, 0);
+        this(storage, number, secret, AggregationPolicy.CROWD_SIZE);
+    }
+
+    UsageProcess(UsageStorage storage, int number, int crowdSize) {
+        this(storage, number, SECRET, crowdSize);
+    }
+
+    private UsageProcess(UsageStorage storage, int number, UsageSecret secret, int crowdSize) {
+        sync = new UsageSync(storage, secret, (long) number << 32, crowdSize, problems::add, 0);
         series = sync.open(UsageProcess::day, TODAY_MILLIS);
     }
 
@@ -42,7 +50,8 @@ final class UsageProcess {
         return series.ledger(epochMillis);
     }
 
-    boolean tryCount(int key, long units, long limit) {
+    @Override
+    public boolean tryCount(int key, long units, long limit) {
         boolean isAdmitted = counter(key).tryReserve(units, limit);
         if (isAdmitted) {
             counter(key).commit(units);
@@ -58,7 +67,8 @@ final class UsageProcess {
         tryCount(key, units, Long.MAX_VALUE);
     }
 
-    long used(int key) {
+    @Override
+    public long used(int key) {
         return ledger().used(key(key));
     }
 
@@ -66,7 +76,28 @@ final class UsageProcess {
         sync.round(epochMillis, nowNanos);
     }
 
-    void reset(int key) throws IOException {
+    @Override
+    public void roundAt(long nanos) throws IOException {
+        nowNanos = nanos;
+        round();
+    }
+
+    @Override
+    public long pauseNanos(long nanos, Random random) {
+        return sync.pauseNanos(nanos, random);
+    }
+
+    @Override
+    public long position() {
+        return ledger().head().position();
+    }
+
+    long exported(int key) throws IOException {
+        return sync.totals(ledger().period(), nowNanos).counts().getOrDefault(key(key), 0L);
+    }
+
+    @Override
+    public void reset(int key) throws IOException {
         sync.reset(ledger(), key(key), nowNanos);
     }
 }

@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.Test;
  *   <li>It sees all that it has admitted itself, and all that any process had admitted before a successful round that
  *       preceded its own. So only what was admitted since those rounds can exceed the quota.
  * </ul>
+ *
+ * <p>Counts that pass through the inbox need further rounds, so there the second bound is checked at the end.
  */
 class UsageSimulationTest {
     private static final int KEYS = 6;
@@ -38,10 +42,39 @@ class UsageSimulationTest {
     void bothBoundsHoldUnderCrashesPartitionsAndLostResponses() {
         Set<String> reached = new HashSet<>();
         for (int i = 0; i < TestLevel.cases(100); i++) {
-            new Fleet(TestLevel.seed() + i, /* crashes= */ i % 2 == 0, reached).run();
+            new Fleet(
+                            TestLevel.seed() + i,
+                            /* crashes= */ i % 2 == 0,
+                            reached,
+                            (storage, number) -> new UsageProcess(storage, number, AggregationPolicy.NEVER))
+                    .run();
         }
         assertThat(reached)
                 .containsExactlyInAnyOrder("rejection", "crash", "conflict", "late commit", "reset", "read checkpoint");
+    }
+
+    @Test
+    void countsThatPassThroughTheInboxAreCountedExactlyOnce() {
+        searchWithInbox(3, UsageSimulationTest::withVaryingCrowdSize);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void countsThatPassThroughTheInboxAreCountedExactlyOnceWithManySeeds() {
+        searchWithInbox(TestLevel.cases(300), UsageSimulationTest::withVaryingCrowdSize);
+    }
+
+    /** Returns processes that disagree on when to use the inbox, so that both ways of writing are in use. */
+    private static CountingProcess withVaryingCrowdSize(UsageStorage storage, int number) {
+        return new UsageProcess(storage, number, 1 + number % 3);
+    }
+
+    static void searchWithInbox(int cases, CountingProcess.Factory factory) {
+        Set<String> reached = new HashSet<>();
+        for (int i = 0; i < cases; i++) {
+            new Fleet(TestLevel.seed() + i, /* crashes= */ i % 2 == 0, reached, factory).run();
+        }
+        assertThat(reached).contains("inbox", "conflict", "late commit", "reset");
     }
 
     private static final class Fleet {
@@ -60,10 +93,14 @@ class UsageSimulationTest {
         /** The amounts that all processes had admitted before their last successful rounds. */
         private final long[] durable = new long[KEYS];
 
+        private final CountingProcess.Factory factory;
+        private long nowNanos;
+        private boolean hasUsedInbox;
         private int started;
         private boolean isHealed;
 
-        Fleet(long seed, boolean crashes, Set<String> reached) {
+        Fleet(long seed, boolean crashes, Set<String> reached, CountingProcess.Factory factory) {
+            this.factory = factory;
             this.seed = seed;
             this.crashes = crashes;
             this.reached = reached;
@@ -78,12 +115,13 @@ class UsageSimulationTest {
                 step();
             }
             isHealed = true;
-            for (int i = 0; i < 2; i++) {
-                nodes.forEach(node -> assertThat(node.round()).isTrue());
-            }
+            settle();
             delayed.forEach(Runnable::run);
-            nodes.add(new Node());
-            nodes.forEach(Node::round);
+            for (int i = 0; i < 2; i++) {
+                nodes.add(new Node());
+            }
+            settle();
+            assertThat(store.inbox()).as("seed " + seed).isEmpty();
             for (Node node : nodes) {
                 for (int key = 0; key < KEYS; key++) {
                     node.checkBounds(key);
@@ -96,7 +134,16 @@ class UsageSimulationTest {
             }
         }
 
+        private void settle() {
+            for (int i = 0; i < 4; i++) {
+                nowNanos += TimeUnit.SECONDS.toNanos(2);
+                nodes.forEach(Node::round);
+            }
+            nodes.forEach(node -> assertThat(node.round()).as("seed " + seed).isTrue());
+        }
+
         private void step() {
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(random.nextInt(200) == 0 ? 6_000 : random.nextInt(150));
             int index = random.nextInt(nodes.size());
             Node node = nodes.get(index);
             int action = random.nextInt(1_000);
@@ -119,7 +166,7 @@ class UsageSimulationTest {
 
         /** One process, and its connection to the store. */
         private final class Node implements UsageStorage {
-            private final UsageProcess process = new UsageProcess(this, ++started);
+            private final CountingProcess process = factory.start(this, ++started);
             private final long[] own = new long[KEYS];
             private long[] ownDurable = new long[KEYS];
             private final long[] knownOfOthers = new long[KEYS];
@@ -141,7 +188,7 @@ class UsageSimulationTest {
             }
 
             void checkBounds(int key) {
-                long least = key < FIRST_RESET_KEY ? own[key] + knownOfOthers[key] : 0;
+                long least = key < FIRST_RESET_KEY && (isHealed || !hasUsedInbox) ? own[key] + knownOfOthers[key] : 0;
                 long used = process.used(key);
                 if (used < least || used > admittedSinceReset(key)) {
                     throw new AssertionError("seed " + seed + ": key " + key + " has used " + used + " (expected: "
@@ -153,8 +200,7 @@ class UsageSimulationTest {
             private long admittedSinceReset(int key) {
                 long before = 0;
                 for (Reset reset : resets) {
-                    if (reset.key() == key
-                            && reset.position() <= process.ledger().head().position()) {
+                    if (reset.key() == key && reset.position() <= process.position()) {
                         before = reset.admittedBefore();
                     }
                 }
@@ -164,7 +210,7 @@ class UsageSimulationTest {
             boolean round() {
                 long[] ownBefore = own.clone();
                 long[] durableBefore = durable.clone();
-                if (!attempt(process::round)) {
+                if (!attempt(() -> process.roundAt(nowNanos))) {
                     return false;
                 }
                 for (int key = 0; key < KEYS; key++) {
@@ -258,8 +304,13 @@ class UsageSimulationTest {
             public boolean replace(String name, byte @Nullable [] expected, byte[] value, Map<String, byte[]> others)
                     throws IOException {
                 List<UsageEntry> entries = new ArrayList<>();
-                for (byte[] entry : others.values()) {
-                    entries.add(UsageCodec.entry(entry));
+                for (Map.Entry<String, byte[]> other : others.entrySet()) {
+                    if (other.getKey().contains("/entry/")) {
+                        entries.add(UsageCodec.entry(other.getValue()));
+                    } else {
+                        hasUsedInbox = true;
+                        reached.add("inbox");
+                    }
                 }
                 long position = entries.isEmpty() ? 0 : UsageCodec.head(value).position();
                 return call(() -> {

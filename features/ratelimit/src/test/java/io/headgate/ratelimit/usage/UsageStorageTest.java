@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +89,28 @@ class UsageStorageTest {
             storage.reclaim(0);
             storage.reclaim(TimeUnit.SECONDS.toNanos(59));
             assertThat(store.rangeAt(5, KeyRange.ALL, 1)).isNotEmpty();
+            storage.reclaim(TimeUnit.SECONDS.toNanos(60));
+            assertThatThrownBy(() -> store.rangeAt(5, KeyRange.ALL, 1)).isInstanceOf(RefusedException.class);
+        }
+    }
+
+    @Test
+    void theAggregatorCompactsWhatOtherProcessesHaveWritten() throws IOException {
+        try (UsageStorage writers = open("store");
+                UsageStorage storage = open("store");
+                var store = new MemberStore(member, Duration.ofSeconds(20))) {
+            var aggregator = new UsageProcess(storage, 1);
+            UsageInbox inbox = new UsageLog(writers).inbox(aggregator.ledger().period());
+            Map<UsageKey, Long> counts = IntStream.range(0, InboxBatch.MAX_KEYS)
+                    .boxed()
+                    .collect(Collectors.toMap(UsageProcess::key, _ -> 1L));
+            for (int writer = 0; writer < 250; writer++) {
+                inbox.add(List.of(new InboxBatch(new InboxBatch.Id(0, writer, 1), counts)));
+            }
+            aggregator.round();
+            assertThat(aggregator.used(1)).isEqualTo(250);
+            assertThat(inbox.isEmpty()).isTrue();
+            storage.reclaim(0);
             storage.reclaim(TimeUnit.SECONDS.toNanos(60));
             assertThatThrownBy(() -> store.rangeAt(5, KeyRange.ALL, 1)).isInstanceOf(RefusedException.class);
         }

@@ -1,0 +1,136 @@
+package io.headgate.ratelimit.usage;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides from the entries of a log whether a ledger writes to the inbox, whether it aggregates, and how often it
+ * synchronises. The decisions affect only speed: processes that disagree still count correctly. Sans-I/O; confined to
+ * one thread.
+ */
+final class AggregationPolicy {
+    /** At 20 ms per write, this many writers occupy the head for a third of the time, and conflicts become common. */
+    static final int CROWD_SIZE = 16;
+
+    /** A crowd size that turns aggregation off. */
+    static final int NEVER = Integer.MAX_VALUE;
+
+    // A count must reach all nodes in two seconds: two direct intervals, or two of the inbox and one of the aggregator.
+    static final long DIRECT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long INBOX_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(700);
+    private static final long AGGREGATOR_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(280);
+
+    /** An aggregator is replaced after this time without a sum, or twice this time after its claim. */
+    private static final long TAKEOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
+
+    /** The time for which a writer counts as recent. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The time for which aggregation continues after the last sign that it is needed. */
+    private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** An unused inbox is checked this often, for the delayed write of a process that has crashed. */
+    private static final long INBOX_CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final long id;
+    private final int crowdSize;
+
+    /** The time at which each recent writer was last seen. */
+    private final Map<Long, Long> writers = new HashMap<>();
+
+    private boolean wroteLastSum;
+    private long crowdedUntilNanos;
+    private long aggregatedUntilNanos;
+    private long takeoverNanos;
+    private long inboxCheckNanos;
+
+    /** @param crowdSize the number of recent writers from which they use the inbox */
+    AggregationPolicy(long writer, int crowdSize, long nowNanos) {
+        // A release that reads sums as batches must not record one in a checkpoint as this writer's own batch.
+        id = ~writer;
+        this.crowdSize = crowdSize;
+        crowdedUntilNanos = nowNanos;
+        aggregatedUntilNanos = nowNanos;
+        takeoverNanos = nowNanos;
+        inboxCheckNanos = nowNanos;
+    }
+
+    /** Returns the number that identifies this ledger's sums. */
+    long id() {
+        return id;
+    }
+
+    /** Records entries that were appended recently. */
+    void observe(List<UsageEntry> entries, long nowNanos) {
+        writers.values().removeIf(seenNanos -> nowNanos - seenNanos >= RECENT_NANOS);
+        for (UsageEntry entry : entries) {
+            switch (entry) {
+                case UsageEntry.Batch batch -> observeWriter(batch.writer(), nowNanos);
+                case UsageEntry.Sum sum -> observeSum(sum, nowNanos);
+                case UsageEntry.Reset _ -> {}
+            }
+        }
+    }
+
+    void observeWriter(long writer, long nowNanos) {
+        writers.put(writer, nowNanos);
+        observeCrowd(writers.size(), nowNanos);
+    }
+
+    private void observeSum(UsageEntry.Sum sum, long nowNanos) {
+        wroteLastSum = sum.aggregator() == id;
+        aggregatedUntilNanos = nowNanos + LINGER_NANOS;
+        takeoverNanos = nowNanos + (sum.isClaim() ? 2 * TAKEOVER_NANOS : TAKEOVER_NANOS);
+        inboxCheckNanos = nowNanos;
+        observeCrowd(sum.recentWriters(), nowNanos);
+    }
+
+    private void observeCrowd(int size, long nowNanos) {
+        if (size >= crowdSize) {
+            crowdedUntilNanos = nowNanos + LINGER_NANOS;
+            aggregatedUntilNanos = crowdedUntilNanos;
+            inboxCheckNanos = nowNanos;
+        }
+    }
+
+    void observeEmptyInbox(long nowNanos) {
+        if (!isAggregated(nowNanos)) {
+            inboxCheckNanos = nowNanos + INBOX_CHECK_NANOS;
+        }
+    }
+
+    int recentWriters() {
+        return writers.size();
+    }
+
+    /** Returns whether the log has too many writers for them to append directly. */
+    boolean isCrowded(long nowNanos) {
+        return nowNanos - crowdedUntilNanos < 0;
+    }
+
+    boolean isAggregator(long nowNanos) {
+        return wroteLastSum && isAggregated(nowNanos);
+    }
+
+    boolean lacksAggregator(long nowNanos) {
+        return nowNanos - takeoverNanos >= 0;
+    }
+
+    boolean isInboxCheckDue(long nowNanos) {
+        return crowdSize != NEVER && nowNanos - inboxCheckNanos >= 0;
+    }
+
+    /** Returns the longest interval between rounds. */
+    long intervalNanos(long nowNanos) {
+        if (!isAggregated(nowNanos)) {
+            return DIRECT_INTERVAL_NANOS;
+        }
+        return wroteLastSum ? AGGREGATOR_INTERVAL_NANOS : INBOX_INTERVAL_NANOS;
+    }
+
+    private boolean isAggregated(long nowNanos) {
+        return nowNanos - aggregatedUntilNanos < 0;
+    }
+}

@@ -1,0 +1,133 @@
+package io.headgate.ratelimit.usage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's connection to a simulated store, with the requests that {@link StoreUsageStorage} sends to etcd. A round
+ * trip takes 2 ms, and a commit 20 ms more. 1% of the messages are lost, and TCP sends them again after 200 ms.
+ */
+final class TimedUsageStorage implements UsageStorage {
+    private static final long ONE_WAY_NANOS = 1_000_000;
+    private static final long COMMIT_NANOS = 20_000_000;
+    private static final long RETRANSMISSION_NANOS = 200_000_000;
+    private static final int MAX_WRITES = 127;
+    private static final int MAX_TRANSACTION_BYTES = 1_500_000;
+
+    /** The requests of one connection. Bytes are those of names and values. */
+    static final class Traffic {
+        long reads;
+        long commits;
+        long conflicts;
+        long readBytes;
+        long writtenBytes;
+    }
+
+    private final MemoryUsageStorage store;
+    private final SimulatedThreads threads;
+    private final Random random;
+    Traffic traffic = new Traffic();
+    boolean isCutOff;
+    long lastSumNanos;
+
+    TimedUsageStorage(MemoryUsageStorage store, SimulatedThreads threads, Random random) {
+        this.store = store;
+        this.threads = threads;
+        this.random = random;
+    }
+
+    @Override
+    public byte @Nullable [] get(String name) throws IOException {
+        return range(name, name + '\0').get(name);
+    }
+
+    @Override
+    public SortedMap<String, byte[]> range(String from, String to) throws IOException {
+        return first(from, to, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public SortedMap<String, byte[]> first(String from, String to, int limit) throws IOException {
+        transmit(0);
+        SortedMap<String, byte[]> values = store.first(from, to, limit);
+        traffic.reads++;
+        traffic.readBytes += bytes(values);
+        transmit(0);
+        return values;
+    }
+
+    @Override
+    public void put(String name, byte[] value) throws IOException {
+        commit(name.length() + value.length, () -> store.put(name, value));
+    }
+
+    @Override
+    public boolean replace(String name, byte @Nullable [] expected, byte[] value, Map<String, byte[]> others)
+            throws IOException {
+        begin();
+        boolean isWritten = false;
+        if (Arrays.equals(get(name), expected)) {
+            assertThat(others.size()).isLessThan(MAX_WRITES);
+            sendCommit(name.length() + value.length + bytes(others));
+            isWritten = store.replace(name, expected, value, others);
+            if (isWritten && others.keySet().stream().anyMatch(other -> other.endsWith("/manifest"))) {
+                lastSumNanos = threads.nowNanos();
+            }
+            transmit(0);
+        }
+        traffic.conflicts += isWritten ? 0 : 1;
+        return isWritten;
+    }
+
+    @Override
+    public void delete(String from, String to) throws IOException {
+        commit(from.length() + to.length(), () -> store.delete(from, to));
+    }
+
+    @Override
+    public void deleteAll(List<String> names) throws IOException {
+        for (int from = 0; from < names.size(); from += MAX_WRITES) {
+            List<String> part = names.subList(from, Math.min(names.size(), from + MAX_WRITES));
+            begin();
+            commit(part.stream().mapToInt(String::length).sum(), () -> part.forEach(store.values::remove));
+        }
+    }
+
+    /** A transaction first reads the store's revision. */
+    private void begin() throws IOException {
+        range("", "");
+    }
+
+    private void commit(int bytes, Runnable change) throws IOException {
+        sendCommit(bytes);
+        change.run();
+        transmit(0);
+    }
+
+    private void sendCommit(int bytes) throws IOException {
+        assertThat(bytes).isLessThan(MAX_TRANSACTION_BYTES);
+        transmit(COMMIT_NANOS);
+        traffic.commits++;
+        traffic.writtenBytes += bytes;
+    }
+
+    private void transmit(long processingNanos) throws IOException {
+        threads.pause(ONE_WAY_NANOS + processingNanos + (random.nextInt(100) == 0 ? RETRANSMISSION_NANOS : 0));
+        if (isCutOff) {
+            throw new IOException("the store is unreachable");
+        }
+    }
+
+    private static int bytes(Map<String, byte[]> values) {
+        return values.entrySet().stream()
+                .mapToInt(value -> value.getKey().length() + value.getValue().length)
+                .sum();
+    }
+}
