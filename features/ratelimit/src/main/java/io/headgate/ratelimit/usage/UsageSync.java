@@ -124,7 +124,7 @@ final class UsageSync {
 
     private void exchangeAll(long epochMillis, long nowNanos) throws IOException {
         secret = log.agree(secret);
-        for (UsageLedger ledger : retired) {
+        for (UsageLedger ledger : List.copyOf(retired)) {
             if (!ledger.secret().equals(secret) || (!exchange(ledger, nowNanos).hasUnmerged() && ledger.isSettled())) {
                 retired.remove(ledger);
                 exchanges.remove(ledger);

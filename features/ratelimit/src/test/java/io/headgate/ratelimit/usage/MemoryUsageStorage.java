@@ -52,7 +52,7 @@ final class MemoryUsageStorage implements UsageStorage {
         if (failsDeletes && !names.isEmpty()) {
             throw new IOException("the deletion failed");
         }
-        names.forEach(values::remove);
+        names.forEach(name -> values.remove(name));
     }
 
     List<String> inbox() {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the bounds of docs/reference/quotas.md in a {@link TimedUsageFleet}, and prints the cost. */
 class QuotaScaleTest {
-    private static final double BOUND_SECONDS = 2;
+    static final double BOUND_SECONDS = 2;
 
     /** The store's latency on the slowest of all paths, which has two retransmissions. */
     private static final double LATENCY_SECONDS = 0.5;

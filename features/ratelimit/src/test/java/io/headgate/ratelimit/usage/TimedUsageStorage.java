@@ -96,7 +96,7 @@ final class TimedUsageStorage implements UsageStorage {
         for (int from = 0; from < names.size(); from += MAX_WRITES) {
             List<String> part = names.subList(from, Math.min(names.size(), from + MAX_WRITES));
             begin();
-            commit(part.stream().mapToInt(String::length).sum(), () -> part.forEach(store.values::remove));
+            commit(part.stream().mapToInt(String::length).sum(), () -> part.forEach(name -> store.values.remove(name)));
         }
     }
 
