@@ -55,8 +55,9 @@ public final class BlockingHttpClient implements AutoCloseable {
 
     /** A request. An empty body stands for none. Its string form omits everything that may hold a secret. */
     public record Request(String method, URI url, Map<String, String> headers, String body) {
+        /** Returns a GET that accepts any media type. Some firewalls reject a request without {@code Accept}. */
         public static Request get(URI url) {
-            return new Request("GET", url, Map.of(), "");
+            return new Request("GET", url, Map.of("Accept", "*/*"), "");
         }
 
         @Override

@@ -12,7 +12,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -42,9 +41,7 @@ final class AskEndpoint {
         String query = ask.getRawQuery() == null ? "" : ask.getRawQuery() + "&";
         URI uri = URI.create(
                 ask.getScheme() + "://" + ask.getRawAuthority() + ask.getRawPath() + "?" + query + "domain=" + name);
-        // Some firewalls reject a request without Accept, which would count as a denial.
-        var request = new BlockingHttpClient.Request("GET", uri, Map.of("Accept", "*/*"), "");
-        int status = client().status(request, TIMEOUT);
+        int status = client().status(BlockingHttpClient.Request.get(uri), TIMEOUT);
         if (status < 200 || status >= 500) {
             throw new IOException("status " + status);
         }
