@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 /** A proxy that serves a configuration file as {@code headgate run} does. */
 public final class RunningProxy implements AutoCloseable {
     private final Proxy proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
-    private final DnsNode dns =
-            new DnsNode(1, "", proxy.health(), new EventLog(InstantSource.system()), new TaskSupervisor());
+    private final TaskSupervisor tasks = new TaskSupervisor();
+    private final DnsNode dns = new DnsNode(1, "", proxy.health(), new EventLog(InstantSource.system()), tasks);
     private final List<String> log = new ArrayList<>();
     private final ConfigReloader configuration;
 
@@ -62,6 +62,14 @@ public final class RunningProxy implements AutoCloseable {
             proxy.close();
             throw new AssertionError("refused: " + log);
         }
+    }
+
+    public DnsNode dns() {
+        return dns;
+    }
+
+    public TaskSupervisor tasks() {
+        return tasks;
     }
 
     public ConfigReloader configuration() {

@@ -73,6 +73,7 @@ public final class DnsNode implements NodeComponent {
     /** A site that dies may take ten thousand hosts with it; the first ones say what happened. */
     private static final int MAX_EVENTS_AT_ONCE = 20;
 
+    private static final String TASK = "dns-sites";
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final int workers;
@@ -119,8 +120,15 @@ public final class DnsNode implements NodeComponent {
     /** The server and its control thread. */
     private final class Running implements AutoCloseable {
         private final DnsServer server = new DnsServer(workers, DnsTransport.AUTO);
-        private final ScheduledThreadPoolExecutor control = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().daemon().name("headgate-dns").factory());
+        private final ScheduledThreadPoolExecutor control =
+                new ScheduledThreadPoolExecutor(
+                        1, Thread.ofPlatform().daemon().name("headgate-dns").factory()) {
+                    // Runs after the last step, which would list the task again.
+                    @Override
+                    protected void terminated() {
+                        tasks.endAttempts(TASK);
+                    }
+                };
 
         /** Confined to {@link #control}, as are the next two. */
         private final SiteHealthTracker watch = new SiteHealthTracker();
@@ -172,7 +180,7 @@ public final class DnsNode implements NodeComponent {
         }
 
         private void take(Input input) {
-            if (!tasks.attempt("dns-sites", () -> step(input, isConfigured ? server::publish : _ -> {}))) {
+            if (!tasks.attempt(TASK, () -> step(input, isConfigured ? server::publish : _ -> {}))) {
                 // Responses stay as they are. The failed step may not have scheduled its timer.
                 wakeAt(RETRY_NANOS);
             }

@@ -55,7 +55,8 @@ public final class TaskSupervisor {
 
     /**
      * Runs work on the calling thread, for a task that shares its thread with others. Never throws. The task is listed
-     * from its first attempt on, and is failing until an attempt succeeds. The caller decides when to try again.
+     * from its first attempt until {@link #endAttempts}, and is failing until an attempt succeeds. The caller decides
+     * when to try again.
      *
      * @return whether the work succeeded
      */
@@ -72,6 +73,11 @@ public final class TaskSupervisor {
             named.failed(this, failure);
         }
         return false;
+    }
+
+    /** Stops listing the task that {@link #attempt} has run, until its next attempt. */
+    public void endAttempts(String name) {
+        outcomes(name).closed(this);
     }
 
     private TaskOutcomes outcomes(String name) {
