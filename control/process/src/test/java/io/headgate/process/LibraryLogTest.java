@@ -2,6 +2,7 @@ package io.headgate.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.ByteArrayOutputStream;
@@ -63,5 +64,20 @@ class LibraryLogTest {
         LibraryLog.tellTo(events);
         LoggerFactory.getLogger("io.netty.util.internal.MacAddressUtil").warn("no usable hardware address");
         assertThat(events.since(0)).isEmpty();
+    }
+
+    @Test
+    void theSupervisorLogsAnIoFailureOnlyOfLoggedWork() {
+        var tasks = new TaskSupervisor();
+        TaskSupervisor.Work failing = () -> {
+            throw new IOException("disk full");
+        };
+        LibraryLog.tellTo(events);
+        assertThat(tasks.attempt("quiet", failing)).isFalse();
+        assertThat(tasks.attempt("copy", TaskSupervisor.logged("cannot write /data", failing)))
+                .isFalse();
+        assertThat(events.since(0))
+                .extracting(NodeEvent::message)
+                .containsExactly("TaskSupervisor: task copy failed and continues: cannot write /data: disk full");
     }
 }

@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.headgate.base.Attempt;
 import io.headgate.base.PrivateFiles;
 import io.headgate.base.task.SupervisedTask;
 import io.headgate.base.task.TaskSupervisor;
@@ -12,7 +11,6 @@ import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -85,13 +83,8 @@ public final class DirectoryStorage implements CertificateStorage {
         poller.wake();
     }
 
-    private Duration poll() {
-        try {
-            reloadIfChanged();
-        } catch (IOException e) {
-            // Unchecked, so that the supervisor logs it.
-            throw new UncheckedIOException("cannot read " + directory + ": " + Attempt.reason(e), e);
-        }
+    private Duration poll() throws Exception {
+        TaskSupervisor.logged("cannot read " + directory, this::reloadIfChanged).run();
         return POLL_INTERVAL;
     }
 

@@ -1,7 +1,7 @@
 package io.headgate.delivery.node;
 
-import io.headgate.base.Attempt;
 import io.headgate.base.PrivateFiles;
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.component.NodeComponent.Change;
 import io.headgate.component.NodeContext;
 import io.headgate.component.StatusRows;
@@ -23,7 +23,6 @@ import io.headgate.store.Unavailable;
 import io.headgate.telemetry.EventLog;
 import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,7 +187,8 @@ final class DeliveryService implements AutoCloseable {
 
     void maintain() {
         if (mustOpenStore) {
-            mustOpenStore = !context.tasks().attempt("delivery-store", this::openStoreAfterHandover);
+            mustOpenStore = !context.tasks()
+                    .attempt("delivery-store", TaskSupervisor.logged("cannot open the event store", store::open));
         }
         if (sealer != null && sealer.haveKeysChanged()) {
             resolver.clear();
@@ -215,15 +215,6 @@ final class DeliveryService implements AutoCloseable {
             markerFailed("delete", marker, e);
         }
         return true;
-    }
-
-    private void openStoreAfterHandover() {
-        try {
-            store.open();
-        } catch (IOException e) {
-            // Unchecked, so that the supervisor logs it.
-            throw new UncheckedIOException("cannot open the event store: " + Attempt.reason(e), e);
-        }
     }
 
     /** Adds the sealing keys to those that the certificates have reported, and returns the status of delivery. */

@@ -1,5 +1,8 @@
 package io.headgate.base.task;
 
+import io.headgate.base.Attempt;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -78,6 +81,21 @@ public final class TaskSupervisor {
     /** Stops listing the task that {@link #attempt} has run, until its next attempt. */
     public void endAttempts(String name) {
         outcomes(name).closed(this);
+    }
+
+    /**
+     * Returns work whose I/O failures the supervisor logs too, for a task whose feature does not report them.
+     *
+     * @param problem precedes the reason in the log and in the task's status, such as "cannot read /data"
+     */
+    public static Work logged(String problem, Work work) {
+        return () -> {
+            try {
+                work.run();
+            } catch (IOException e) {
+                throw new UncheckedIOException(problem + ": " + Attempt.reason(e), e);
+            }
+        };
     }
 
     private TaskOutcomes outcomes(String name) {

@@ -16,7 +16,8 @@
  *
  * <p>Whatever a step throws is counted, and the step runs again after a backoff. An {@code IOException} stands for a
  * failure of the environment, which the feature logs in its own words if it matters: a store outage fails many tasks at
- * once, and needs only one line. Anything else is unexpected, and the supervisor logs it.
+ * once, and needs only one line. Anything else is unexpected, and the supervisor logs it. It also logs the I/O failures
+ * of work that is wrapped in {@code TaskSupervisor.logged}.
  */
 @NullMarked
 package io.headgate.base.task;
