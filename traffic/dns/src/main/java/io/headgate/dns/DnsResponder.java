@@ -36,6 +36,7 @@ public final class DnsResponder {
     private static final int FLAG_AUTHORITATIVE = 0x0400;
     private static final int FLAG_TRUNCATED = 0x0200;
 
+    private final ResponderSettings settings;
     private final int maxUdpOctets;
     private final byte[] nameServer;
     private final @Nullable ServerCookies cookies;
@@ -68,16 +69,34 @@ public final class DnsResponder {
      * @param secret 16 random octets, which the accounts of the rate limit are found by
      */
     public DnsResponder(ResponderSettings settings, OctetString secret) {
-        if (secret.length() != SipHash.KEY_OCTETS) {
-            throw new IllegalArgumentException(
-                    "secret: " + secret.length() + " octets (expected: " + SipHash.KEY_OCTETS + ")");
-        }
+        this(settings, limiter(settings, secret));
+    }
+
+    private DnsResponder(ResponderSettings settings, @Nullable ResponseRateLimiter limiter) {
+        this.settings = settings;
+        this.limiter = limiter;
         maxUdpOctets = settings.maxUdpOctets();
         nameServer = settings.nameServer().toByteArray();
         DnsCookieSecrets secrets = settings.cookies();
         cookies = secrets == null ? null : new ServerCookies(secrets);
+    }
+
+    private static @Nullable ResponseRateLimiter limiter(ResponderSettings settings, OctetString secret) {
+        if (secret.length() != SipHash.KEY_OCTETS) {
+            throw new IllegalArgumentException(
+                    "secret: " + secret.length() + " octets (expected: " + SipHash.KEY_OCTETS + ")");
+        }
         ResponseRateLimit limits = settings.rateLimit();
-        limiter = limits == null ? null : new ResponseRateLimiter(limits, secret.toByteArray());
+        return limits == null ? null : new ResponseRateLimiter(limits, secret.toByteArray());
+    }
+
+    /** Returns a responder for another thread, whose responses count towards the same rate limit. */
+    public DnsResponder fork() {
+        return new DnsResponder(settings, limiter == null ? null : new ResponseRateLimiter(limiter));
+    }
+
+    public ResponderSettings settings() {
+        return settings;
     }
 
     /**

@@ -2,6 +2,8 @@ package io.headgate.dns;
 
 import io.headgate.dns.steering.ClientAddress;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 
 /**
  * Enforces DNS response rate limiting (RRL) with an account of the recent responses to each network. Confined to one
@@ -17,12 +19,15 @@ import java.util.Arrays;
  * is full gives up the account whose time is the earliest: the one that is limited least. Under a flood from more
  * networks than there are accounts some responses are therefore allowed too many, never too few, but by 64-bit hashes
  * that collide.
+ * <p>The limiters of all workers share the accounts, without a lock. Workers that open an account at the same moment
+ * may each allow one response too many.
+ *
  *
  * <p>Worked number: 10 per second and a burst of 3: responses at 0, 0, 0 are allowed, a fourth at 0 is not, one at 100
  * ms is.
  */
-public final class ResponseRateLimiter {
-    public static final int WAYS = 4;
+final class ResponseRateLimiter {
+    static final int WAYS = 4;
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -35,10 +40,10 @@ public final class ResponseRateLimiter {
     private final byte[] hashed = new byte[24];
 
     /** Who an account is of; 0 for nobody. */
-    private final long[] keys;
+    private final AtomicLongArray keys;
 
     /** When the responses given are due; has meaning where the key is not 0. */
-    private final long[] dueNanos;
+    private final AtomicLongArray dueNanos;
 
     ResponseRateLimiter(ResponseRateLimit limit, byte[] secret) {
         intervalNanos = NANOS_PER_SECOND / limit.responsesPerSecond();
@@ -48,8 +53,20 @@ public final class ResponseRateLimiter {
         slip = limit.slip();
         hash = new SipHash(secret);
         int size = Integer.highestOneBit(limit.buckets() * 2 - 1);
-        keys = new long[size];
-        dueNanos = new long[size];
+        keys = new AtomicLongArray(size);
+        dueNanos = new AtomicLongArray(size);
+    }
+
+    /** Creates a limiter for another thread, which shares the accounts of {@code other}. */
+    ResponseRateLimiter(ResponseRateLimiter other) {
+        intervalNanos = other.intervalNanos;
+        burstNanos = other.burstNanos;
+        v4Shift = other.v4Shift;
+        v6Shift = other.v6Shift;
+        slip = other.slip;
+        hash = other.hash;
+        keys = other.keys;
+        dueNanos = other.dueNanos;
     }
 
     /**
@@ -60,29 +77,33 @@ public final class ResponseRateLimiter {
      */
     boolean tryTake(ClientAddress client, long subject, long nowNanos) {
         long key = key(client, subject);
-        int set = (int) key & (keys.length - 1) & -WAYS;
+        int set = (int) key & (keys.length() - 1) & -WAYS;
         int oldest = set;
         for (int i = set; i < set + WAYS; i++) {
-            if (keys[i] == key) {
+            if (keys.get(i) == key) {
                 return take(i, nowNanos);
             }
-            if (keys[oldest] != 0 && (keys[i] == 0 || dueNanos[i] - dueNanos[oldest] < 0)) {
+            if (keys.get(oldest) != 0 && (keys.get(i) == 0 || dueNanos.get(i) - dueNanos.get(oldest) < 0)) {
                 oldest = i;
             }
         }
-        keys[oldest] = key;
-        dueNanos[oldest] = nowNanos;
-        return take(oldest, nowNanos);
+        // The time comes first, so that no worker finds the key with the previous owner's debt.
+        dueNanos.setRelease(oldest, nowNanos + intervalNanos);
+        keys.setRelease(oldest, key);
+        return true;
     }
 
     private boolean take(int account, long nowNanos) {
-        long due = dueNanos[account] - nowNanos < 0 ? nowNanos : dueNanos[account];
-        long next = due + intervalNanos;
-        if (next - nowNanos > burstNanos) {
-            return false;
+        while (true) {
+            long due = dueNanos.get(account);
+            long next = (due - nowNanos < 0 ? nowNanos : due) + intervalNanos;
+            if (next - nowNanos > burstNanos) {
+                return false;
+            }
+            if (dueNanos.compareAndSet(account, due, next)) {
+                return true;
+            }
         }
-        dueNanos[account] = next;
-        return true;
     }
 
     /** Whether a limited response is sent truncated instead of dropped. */
@@ -107,9 +128,11 @@ public final class ResponseRateLimiter {
 
     /** For tests: no account twice. */
     void checkInvariants() {
-        for (int set = 0; set < keys.length; set += WAYS) {
-            long[] some =
-                    Arrays.stream(keys, set, set + WAYS).filter(key -> key != 0).toArray();
+        for (int set = 0; set < keys.length(); set += WAYS) {
+            long[] some = IntStream.range(set, set + WAYS)
+                    .mapToLong(keys::get)
+                    .filter(key -> key != 0)
+                    .toArray();
             if (Arrays.stream(some).distinct().count() != some.length) {
                 throw new AssertionError("an account stands twice in the set at " + set);
             }

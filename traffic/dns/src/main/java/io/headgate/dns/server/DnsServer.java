@@ -1,10 +1,9 @@
 package io.headgate.dns.server;
 
 import io.headgate.dns.DnsCookieSecrets;
+import io.headgate.dns.DnsResponder;
 import io.headgate.dns.DnsSnapshot;
 import io.headgate.dns.ResponderSettings;
-import io.headgate.dns.ResponseRateLimit;
-import io.headgate.dns.ResponseRateLimiter;
 import io.headgate.dns.steering.SiteStates;
 import io.headgate.dns.wire.DnsName;
 import io.headgate.dns.wire.OctetString;
@@ -33,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Each worker answers datagrams from sockets of its own, among which the kernel divides clients (SO_REUSEPORT);
  * where that does not exist, one worker has them all. One more loop has every TCP connection. Loops share nothing but
- * the snapshot.
+ * the snapshot and the accounts of the rate limit.
  *
  * <p>Methods that change something are for one control thread at a time ({@code synchronized}); those that only look
  * are for any thread. None may be called from an event loop.
@@ -57,6 +56,9 @@ public final class DnsServer implements AutoCloseable {
 
     /** Guarded by this object's lock. */
     private final DnsSockets sockets;
+
+    /** The settings of the UDP workers. Guarded by this object's lock. */
+    private ResponderSettings udpSettings = ResponderSettings.PLAIN;
 
     /** Guarded by this object's lock; in the order of the service. */
     private Map<InetSocketAddress, DnsSockets.Listening> listening = new LinkedHashMap<>();
@@ -175,9 +177,13 @@ public final class DnsServer implements AutoCloseable {
     private synchronized void serve(
             DnsServerSettings next, DnsSnapshot answers, Map<InetSocketAddress, DnsSockets.Listening> fresh) {
         snapshot = answers.withChallenges(snapshot.challengeValues());
-        ResponderSettings each = share(next.responder(), sharesPorts() ? udpWorkers.size() : 1);
-        for (DnsUdpWorker worker : udpWorkers) {
-            run(worker.loop(), () -> worker.adopt(each, secret));
+        // Unchanged settings keep the accounts of the rate limit.
+        if (!next.responder().equals(udpSettings)) {
+            udpSettings = next.responder();
+            var responder = new DnsResponder(udpSettings, secret);
+            for (DnsUdpWorker worker : udpWorkers) {
+                run(worker.loop(), () -> worker.adopt(responder.fork()));
+            }
         }
         // Who asks over TCP has shown its address: no rate limit.
         var unlimited = new ResponderSettings(
@@ -196,24 +202,6 @@ public final class DnsServer implements AutoCloseable {
             }
         }
         before.values().forEach(DnsSockets.Listening::close);
-    }
-
-    /** One worker's part of a rate that holds for all. */
-    private static ResponderSettings share(ResponderSettings all, int workers) {
-        ResponseRateLimit limit = all.rateLimit();
-        if (limit == null || workers == 1) {
-            return all;
-        }
-        return new ResponderSettings(
-                all.maxUdpOctets(),
-                all.cookies(),
-                new ResponseRateLimit(
-                        Math.ceilDiv(limit.responsesPerSecond(), workers),
-                        Math.ceilDiv(limit.burst(), workers),
-                        limit.slip(),
-                        limit.v4PrefixLength(),
-                        limit.v6PrefixLength(),
-                        Math.max(ResponseRateLimiter.WAYS, limit.buckets() / workers)));
     }
 
     private boolean sharesPorts() {

@@ -41,7 +41,6 @@ final class DnsUdpWorker {
     private final SplittableRandom random;
     private final byte[] query = new byte[MAX_QUERY_OCTETS];
     private final ClientAddress client = new ClientAddress();
-    private ResponderSettings settings = ResponderSettings.PLAIN;
     private DnsResponder responder;
     private byte[] response = new byte[ResponderSettings.DEFAULT_UDP_OCTETS];
     private boolean inBatch;
@@ -58,21 +57,18 @@ final class DnsUdpWorker {
         this.loop = loop;
         this.snapshot = snapshot;
         random = new SplittableRandom(seed);
-        responder = new DnsResponder(settings, secret);
+        responder = new DnsResponder(ResponderSettings.PLAIN, secret);
     }
 
     IoEventLoop loop() {
         return loop;
     }
 
-    /** Answers by these settings from the next batch on; accounts of the rate limit are kept if nothing changes. */
-    void adopt(ResponderSettings next, OctetString secret) {
-        if (!next.equals(settings)) {
-            responder = new DnsResponder(next, secret);
-            response = new byte[next.maxUdpOctets()];
-            settings = next;
-            inBatch = false;
-        }
+    /** Answers with this responder from the next batch on. */
+    void adopt(DnsResponder next) {
+        responder = next;
+        response = new byte[next.settings().maxUdpOctets()];
+        inBatch = false;
     }
 
     /** So many more sockets are read from. */

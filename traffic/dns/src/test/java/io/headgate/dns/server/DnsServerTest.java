@@ -231,6 +231,29 @@ class DnsServerTest {
     }
 
     @Test
+    void oneWorkerMayUseTheWholeBurstWhichTheOthersThenLack() throws IOException, InterruptedException {
+        int burst = 40;
+        var settings = new ResponderSettings(1_232, null, new ResponseRateLimit(1, burst, /* slip= */ 0, 24, 56, 64));
+        byte[] query = RunningDnsServer.query(1, "www.example.test", Type.A);
+        try (var dns = new RunningDnsServer(8, DnsTransport.AUTO, settings, DnsTcpLimits.DEFAULT, ZONE);
+                var onePort = new DatagramSocket()) {
+            var packet = new DatagramPacket(query, query.length, dns.address());
+            for (int i = 0; i < burst; i++) {
+                onePort.send(packet);
+            }
+            RunningDnsServer.awaitUntil("all received", () -> received(dns.stats()) == burst);
+            assertThat(dns.stats().udp(QueryOutcome.ANSWER)).isEqualTo(burst);
+            for (int i = 0; i < burst; i++) {
+                try (var otherPort = new DatagramSocket()) {
+                    otherPort.send(packet);
+                }
+            }
+            RunningDnsServer.awaitUntil("all received", () -> received(dns.stats()) == 2L * burst);
+            assertThat(dns.stats().udp(QueryOutcome.LIMITED)).isGreaterThan(burst / 2);
+        }
+    }
+
+    @Test
     void theRateLimitHoldsForAllWorkersTogetherAndTcpIsTheWayOut() throws IOException, InterruptedException {
         int burst = 20;
         var limit = new ResponseRateLimit(1, burst, /* slip= */ 2, 24, 56, 1_024);
@@ -251,9 +274,9 @@ class DnsServerTest {
                 }
             }
             DnsListenerStats stats = dns.stats();
-            // What is added in the meantime, one a second and worker, is allowed for generously.
+            // What is added in the meantime, one a second, is allowed for generously.
             assertThat(stats.udp(QueryOutcome.ANSWER))
-                    .isBetween(burst / 2L, burst + 2 * RunningDnsServer.PATIENCE.toSeconds());
+                    .isBetween((long) burst, burst + RunningDnsServer.PATIENCE.toSeconds());
             assertThat(stats.udp(QueryOutcome.SLIPPED)).isPositive();
             assertThat(stats.udp(QueryOutcome.LIMITED)).isPositive();
             assertThat(stats.receivedBytes()).isEqualTo((long) sent * query.length);
