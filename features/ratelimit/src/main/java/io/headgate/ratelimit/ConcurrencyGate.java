@@ -129,7 +129,7 @@ final class ConcurrencyGate {
         }
     }
 
-    /** A request that waits for room. Confined to its event loop. */
+    /** A request that waits for room. Guarded by its queue's lock while it waits, then confined to its event loop. */
     private final class Waiting implements QueueTurn, ExchangeListener {
         /** In whose queue it stands. */
         private final RunningConcurrencyLimit queued;

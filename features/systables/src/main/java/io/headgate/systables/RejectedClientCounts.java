@@ -1,10 +1,11 @@
 package io.headgate.systables;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts rejected and failed requests by client, reason and minute, in bounded memory. In each minute the first {@value
@@ -13,7 +14,7 @@ import java.util.Map;
  * minutes. The oldest minute is dropped when there are more than {@value #MOST} counts.
  *
  * <p>A sketch is not used: it would identify the heaviest clients of a flood, but could overestimate their counts.
- * Limits keep their own {@code top_keys} of that kind. Not thread-safe: the owner must synchronize access.
+ * Limits keep their own {@code top_keys} of that kind. Thread-safe; only the first request of a count takes a lock.
  */
 final class RejectedClientCounts {
     static final int MOST = 16_384;
@@ -37,38 +38,41 @@ final class RejectedClientCounts {
 
     private static final byte[] OTHERS = {};
 
-    private static final class Count {
-        private long times;
+    private record Minute(long number, Map<Key, LongAdder> counts) {
+        Key keyFor(Key key) {
+            return counts.size() < MOST_PER_MINUTE || counts.containsKey(key) ? key : new Key(OTHERS, key.reason);
+        }
     }
 
-    private record Minute(long number, Map<Key, Count> counts) {}
+    /** Changed under this object's lock, read by any thread. */
+    private final Deque<Minute> minutes = new ConcurrentLinkedDeque<>();
 
-    private final Deque<Minute> minutes = new ArrayDeque<>();
+    /** Guarded by {@code this}. */
     private int size;
 
     /**
      * Counts one.
      *
-     * @param minute since 1970; time may stand still, and does not go back
+     * @param minute since 1970; an earlier one than before counts as the latest
      */
     void add(long minute, byte[] address, String reason) {
-        if (minutes.isEmpty() || minutes.getLast().number < minute) {
-            minutes.addLast(new Minute(minute, new HashMap<>()));
-        }
-        Map<Key, Count> counts = minutes.getLast().counts;
-        Count count = counts.get(new Key(address, reason));
-        if (count == null) {
-            count = place(counts, new Key(counts.size() < MOST_PER_MINUTE ? address : OTHERS, reason));
-        }
-        count.times++;
+        var key = new Key(address, reason);
+        Minute latest = minutes.peekLast();
+        LongAdder count = latest == null || latest.number < minute ? null : latest.counts.get(latest.keyFor(key));
+        (count == null ? place(minute, key) : count).increment();
     }
 
-    private Count place(Map<Key, Count> counts, Key key) {
-        Count known = counts.get(key);
+    private synchronized LongAdder place(long minute, Key wanted) {
+        if (minutes.isEmpty() || minutes.getLast().number < minute) {
+            minutes.addLast(new Minute(minute, new ConcurrentHashMap<>()));
+        }
+        Map<Key, LongAdder> counts = minutes.getLast().counts;
+        Key key = minutes.getLast().keyFor(wanted);
+        LongAdder known = counts.get(key);
         if (known != null) {
             return known;
         }
-        var count = new Count();
+        var count = new LongAdder();
         counts.put(key, count);
         size++;
         while (size > MOST && minutes.size() > 1) {
@@ -86,7 +90,7 @@ final class RejectedClientCounts {
     /** Gives all counts, oldest first. */
     void read(Reader reader) {
         for (Minute minute : minutes) {
-            minute.counts.forEach((key, count) -> reader.count(minute.number, key, count.times));
+            minute.counts.forEach((key, count) -> reader.count(minute.number, key, count.sum()));
         }
     }
 }

@@ -8,83 +8,67 @@ import io.headgate.sql.spi.SqlType;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts rejected and failed requests and samples the others, for system tables. Each event loop writes to its own
- * partition, whose monitor is contended only by a query. Thread-safe.
+ * Counts rejected and failed requests and samples the others, for system tables. Thread-safe.
  */
-public final class RequestRecorder {
-    /** On each event loop; one comes each second, so these are the last minutes. */
+public final class RequestRecorder implements ExchangeObserver {
+    /** One comes each second, so these are the last minutes. */
     static final int SAMPLES = 1_024;
 
-    /** On each event loop, for server errors and for all others separately, so that rejections displace no failure. */
+    /** For server errors and for all others separately, so that rejections displace no failure. */
     static final int RECENT_ERRORS = 128;
 
     private static final long MILLIS_PER_MINUTE = 60_000;
     private static final double NANOS_PER_MILLI = 1e6;
 
-    private final List<Part> parts = new CopyOnWriteArrayList<>();
-
-    /** One event loop's. Guarded by its monitor. */
-    private static final class Part implements ExchangeObserver {
-        private final RejectedClientCounts refused = new RejectedClientCounts();
-        private final Deque<Sample> samples = new ArrayDeque<>();
-        private final Deque<Sample> serverErrors = new ArrayDeque<>();
-        private final Deque<Sample> otherErrors = new ArrayDeque<>();
-
-        @Override
-        public synchronized void ended(CompletedExchange exchange) {
-            long nowMillis = System.currentTimeMillis();
-            if (exchange.isRefusedOrFailed()) {
-                refused.add(nowMillis / MILLIS_PER_MINUTE, exchange.client(), reason(exchange));
-                append(
-                        exchange.status() >= 500 ? serverErrors : otherErrors,
-                        RECENT_ERRORS,
-                        new Sample(nowMillis, exchange));
-            } else {
-                append(samples, SAMPLES, new Sample(nowMillis, exchange));
-            }
-        }
-
-        private static void append(Deque<Sample> recent, int capacity, Sample sample) {
-            if (recent.size() == capacity) {
-                recent.removeFirst();
-            }
-            recent.addLast(sample);
-        }
-
-        synchronized List<Sample> errors() {
-            return Stream.concat(serverErrors.stream(), otherErrors.stream()).toList();
-        }
-
-        synchronized void addTo(Map<Long, Map<RejectedClientCounts.Key, Long>> all) {
-            refused.read((minute, key, times) ->
-                    all.computeIfAbsent(minute, _ -> new HashMap<>()).merge(key, times, Long::sum));
-        }
-
-        synchronized List<Sample> samples() {
-            return List.copyOf(samples);
-        }
-    }
+    private final RejectedClientCounts refused = new RejectedClientCounts();
+    private final Ring samples = new Ring(SAMPLES);
+    private final Ring serverErrors = new Ring(RECENT_ERRORS);
+    private final Ring otherErrors = new Ring(RECENT_ERRORS);
 
     private record Sample(long atMillis, CompletedExchange exchange) {}
 
-    /** A part for one more event loop. */
-    public ExchangeObserver part() {
-        var part = new Part();
-        parts.add(part);
-        return part;
+    /** The latest samples. Lock-free. */
+    private static final class Ring {
+        private final AtomicReferenceArray<Sample> slots;
+        private final AtomicLong added = new AtomicLong();
+
+        Ring(int capacity) {
+            slots = new AtomicReferenceArray<>(capacity);
+        }
+
+        void add(Sample sample) {
+            slots.setRelease(Math.floorMod(added.getAndIncrement(), slots.length()), sample);
+        }
+
+        /** Returns the oldest first, except for those that are added meanwhile. */
+        Stream<Sample> stream() {
+            long oldest = added.get();
+            return IntStream.range(0, slots.length())
+                    .mapToObj(i -> slots.get(Math.floorMod(oldest + i, slots.length())))
+                    .filter(Objects::nonNull);
+        }
+    }
+
+    @Override
+    public void ended(CompletedExchange exchange) {
+        var sample = new Sample(System.currentTimeMillis(), exchange);
+        if (exchange.isRefusedOrFailed()) {
+            refused.add(sample.atMillis / MILLIS_PER_MINUTE, exchange.client(), reason(exchange));
+            (exchange.status() >= 500 ? serverErrors : otherErrors).add(sample);
+        } else {
+            samples.add(sample);
+        }
     }
 
     /** Returns {@code refused_requests}, {@code sampled_requests} and {@code recent_errors}. */
@@ -113,12 +97,10 @@ public final class RequestRecorder {
     }
 
     private List<List<@Nullable Object>> refusedRows() {
-        Map<Long, Map<RejectedClientCounts.Key, Long>> all = new TreeMap<>();
-        parts.forEach(part -> part.addTo(all));
         List<List<@Nullable Object>> rows = new ArrayList<>();
-        all.forEach((minute, counts) -> {
+        refused.read((minute, key, times) -> {
             Object time = RelationTables.moment(Instant.ofEpochMilli(minute * MILLIS_PER_MINUTE));
-            counts.forEach((key, times) -> rows.add(Arrays.asList(time, shown(key.address()), key.reason(), times)));
+            rows.add(Arrays.asList(time, shown(key.address()), key.reason(), times));
         });
         return rows;
     }
@@ -134,14 +116,10 @@ public final class RequestRecorder {
     private SystemTableDefinition sampled() {
         return SystemTableDefinition.whole(
                 "sampled_requests",
-                "Sample of successful requests: the first to complete in each second on each event"
-                        + " loop. Keeps the last " + SAMPLES + " samples.",
+                "Sample of successful requests: the first to complete in each second. Keeps the last " + SAMPLES
+                        + " samples.",
                 requestColumns(),
-                _ -> {
-                    List<List<@Nullable Object>> rows = new ArrayList<>();
-                    parts.forEach(part -> part.samples().forEach(sample -> rows.add(row(sample))));
-                    return rows;
-                });
+                _ -> samples.stream().map(RequestRecorder::row).toList());
     }
 
     private SystemTableDefinition recentErrors() {
@@ -149,11 +127,10 @@ public final class RequestRecorder {
         columns.add(new SystemColumn("reason", SqlType.TEXT, "Reason code, as in refused_requests."));
         return SystemTableDefinition.whole(
                 "recent_errors",
-                "The last " + RECENT_ERRORS + " requests with a 5xx status on each event loop, and as many that were"
-                        + " rejected or cancelled.",
+                "The last " + RECENT_ERRORS
+                        + " requests with a 5xx status, and as many that were rejected or cancelled.",
                 columns,
-                _ -> parts.stream()
-                        .flatMap(part -> part.errors().stream())
+                _ -> Stream.concat(serverErrors.stream(), otherErrors.stream())
                         .map(RequestRecorder::errorRow)
                         .toList());
     }

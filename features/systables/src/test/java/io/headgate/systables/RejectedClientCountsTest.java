@@ -7,7 +7,9 @@ import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RejectedClientCountsTest {
@@ -56,5 +58,21 @@ class RejectedClientCountsTest {
             }
         }
         assertThat(read(clients)).hasSizeLessThanOrEqualTo(RejectedClientCounts.MOST);
+    }
+
+    @Test
+    void concurrentWorkersShareTheBoundAndLoseNoRequest() throws InterruptedException {
+        var clients = new RejectedClientCounts();
+        int each = RejectedClientCounts.MOST_PER_MINUTE + 100;
+        List<Thread> workers = IntStream.range(0, 4)
+                .mapToObj(_ -> Thread.ofPlatform()
+                        .start(() -> IntStream.range(0, each).forEach(i -> clients.add(0, address(i), "limited"))))
+                .toList();
+        for (Thread worker : workers) {
+            worker.join();
+        }
+        assertThat(read(clients).values())
+                .hasSize(RejectedClientCounts.MOST_PER_MINUTE + 1)
+                .containsOnly(4L, 400L);
     }
 }

@@ -12,7 +12,7 @@ final class TallyCost {
 
     public static void main(String[] arguments) {
         for (int clients : new int[] {100, 100, 1_000_000, 1_000_000}) {
-            ExchangeObserver watch = new RequestRecorder().part();
+            ExchangeObserver watch = new RequestRecorder();
             long begunNanos = System.nanoTime();
             for (int i = 0; i < REQUESTS; i++) {
                 byte[] client = ByteBuffer.allocate(4).putInt(i % clients).array();

@@ -106,7 +106,7 @@ final class EndpointFailoverTest {
         byte[] settings = {0, 0, 0, 4, 0, 0, 0, 0, 0};
         Path up = Files.createFile(directory.resolve("up"));
         var reason = new CompletableFuture<String>();
-        proxy.proxy.observeExchanges(() -> exchange -> reason.complete(String.valueOf(exchange.reason())));
+        proxy.proxy.observeExchanges(exchange -> reason.complete(String.valueOf(exchange.reason())));
         try (var hanging = StubEndpoint.tcp((in, out) -> {
             out.write(settings, 0, protocol.equals("http2") ? settings.length : 0);
             in.readAllBytes();

@@ -7,7 +7,6 @@ import io.headgate.proxy.l4.Layer4Listeners;
 import io.headgate.proxy.l4.TlsPassthrough;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.SocketFile;
-import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.TlsRejection;
 import io.headgate.proxy.tls.ClientHelloHandler;
@@ -58,15 +57,12 @@ final class DownstreamChannelInitializer extends ChannelInitializer<Channel> {
             channel.close();
             return;
         }
-        ListenerStats stats = listener.stats();
-        if (stats.open >= listener.maxConnections() || !hasDescriptor(worker, channel)) {
-            stats.refused++;
+        if (!hasDescriptor(worker, channel) || !listener.admitConnection()) {
+            listener.stats().refused++;
             channel.close();
             return;
         }
-        stats.accepted++;
-        stats.open++;
-        channel.closeFuture().addListener(_ -> stats.open--);
+        channel.closeFuture().addListener(_ -> listener.connectionClosed());
         HttpChannelOptions.apply(channel);
         InetSocketAddress peer = inet(channel.remoteAddress());
         HttpListener configured = listener.listener();

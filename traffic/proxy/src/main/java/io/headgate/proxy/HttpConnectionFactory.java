@@ -32,7 +32,7 @@ public final class HttpConnectionFactory implements ConnectionFactory {
 
     private ErrorOutputLog errorLog() {
         if (errorLog == null) {
-            errorLog = new ErrorOutputLog(worker::publish);
+            errorLog = worker.shared().get(ErrorOutputLog.class, "cgi", () -> new ErrorOutputLog(worker::publish));
         }
         return errorLog;
     }

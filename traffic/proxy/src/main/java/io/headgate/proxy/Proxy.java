@@ -6,6 +6,7 @@ import io.headgate.handover.InheritedSockets;
 import io.headgate.proxy.accesslog.AccessLog;
 import io.headgate.proxy.accesslog.ExchangeObserver;
 import io.headgate.proxy.exchange.OutboundRequest;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.health.HealthFeed;
 import io.headgate.proxy.health.HealthPeers;
 import io.headgate.proxy.health.HealthProber;
@@ -49,7 +50,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +105,15 @@ public final class Proxy implements AutoCloseable {
      * @throws IllegalStateException if the transport cannot be used on this machine
      */
     public Proxy(int workers, IoTransport transport, ProxyEvent.Sink events) {
+        this(
+                workers,
+                transport,
+                events,
+                new SharedResources(Runtime.getRuntime().maxMemory()));
+    }
+
+    /** Creates a proxy whose memory budgets are those of {@code shared}. */
+    public Proxy(int workers, IoTransport transport, ProxyEvent.Sink events, SharedResources shared) {
         if (workers < 1) {
             throw new IllegalArgumentException("workers: " + workers + " (expected: 1..)");
         }
@@ -122,13 +131,12 @@ public final class Proxy implements AutoCloseable {
             for (int i = 0; i < workers; i++) {
                 EventLoop loop = group.next();
                 this.workers.add(new ProxyWorker(
-                        i,
-                        workers,
-                        loop,
+                        i, loop,
                         this.transport,
                         this::publish,
                         descriptors,
                         pools,
+                        shared,
                         HttpConnectionFactory::new,
                         seeds.nextLong()));
             }
@@ -429,9 +437,9 @@ public final class Proxy implements AutoCloseable {
         onEachWorker(worker -> worker.logTo(log));
     }
 
-    /** Gives each event loop its own observer of completed requests. */
-    public synchronized void observeExchanges(Supplier<ExchangeObserver> each) {
-        onEachWorker(worker -> worker.observeExchanges(each.get()));
+    /** Sets the observer of completed requests. */
+    public synchronized void observeExchanges(ExchangeObserver observer) {
+        onEachWorker(worker -> worker.observeExchanges(observer));
     }
 
     /**

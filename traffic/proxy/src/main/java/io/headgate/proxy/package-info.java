@@ -3,7 +3,8 @@
  * protocols in the subpackages to them. {@code Proxy} is the entry point.
  *
  * <p>A {@code ProxyWorker} is one event loop with everything that it owns: listeners, pools, connections, timers and
- * counters. Workers share no mutable state. They serve a {@code ProxySnapshot}, a complete compiled configuration;
+ * counters. Workers share only what must count for the node, such as the budgets in {@code SharedResources}.
+ * They serve a {@code ProxySnapshot}, a complete compiled configuration;
  * {@code Proxy.swap} passes it to each loop as a task, so the configuration changes between two events.
  *
  * <pre>{@code

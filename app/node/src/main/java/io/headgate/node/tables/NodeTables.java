@@ -112,7 +112,7 @@ public final class NodeTables implements NodeComponent {
         store = node == null ? null : store(node, context);
         this.admin = admin;
         events = context.events();
-        context.proxy().observeExchanges(requests::part);
+        context.proxy().observeExchanges(requests);
         history = MetricHistoryRecorder.begin(this::sample, context.tasks());
     }
 

@@ -48,7 +48,7 @@ final class PrivateProxy {
         resources.<AutoCloseable>add(limits::abandon);
         proxy = resources.add(new Proxy(/* workers= */ 1, transport, _ -> {}));
         // Every node has this observer, and compiled code relies on its class.
-        proxy.observeExchanges(new RequestRecorder()::part);
+        proxy.observeExchanges(new RequestRecorder());
         if (features.contains(WarmUpFeature.ACCESS_LOG)) {
             proxy.logTo(_ -> {});
         }

@@ -8,6 +8,7 @@ import io.headgate.configuration.compile.PersistenceSecretSource;
 import io.headgate.configuration.compile.SnapshotCompiler;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.StubBackend;
@@ -36,7 +37,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 public final class RouteTestbed implements AutoCloseable {
     private final Version version;
     private final HttpClient client;
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy =
+            new Proxy(1, IoTransport.NIO, _ -> {}, new SharedResources(SharedResources.BASE_HEAP_BYTES));
     private final int port = FreePorts.next();
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> mirrored = new LinkedBlockingQueue<>();

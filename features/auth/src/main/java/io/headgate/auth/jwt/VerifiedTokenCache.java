@@ -1,28 +1,31 @@
 package io.headgate.auth.jwt;
 
 import io.headgate.auth.spi.AuthDecision;
+import io.headgate.proxy.filter.EvictingBudget;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The decisions about recently verified tokens. Confined to one event loop, and shared by its JWT authenticators. A
- * lookup allocates nothing. When the cache is full, the least recently used tokens are evicted.
+ * lookup allocates nothing. The caches of all loops have one budget, and evict the least recently used tokens.
  *
  * <p>An entry is found by its token and by the <em>identity</em> of the {@link VerificationKeys} that verified it. Each
  * authenticator has an instance of its own, and replaces it when a key changes. So an entry serves neither another
  * authenticator nor a changed configuration, and does not outlive the removal of its key.
  */
 final class VerifiedTokenCache {
-    /** About 4,000 tokens of 1 KiB with ten claims. */
+    /** About 4,000 tokens of 1 KiB with ten claims. It scales with the heap. */
     private static final long MAX_BYTES = 16L << 20;
 
-    static final WorkerLocal<VerifiedTokenCache> OF_LOOP =
-            new WorkerLocal<>(VerifiedTokenCache.class, _ -> new VerifiedTokenCache(MAX_BYTES), _ -> {});
+    static final WorkerLocal<VerifiedTokenCache> OF_LOOP = new WorkerLocal<>(
+            VerifiedTokenCache.class, (loop, shared) -> new VerifiedTokenCache(loop, shared, MAX_BYTES), _ -> {});
 
     // Estimates of the heap that objects take beside their content.
     private static final int ENTRY_OVERHEAD_BYTES = 512;
@@ -31,24 +34,52 @@ final class VerifiedTokenCache {
     /** The end of a token is its signature, so this many bytes distinguish tokens as well as all would. */
     private static final int HASHED_BYTES = 24;
 
-    private final Map<Token, Entry> entries = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+    private final SequencedMap<Token, Entry> entries = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
     private final Token probe = new Token();
-    private final long maxBytes;
-    private long usedBytes;
+    private final EvictingBudget.Account budget;
 
-    private record Entry(AuthDecision.Allow decision, long notBeforeMillis, long expiryMillis, long bytes) {}
+    /** The time of the latest lookup, which precedes every addition. */
+    private long recentMillis;
 
-    VerifiedTokenCache(long maxBytes) {
-        this.maxBytes = maxBytes;
+    private static final class Entry {
+        final AuthDecision.Allow decision;
+        final long notBeforeMillis;
+        final long expiryMillis;
+        final long bytes;
+        long usedMillis;
+
+        Entry(AuthDecision.Allow decision, TokenVerifier.Result.Valid validity, long bytes, long usedMillis) {
+            this.decision = decision;
+            notBeforeMillis = validity.notBefore().toEpochMilli();
+            expiryMillis = validity.expiry().toEpochMilli();
+            this.bytes = bytes;
+            this.usedMillis = usedMillis;
+        }
+    }
+
+    VerifiedTokenCache(Executor loop, SharedResources shared, long maxBytes) {
+        budget = shared.evictingBudget("verified tokens")
+                .open(
+                        loop,
+                        () -> shared.scaled(maxBytes),
+                        () -> entries.firstEntry().getValue().usedMillis,
+                        this::evictEldest);
+    }
+
+    private void evictEldest() {
+        budget.removed(entries.pollFirstEntry().getValue().bytes);
     }
 
     /** Returns the decision about the token in a range of bytes; null if it is unknown or not valid at this time. */
     AuthDecision.@Nullable Allow find(VerificationKeys keys, byte[] bytes, int from, int to, long nowMillis) {
         Entry entry = entries.get(probe.set(keys, bytes, from, to));
         probe.clear();
-        return entry != null && nowMillis >= entry.notBeforeMillis && nowMillis < entry.expiryMillis
-                ? entry.decision
-                : null;
+        recentMillis = nowMillis;
+        if (entry == null) {
+            return null;
+        }
+        entry.usedMillis = nowMillis;
+        return nowMillis >= entry.notBeforeMillis && nowMillis < entry.expiryMillis ? entry.decision : null;
     }
 
     /** Remembers the decision about a valid token, of which it makes a copy. */
@@ -60,16 +91,12 @@ final class VerifiedTokenCache {
             TokenVerifier.Result.Valid validity,
             AuthDecision.Allow decision) {
         byte[] token = Arrays.copyOfRange(bytes, from, to);
-        var entry = new Entry(
-                decision,
-                validity.notBefore().toEpochMilli(),
-                validity.expiry().toEpochMilli(),
-                token.length + estimateBytes(decision));
+        var entry = new Entry(decision, validity, token.length + estimateBytes(decision), recentMillis);
         Entry replaced = entries.put(new Token().set(keys, token, 0, token.length), entry);
-        usedBytes += entry.bytes - (replaced == null ? 0 : replaced.bytes);
-        for (Iterator<Entry> eldest = entries.values().iterator(); usedBytes > maxBytes; eldest.remove()) {
-            usedBytes -= eldest.next().bytes;
+        if (replaced != null) {
+            budget.removed(replaced.bytes);
         }
+        budget.added(entry.bytes);
     }
 
     private static long estimateBytes(AuthDecision.Allow decision) {

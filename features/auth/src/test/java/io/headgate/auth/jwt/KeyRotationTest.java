@@ -12,6 +12,7 @@ import io.headgate.configuration.auth.JwtConfig;
 import io.headgate.configuration.auth.ProviderTrust;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
@@ -41,7 +42,8 @@ final class KeyRotationTest {
 
     private final AtomicReference<Instant> now = new AtomicReference<>(Instant.ofEpochSecond(1_000));
     private final AuthServices services = AuthTestbed.services(now::get);
-    private final VerifiedTokenCache cache = new VerifiedTokenCache(/* maxBytes= */ 8_000);
+    private final SharedResources shared = new SharedResources(SharedResources.BASE_HEAP_BYTES);
+    private VerifiedTokenCache cache = new VerifiedTokenCache(Runnable::run, shared, /* maxBytes= */ 8_000);
     private final MockKeyProvider provider;
     private final JwtAuthenticator authenticator;
     private final ProviderKeys keys;
@@ -203,6 +205,22 @@ final class KeyRotationTest {
             assertThat(check(token(first, "1", "user" + i))).isEqualTo("user" + i);
             assertThat(begin(busy)).isSameAs(ofBusy);
         }
+        assertThat(begin(idle)).isNotSameAs(ofIdle);
+    }
+
+    @Test
+    void busyWorkersEvictTheTokensOfAnIdleOne() throws Exception {
+        provider.publish(first.rsaJwk("1"));
+        String idle = token(first, "1", "idle");
+        assertThat(check(idle)).isEqualTo("idle");
+        AuthDecision ofIdle = begin(idle);
+        VerifiedTokenCache ofIdleWorker = cache;
+        advance(Duration.ofSeconds(1));
+        for (int worker = 0; worker < 8; worker++) {
+            cache = new VerifiedTokenCache(Runnable::run, shared, /* maxBytes= */ 8_000);
+            assertThat(check(idle)).isEqualTo("idle");
+        }
+        cache = ofIdleWorker;
         assertThat(begin(idle)).isNotSameAs(ofIdle);
     }
 

@@ -1,8 +1,8 @@
 package io.headgate.proxy.accesslog;
 
 /**
- * Is notified of every rejected or failed request, and of one successful request per second. Each event loop has its
- * own instance and calls it on that loop, so it must not block or throw.
+ * Is notified of every rejected or failed request, and of one successful request per second. All event loops call it,
+ * so it must be thread-safe, and must not block or throw.
  */
 @FunctionalInterface
 public interface ExchangeObserver {

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.proxy.stats.ProxyEvent;
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the error output of FastCGI applications. The rate is limited because clients can trigger script errors at
- * will. Confined to one event loop.
+ * will. Shared by all workers, and guarded by {@code this}.
  */
 public final class ErrorOutputLog {
     static final int MAX_MESSAGES_PER_SECOND = 10;
@@ -26,19 +27,28 @@ public final class ErrorOutputLog {
     }
 
     void write(String pool, String endpoint, ByteBuf bytes, long nowNanos) {
+        ProxyEvent event = admit(pool, endpoint, bytes, nowNanos);
+        if (event != null) {
+            events.accept(event);
+        }
+    }
+
+    private synchronized @Nullable ProxyEvent admit(String pool, String endpoint, ByteBuf bytes, long nowNanos) {
         if (published == 0 || nowNanos - windowStartNanos >= SECOND_NANOS) {
             windowStartNanos = nowNanos;
             published = 0;
         }
         if (published == MAX_MESSAGES_PER_SECOND) {
             suppressed++;
-            return;
+            return null;
         }
         String text = bytes.toString(bytes.readerIndex(), Math.min(bytes.readableBytes(), MAX_MESSAGE_BYTES), UTF_8);
-        if (!text.isBlank()) {
-            published++;
-            events.accept(new ProxyEvent.ErrorOutput(pool, endpoint, text.strip(), suppressed));
-            suppressed = 0;
+        if (text.isBlank()) {
+            return null;
         }
+        var event = new ProxyEvent.ErrorOutput(pool, endpoint, text.strip(), suppressed);
+        published++;
+        suppressed = 0;
+        return event;
     }
 }

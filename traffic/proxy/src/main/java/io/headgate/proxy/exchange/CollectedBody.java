@@ -6,6 +6,8 @@ import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.BodyHandler;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.NodeBudget;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.ByteSink;
@@ -22,17 +24,15 @@ import org.jspecify.annotations.Nullable;
  * Collects the body of one request in memory for a {@link BodyHandler}, and sends the handler's response. Confined to
  * one event loop.
  *
- * <p>All requests of a loop share one memory budget. A body is charged as it arrives, so a large {@code Content-Length}
+ * <p>All requests of a node share one memory budget. A body is charged as it arrives, so a large {@code Content-Length}
  * alone reserves nothing. One that does not fit is rejected instead of paused, because partial bodies that wait for
  * each other's memory would never complete.
  */
 final class CollectedBody extends TimerWheel.Timer {
-    /**
-     * The memory for the bodies of one loop: its part of an eighth of the heap, which leaves room for the copies that
-     * handlers make, but enough for one of the largest bodies beside others. More than 64 MiB would only add latency.
-     */
-    static final long BUDGET_BYTES = Math.clamp(
-            Runtime.getRuntime().maxMemory() / 8 / Runtime.getRuntime().availableProcessors(), 16 << 20, 64 << 20);
+    /** Enough for one of the largest bodies beside others. */
+    private static final long MIN_BUDGET_BYTES = 16 << 20;
+
+    private static final long MAX_BUDGET_BYTES = 2L << 30;
 
     /** The charge for a request beside its body, so that the number of requests with empty bodies is bounded too. */
     static final int REQUEST_BYTES = 2 << 10;
@@ -42,10 +42,16 @@ final class CollectedBody extends TimerWheel.Timer {
 
     private static final byte[] EMPTY = {};
     private static final byte[] CONTINUE = ByteSink.ascii("HTTP/1.1 100 Continue\r\n\r\n");
-    private static final WorkerLocal<Budget> BUDGET = new WorkerLocal<>(Budget.class, _ -> new Budget(), _ -> {});
+    private static final WorkerLocal<Budget> BUDGET =
+            new WorkerLocal<>(Budget.class, (_, shared) -> Budget.of(shared), _ -> {});
 
-    private static final class Budget {
-        long freeBytes = BUDGET_BYTES;
+    private record Budget(NodeBudget bytes, long maxBytes) {
+        /** Takes an eighth of the heap, which leaves room for the copies that handlers make. */
+        static Budget of(SharedResources shared) {
+            return new Budget(
+                    shared.budget("collected bodies"),
+                    Math.clamp(shared.heapBytes() / 8, MIN_BUDGET_BYTES, MAX_BUDGET_BYTES));
+        }
     }
 
     private final ProxyWorker worker;
@@ -137,11 +143,10 @@ final class CollectedBody extends TimerWheel.Timer {
     }
 
     private boolean charge(int bytes) {
-        if (bytes > budget.freeBytes) {
+        if (!budget.bytes.tryAcquire(bytes, budget.maxBytes)) {
             exchange.reply(handler.overloaded());
             return false;
         }
-        budget.freeBytes -= bytes;
         chargedBytes += bytes;
         return true;
     }
@@ -192,7 +197,7 @@ final class CollectedBody extends TimerWheel.Timer {
     }
 
     private void refund() {
-        budget.freeBytes += chargedBytes;
+        budget.bytes.release(chargedBytes);
         chargedBytes = 0;
     }
 }

@@ -6,7 +6,9 @@ import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.cgi.CgiVariables;
 import io.headgate.proxy.filter.MirrorOutcome;
+import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.RouteCounters;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.upstream.AttemptFailure;
@@ -25,18 +27,24 @@ import java.util.Map;
 final class MirroredRequest extends SecondaryRequest {
     /** Bodies are buffered, so larger ones are not mirrored. */
     static final int MAX_BODY_BYTES = 1 << 20;
-    /** With the next limit, bounds the cost to one event loop of a mirror that has stopped responding. */
+    /** With the next limit, bounds the cost of a mirror that has stopped responding. Both scale with the heap. */
     private static final int MAX_REQUESTS = 1024;
 
     private static final long MAX_BUFFERED_BYTES = 32 << 20;
     private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
-    private static final WorkerLocal<Usage> USAGE = new WorkerLocal<>(Usage.class, _ -> new Usage(), _ -> {});
+    private static final WorkerLocal<Usage> USAGE =
+            new WorkerLocal<>(Usage.class, (_, shared) -> Usage.of(shared), _ -> {});
 
-    /** The mirrored requests of one event loop. */
-    private static final class Usage {
-        int requests;
-        long bytes;
+    /** The mirrored requests of all workers. */
+    private record Usage(NodeBudget requests, long maxRequests, NodeBudget bytes, long maxBytes) {
+        static Usage of(SharedResources shared) {
+            return new Usage(
+                    shared.budget("mirrored requests"),
+                    shared.scaled(MAX_REQUESTS),
+                    shared.budget("mirrored bytes"),
+                    shared.scaled(MAX_BUFFERED_BYTES));
+        }
     }
 
     private final RouteCounters counters;
@@ -68,19 +76,20 @@ final class MirroredRequest extends SecondaryRequest {
         isChunked = request.framing() == BodyFraming.CHUNKED;
         hasBody = isChunked || request.contentLength() > 0;
         usage = worker.local(USAGE);
-        usage.bytes += this.head.length;
-        if (++usage.requests > MAX_REQUESTS || request.contentLength() > MAX_BODY_BYTES) {
-            skip();
+        if (request.contentLength() <= MAX_BODY_BYTES && usage.requests.tryAcquire(1, usage.maxRequests)) {
+            usage.bytes.acquire(this.head.length);
+        } else {
+            isFinished = true;
+            counters.add(MirrorOutcome.SKIPPED, 1);
         }
     }
 
     /** Copies a part of the body, without its chunk framing. */
     void add(ByteBuf data) {
         int length = data.readableBytes();
-        if (body.length() + length > MAX_BODY_BYTES || usage.bytes + length > MAX_BUFFERED_BYTES) {
+        if (isFinished || body.length() + length > MAX_BODY_BYTES || !usage.bytes.tryAcquire(length, usage.maxBytes)) {
             skip();
-        } else if (!isFinished) {
-            usage.bytes += length;
+        } else {
             append(body, data, data.readerIndex(), length);
         }
     }
@@ -107,8 +116,8 @@ final class MirroredRequest extends SecondaryRequest {
     private void end(MirrorOutcome outcome) {
         if (!isFinished) {
             isFinished = true;
-            usage.requests--;
-            usage.bytes -= head.length + body.length();
+            usage.requests.release(1);
+            usage.bytes.release((long) head.length + body.length());
             counters.add(outcome, 1);
         }
     }

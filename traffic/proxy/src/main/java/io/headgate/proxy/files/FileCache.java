@@ -3,12 +3,14 @@ package io.headgate.proxy.files;
 import io.headgate.proxy.files.FileLookupResult.Failed;
 import io.headgate.proxy.files.FileLookupResult.Forbidden;
 import io.headgate.proxy.files.FileLookupResult.Missing;
+import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.Resumer;
 import io.headgate.proxy.filter.RouteCounters;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -35,6 +37,9 @@ final class FileCache {
     /** The maximum number of attempts of a lookup whose file is being written. */
     private static final int ATTEMPTS = 3;
 
+    /** The least that an entry is charged, so that the budget also bounds the number of entries. */
+    private static final int MIN_ENTRY_BYTES = (int) (FileLimits.CACHE_BYTES / FileLimits.CACHE_ENTRIES);
+
     /** Decides about a request, given the result of its lookup. It retains the result if it keeps it. */
     @FunctionalInterface
     interface Handler {
@@ -48,12 +53,18 @@ final class FileCache {
     private final SequencedMap<FileLookup, Entry> entries = new LinkedHashMap<>();
 
     private final Map<FileLookup, Set<Waiter>> inFlight = new HashMap<>();
-    private long bytes;
+    private final EvictingBudget.Account budget;
     private boolean sweepScheduled;
     private boolean closed;
 
-    private FileCache(ScheduledExecutorService loop) {
+    private FileCache(ScheduledExecutorService loop, SharedResources shared) {
         this.loop = loop;
+        budget = shared.evictingBudget("file cache")
+                .open(
+                        loop,
+                        () -> shared.scaled(FileLimits.CACHE_BYTES),
+                        () -> entries.firstEntry().getValue().startedNanos(),
+                        () -> discard(entries.pollFirstEntry().getValue()));
     }
 
     ScheduledExecutorService loop() {
@@ -127,7 +138,8 @@ final class FileCache {
         Set<Waiter> waiters = inFlight.remove(lookup);
         discard(entries.remove(lookup));
         if (!closed && result.isReusable()) {
-            store(lookup, new Entry(result, startedNanos, lookup.pathBytes() + result.memoryBytes()));
+            int bytes = Math.max(MIN_ENTRY_BYTES, lookup.pathBytes() + result.memoryBytes());
+            store(lookup, new Entry(result, startedNanos, bytes));
         }
         if (waiters != null) {
             // A copy, because a request that completes at once removes its waiter.
@@ -139,16 +151,13 @@ final class FileCache {
     private void store(FileLookup lookup, Entry entry) {
         entry.result().retain();
         entries.put(lookup, entry);
-        bytes += entry.bytes();
-        while (entries.size() > FileLimits.CACHE_ENTRIES || bytes > FileLimits.CACHE_BYTES) {
-            discard(entries.pollFirstEntry().getValue());
-        }
+        budget.added(entry.bytes());
         scheduleSweep();
     }
 
     private void discard(@Nullable Entry entry) {
         if (entry != null) {
-            bytes -= entry.bytes();
+            budget.removed(entry.bytes());
             entry.result().release();
         }
     }

@@ -7,7 +7,7 @@ final class FileLimits {
     /** Files up to this size are sent from memory, in one write with the head. */
     static final int SMALL_FILE_BYTES = 64 << 10;
 
-    /** The maximum number of lookups that one event loop caches. */
+    /** The maximum number of lookups that all workers together cache. It scales with the heap, as does the next. */
     static final int CACHE_ENTRIES = 8_192;
 
     /** The memory for their paths and small files. */

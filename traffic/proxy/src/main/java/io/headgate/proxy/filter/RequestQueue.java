@@ -1,8 +1,8 @@
 package io.headgate.proxy.filter;
 
 /**
- * The name and bounds of a queue of held or suspended requests. Each event loop gets an equal share of both bounds,
- * rounded up. A request whose body does not fit gets 503.
+ * The name and bounds of a queue of held or suspended requests. Both bounds count for all workers together.
+ * A request whose body does not fit gets 503.
  *
  * @param name identifies the queue across reloads, and for {@code Proxy.admit}
  * @param requests how many requests may wait, {@code 1..}

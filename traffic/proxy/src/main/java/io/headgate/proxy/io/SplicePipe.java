@@ -3,12 +3,14 @@ package io.headgate.proxy.io;
 import io.netty.channel.epoll.Native;
 import io.netty.channel.unix.FileDescriptor;
 import java.io.IOException;
-import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pipe for zero-copy transfers between sockets with {@code splice(2)}. Confined to one event loop, which has a
- * {@link Pool} of them.
+ * A pipe for zero-copy transfers between sockets with {@code splice(2)}. Confined to the event loop that has taken it
+ * from the {@link Pool}.
  *
  * <p>Splicing pays off only with an enlarged pipe: at the default capacity of 64 KiB, the system calls cost as much as
  * copying.
@@ -70,11 +72,11 @@ public final class SplicePipe {
         }
     }
 
-    /** The pipes of one event loop. */
+    /** The pipes of all event loops. Thread-safe and lock-free. */
     public static final class Pool implements AutoCloseable {
-        private final ArrayDeque<SplicePipe> idle = new ArrayDeque<>();
+        private final Deque<SplicePipe> idle = new ConcurrentLinkedDeque<>();
         private final int maxPipes;
-        private int open;
+        private final AtomicInteger open = new AtomicInteger();
 
         /**
          * @param maxPipes the limit on open pipes; each receiver that is slower than its sender holds one
@@ -86,14 +88,13 @@ public final class SplicePipe {
         /** Returns an empty pipe, or null if none is available and the caller must copy instead. */
         public @Nullable SplicePipe take() {
             SplicePipe free = idle.poll();
-            if (free != null || open == maxPipes) {
+            if (free != null || open.getAndUpdate(count -> Math.min(count + 1, maxPipes)) == maxPipes) {
                 return free;
             }
             try {
                 FileDescriptor[] ends = FileDescriptor.pipe();
                 SplicePipe made = new SplicePipe(this, ends[0], ends[1]);
                 if (TcpSyscalls.setPipeSize(ends[1].intValue(), BYTES)) {
-                    open++;
                     return made;
                 }
                 // Linux limits the total pipe capacity per user.
@@ -101,6 +102,7 @@ public final class SplicePipe {
             } catch (IOException _) {
                 // The process is out of file descriptors.
             }
+            open.decrementAndGet();
             return null;
         }
 
@@ -108,7 +110,7 @@ public final class SplicePipe {
             if (pipe.isEmpty()) {
                 idle.push(pipe);
             } else {
-                open--;
+                open.decrementAndGet();
                 pipe.close();
             }
         }
@@ -116,9 +118,10 @@ public final class SplicePipe {
         /** Closes the idle pipes. */
         @Override
         public void close() {
-            idle.forEach(SplicePipe::close);
-            open -= idle.size();
-            idle.clear();
+            for (SplicePipe pipe = idle.poll(); pipe != null; pipe = idle.poll()) {
+                open.decrementAndGet();
+                pipe.close();
+            }
         }
     }
 }

@@ -2,6 +2,8 @@ package io.headgate.proxy.l4;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.proxy.filter.EvictingBudget;
+import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.io.TcpSyscalls;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.route.PoolShares;
@@ -11,7 +13,8 @@ import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.worker.ProxyWorker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,30 +31,39 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     private final ProxyWorker worker;
     private final ListenerStats stats;
     private TcpListener listener;
-    private int maxConnections;
+    private final NodeBudget connections;
+    private final EvictingBudget.Account preambles;
     private long headNanos;
     private long idleNanos;
-    /** The connections whose preamble is incomplete, oldest first. */
-    private final LinkedHashSet<TcpRelay> pendingPreamble = new LinkedHashSet<>();
+    /** The connections whose preamble is incomplete, oldest first, with the times at which they began. */
+    private final SequencedMap<TcpRelay, Long> pendingPreamble = new LinkedHashMap<>();
 
     TcpWorkerListener(ProxyWorker worker, TcpListener listener, ListenerStats stats) {
         this.worker = worker;
         this.stats = stats;
         this.listener = listener;
+        connections = worker.listenerConnections(listener.name());
+        preambles = worker.shared()
+                .evictingBudget("preambles " + listener.name() + " " + listener.bind())
+                .open(
+                        worker.loop(),
+                        () -> Math.max(1, listener().maxConnections() / PREAMBLE_LIMIT_DIVISOR),
+                        () -> pendingPreamble.firstEntry().getValue(),
+                        this::evictOldestPreamble);
         adopt(listener);
     }
 
     /** Switches to a new configuration. Established connections keep their endpoints. */
     void adopt(TcpListener next) {
         listener = next;
-        maxConnections = Math.max(1, -Math.floorDiv(-next.maxConnections(), worker.count()));
         headNanos = next.head().toNanos();
         idleNanos = next.idle().toNanos();
     }
 
-    /** Returns whether the connection limit and the descriptor reserve admit a new connection. Counts rejections. */
+    /** Takes a slot for a new connection, which must then be passed to {@link #accepted}, or counts its rejection. */
     boolean admits(int descriptor) {
-        boolean admitted = stats.open < maxConnections && worker.descriptors().admits(descriptor);
+        boolean admitted =
+                worker.descriptors().admits(descriptor) && connections.tryAcquire(1, listener.maxConnections());
         stats.refused += admitted ? 0 : 1;
         return admitted;
     }
@@ -71,6 +83,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
             return;
         }
         stats.open++;
+        connections.acquire(1);
         new TcpRelay(worker, this, libc, own, client).start(preamble);
     }
 
@@ -83,14 +96,21 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     }
 
     void preambleStarted(TcpRelay relay) {
-        pendingPreamble.add(relay);
-        if (pendingPreamble.size() > Math.max(1, maxConnections / PREAMBLE_LIMIT_DIVISOR)) {
-            pendingPreamble.getFirst().disconnectWith(DisconnectReason.HEAD_TIMEOUT);
+        if (pendingPreamble.putIfAbsent(relay, System.nanoTime()) == null) {
+            preambles.added(1);
         }
     }
 
+    private void evictOldestPreamble() {
+        TcpRelay oldest = pendingPreamble.firstEntry().getKey();
+        preambleComplete(oldest);
+        oldest.disconnectWith(DisconnectReason.HEAD_TIMEOUT);
+    }
+
     void preambleComplete(TcpRelay relay) {
-        pendingPreamble.remove(relay);
+        if (pendingPreamble.remove(relay) != null) {
+            preambles.removed(1);
+        }
     }
 
     /** Returns the pools for {@code serverName}, which is empty without SNI, or null if none matches. */
@@ -106,8 +126,9 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
     }
 
     void closed(TcpRelay relay) {
-        pendingPreamble.remove(relay);
+        preambleComplete(relay);
         stats.open--;
+        connections.release(1);
     }
 
     /** Starts the drain timeout of a removed listener. Its connections continue until that expires. */
@@ -122,6 +143,7 @@ public final class TcpWorkerListener extends TimerWheel.Timer {
                 relay.disconnectWith(DisconnectReason.DRAIN);
             }
         }
+        preambles.close();
     }
 
     TcpListener listener() {

@@ -8,8 +8,9 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded map from client to UDP session that evicts the longest idle session when full. Constant time per datagram;
- * confined to its owner's event loop. Times are monotonic nanoseconds and must not decrease between calls.
+ * A map from client to UDP session, in the order of their last activity. Constant time per datagram;
+ * confined to its owner's event loop. Times are monotonic nanoseconds. If a time is earlier than one before it,
+ * that session's expiry may be late by the difference.
  */
 final class UdpSessionTable<K, S> {
     private static final class Entry<S> {
@@ -32,21 +33,15 @@ final class UdpSessionTable<K, S> {
         if (entry == null) {
             return null;
         }
-        entry.lastActivityNanos = nowNanos;
+        if (nowNanos - entry.lastActivityNanos > 0) {
+            entry.lastActivityNanos = nowNanos;
+        }
         return entry.session;
     }
 
-    /**
-     * Adds the session of a client that has none.
-     *
-     * @param max the maximum number of sessions afterwards, {@code 1..}
-     * @param evicted receives the sessions that were evicted to make room
-     */
-    void add(K client, S session, long nowNanos, int max, Consumer<S> evicted) {
+    /** Adds the session of a client that has none. */
+    void add(K client, S session, long nowNanos) {
         entries.put(client, new Entry<>(session, nowNanos));
-        while (entries.size() > max) {
-            evicted.accept(takeEldest());
-        }
     }
 
     /** Removes the session of {@code client}, if it has one. */
@@ -84,7 +79,8 @@ final class UdpSessionTable<K, S> {
         return entries.firstEntry();
     }
 
-    private S takeEldest() {
+    /** Removes the longest idle session. The table must not be empty. */
+    S takeEldest() {
         return entries.pollFirstEntry().getValue().session;
     }
 }

@@ -4,6 +4,7 @@ import io.headgate.balance.BalancingPolicy;
 import io.headgate.balance.EndpointOutcome;
 import io.headgate.balance.TriedEndpoints;
 import io.headgate.handover.InheritedSockets;
+import io.headgate.proxy.filter.EvictingBudget;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.route.PoolShares;
@@ -48,7 +49,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     private final ListenerStats stats;
     private final UdpSessionTable<UdpSession.Client, UdpSession> sessions = new UdpSessionTable<>();
     private UdpListener listener;
-    private int maxSessions;
+    private final EvictingBudget.Account budget;
     /** The listener's sockets; set once, when they open. */
     private List<UdpListenSocket> sockets = List.of();
 
@@ -64,13 +65,18 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         this.worker = worker;
         this.stats = stats;
         this.listener = listener;
-        adopt(listener);
+        budget = worker.shared()
+                .evictingBudget("sessions " + listener.name() + " " + listener.bind())
+                .open(
+                        worker.loop(),
+                        () -> listener().maxSessions(),
+                        sessions::eldestNanos,
+                        () -> evict(sessions.takeEldest()));
     }
 
     /** Switches to a new configuration. Sessions keep their endpoints. */
     void adopt(UdpListener next) {
         listener = next;
-        maxSessions = Math.max(1, -Math.floorDiv(-next.maxSessions(), worker.count()));
     }
 
     UdpListener listener() {
@@ -223,7 +229,8 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
             dropped(permit.upstream().addresses().isEmpty() ? DropReason.NO_ENDPOINT : DropReason.NO_SOCKET, 1);
             return null;
         }
-        add(client, session, nowNanos);
+        // By the cached time, the new session could seem older than those of other workers.
+        add(client, session, System.nanoTime());
         return session;
     }
 
@@ -233,7 +240,8 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         if (sessions.size() == 0) {
             worker.wheel().arm(this, lastActivityNanos + listener.idle().toNanos());
         }
-        sessions.add(client, session, lastActivityNanos, maxSessions, this::evict);
+        sessions.add(client, session, lastActivityNanos);
+        budget.added(1);
     }
 
     private static long keyHash(UdpSession.Client client, WorkerPool pool) {
@@ -298,6 +306,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
             sessions.remove(session.client());
             session.end(outcome, System.nanoTime());
             stats.open--;
+            budget.removed(1);
         }
     }
 
@@ -361,6 +370,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         }
         sockets.forEach(UdpListenSocket::close);
         worker.wheel().remove(this);
+        budget.close();
         worker.closed(this);
     }
 }

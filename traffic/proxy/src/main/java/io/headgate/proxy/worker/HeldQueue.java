@@ -1,5 +1,6 @@
 package io.headgate.proxy.worker;
 
+import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.QueueTurn;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of waiting requests, ordered by priority and then by arrival, each with its own deadline. Sans-I/O; confined
- * to one event loop.
+ * A queue of waiting requests, ordered by priority and then by arrival, each with its own deadline. Sans-I/O; guarded
+ * by {@code this}. Queues that have the same {@link Usage} fill one capacity.
  *
  * <p>A lower rank means a higher priority. When the queue is full, a new request evicts the newest request of the
  * highest rank that exceeds its reserved share, or is rejected if that rank is its own. An evicted request expires
@@ -32,7 +33,14 @@ public final class HeldQueue<T> {
      */
     static final int MAX_SKIPPED = 1_000;
 
-    /** The queue entry of one request, valid until the request leaves or is dequeued. */
+    /** The occupied slots and the buffered body bytes. */
+    record Usage(NodeBudget slots, NodeBudget bodyBytes) {
+        Usage() {
+            this(new NodeBudget(), new NodeBudget());
+        }
+    }
+
+    /** The queue entry of one request. Only that request's event loop calls its methods. */
     public final class Ticket {
         private final T request;
         private final int rank;
@@ -43,6 +51,8 @@ public final class HeldQueue<T> {
         private long deadlineNanos;
 
         private int bytes;
+        private boolean isQueued = true;
+        private boolean hasLeft;
 
         private Ticket(T request, int rank, long deadlineNanos) {
             this.request = request;
@@ -55,12 +65,13 @@ public final class HeldQueue<T> {
          * Accounts for more buffered body bytes. Returns false, and changes nothing, if they exceed the queue's limit.
          */
         public boolean addBodyBytes(int more) {
-            if (bodyBytes + more > maxBodyBytes) {
-                return false;
+            synchronized (HeldQueue.this) {
+                if (isQueued && !usage.bodyBytes.tryAcquire(more, maxBodyBytes)) {
+                    return false;
+                }
+                bytes += more;
+                return true;
             }
-            bodyBytes += more;
-            bytes += more;
-            return true;
         }
 
         /** Returns the body bytes buffered for this request. */
@@ -70,9 +81,29 @@ public final class HeldQueue<T> {
 
         /** Removes the request from the queue. Idempotent. */
         public void leave() {
-            if (byTime.remove(this)) {
-                byRank.get(rank).remove(this);
-                bodyBytes -= bytes;
+            hasLeft = true;
+            dequeue();
+        }
+
+        /** Returns whether {@link #leave} was called, which may be after another loop has dequeued the request. */
+        boolean hasLeft() {
+            return hasLeft;
+        }
+
+        /** Returns false if the request was no longer queued. */
+        private boolean dequeue() {
+            synchronized (HeldQueue.this) {
+                if (!isQueued) {
+                    return false;
+                }
+                isQueued = false;
+                byTime.remove(this);
+                // An evicted request has passed its slot on.
+                if (byRank.get(rank).remove(this)) {
+                    usage.slots.release(1);
+                }
+                usage.bodyBytes.release(bytes);
+                return true;
             }
         }
 
@@ -93,10 +124,11 @@ public final class HeldQueue<T> {
     private int reservedPerRank;
 
     private long maxBodyBytes;
-    private long bodyBytes;
+    private final Usage usage;
     private long arrivals;
 
-    HeldQueue() {
+    HeldQueue(Usage usage) {
+        this.usage = usage;
         for (int rank = 0; rank < QueueTurn.RANKS; rank++) {
             byRank.add(new LinkedHashSet<>());
         }
@@ -109,16 +141,15 @@ public final class HeldQueue<T> {
     }
 
     /** Sets the capacity, the slots reserved per rank and the limit on buffered body bytes. Evicts no request. */
-    void limit(int capacity, int reservedPerRank, long maxBodyBytes) {
+    synchronized void limit(int capacity, int reservedPerRank, long maxBodyBytes) {
         this.capacity = capacity;
         this.reservedPerRank = reservedPerRank;
         this.maxBodyBytes = maxBodyBytes;
     }
 
     /** Enqueues a request. Returns null if the queue is full and no request can be evicted. */
-    @Nullable
-    Ticket enqueue(T request, int rank, long deadlineNanos, long nowNanos) {
-        if (occupiedSlots() >= capacity) {
+    synchronized @Nullable Ticket enqueue(T request, int rank, long deadlineNanos, long nowNanos) {
+        if (!usage.slots.tryAcquire(1, capacity)) {
             Ticket last = evictionCandidate(rank);
             if (last == null) {
                 return null;
@@ -129,14 +160,6 @@ public final class HeldQueue<T> {
         byRank.get(rank).add(ticket);
         byTime.add(ticket);
         return ticket;
-    }
-
-    private int occupiedSlots() {
-        int taken = 0;
-        for (SequencedSet<Ticket> ofRank : byRank) {
-            taken += ofRank.size();
-        }
-        return taken;
     }
 
     /**
@@ -166,8 +189,7 @@ public final class HeldQueue<T> {
     }
 
     /** Dequeues the oldest unexpired request of {@code rank} that may proceed, or returns null if none is found. */
-    @Nullable
-    T next(int rank, Function<T, QueueTurn.Answer> admission, long nowNanos) {
+    synchronized @Nullable T next(int rank, Function<T, QueueTurn.Answer> admission, long nowNanos) {
         int skipped = 0;
         for (Ticket ticket : byRank.get(rank)) {
             if (ticket.deadlineNanos - nowNanos <= 0) {
@@ -175,7 +197,7 @@ public final class HeldQueue<T> {
             }
             switch (admission.apply(ticket.request)) {
                 case GO -> {
-                    ticket.leave();
+                    ticket.dequeue();
                     return ticket.request;
                 }
                 case ALL_WAIT -> {
@@ -192,38 +214,43 @@ public final class HeldQueue<T> {
     }
 
     /** Dequeues the request that expired first, or returns null if none has expired. */
-    @Nullable
-    T pollExpired(long nowNanos) {
+    synchronized @Nullable T pollExpired(long nowNanos) {
         if (byTime.isEmpty() || byTime.first().deadlineNanos - nowNanos > 0) {
             return null;
         }
         Ticket first = byTime.first();
-        first.leave();
+        first.dequeue();
         return first.request;
     }
 
     /**
      * Dequeues all requests that match {@code filter}, expired or not, in arrival order. Skips requests that leave or
-     * arrive as a side effect of the callback.
+     * arrive as a side effect of the callback. Both functions run outside the lock.
      */
     void drainMatching(Predicate<T> filter, Consumer<T> consumer) {
-        List<Ticket> all = new ArrayList<>(byTime);
+        List<Ticket> all;
+        synchronized (this) {
+            all = new ArrayList<>(byTime);
+        }
         all.sort(Comparator.comparingLong(ticket -> ticket.number));
         for (Ticket ticket : all) {
-            if (byTime.contains(ticket) && filter.test(ticket.request)) {
-                ticket.leave();
+            if (isQueued(ticket) && filter.test(ticket.request) && ticket.dequeue()) {
                 consumer.accept(ticket.request);
             }
         }
     }
 
+    private synchronized boolean isQueued(Ticket ticket) {
+        return ticket.isQueued;
+    }
+
     /** Returns the number of waiting requests. */
-    int size() {
+    synchronized int size() {
         return byTime.size();
     }
 
     /** Returns the earliest deadline, when {@link #pollExpired} is next due. The queue must not be empty. */
-    long wakeNanos() {
+    synchronized long wakeNanos() {
         return byTime.first().deadlineNanos;
     }
 }

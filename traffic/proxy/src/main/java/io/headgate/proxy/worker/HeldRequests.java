@@ -3,25 +3,27 @@ package io.headgate.proxy.worker;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.QueueTurn;
 import io.headgate.proxy.filter.RequestQueue;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.LocalResponse;
+import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The requests of one worker that filters have held or suspended. Confined to that worker's event loop. */
+/**
+ * The requests of one worker that filters have held or suspended. Confined to that worker's event loop.
+ *
+ * <p>Requests that wait for a turn compete with those of other workers, in the {@link TurnQueues}. The others, such as
+ * those that wait for a subrequest, are in queues of this worker. These share only their counts, and so no lock.
+ */
 public final class HeldRequests {
-    /** The interval for polling slots that another event loop has freed: one tick of the timer wheel. */
-    private static final long POLL_NANOS = TimerWheel.TICK_MILLIS * 1_000_000L;
 
     private final ProxyWorker worker;
     private final Map<String, TimedQueue> queues = new HashMap<>();
-    /** The number of entries in {@link #queues} whose requests wait for a {@link QueueTurn}. */
-    private int turnQueues;
-
-    private boolean isPollScheduled;
+    private final TurnQueues turnQueues;
 
     /** The queue's view of a held request. The request has left the queue when it is resumed or rejected. */
     public interface Request {
@@ -36,18 +38,39 @@ public final class HeldRequests {
         void rejectHeld(LocalResponse response);
     }
 
-    /**
-     * A waiting request.
-     *
-     * @param rejection the response to send at the deadline; null if the request resumes instead
-     * @param turn null if admission does not depend on other requests
-     */
-    public record Held(
-            Request request,
-            @Nullable LocalResponse rejection,
-            @Nullable QueueTurn turn) {
-        private void onDeadline(long nowNanos) {
-            if (rejection == null) {
+    /** A waiting request. Any worker may dequeue it, but it continues on its own. */
+    public static final class Held {
+        private final EventLoop loop;
+        private final Request request;
+        private final FilterResult.Hold terms;
+
+        /** Confined to {@link #loop}. */
+        private HeldQueue<Held>.@Nullable Ticket ticket;
+
+        private Held(EventLoop loop, Request request, FilterResult.Hold terms) {
+            this.loop = loop;
+            this.request = request;
+            this.terms = terms;
+        }
+
+        QueueTurn.Answer poll(long nowNanos) {
+            QueueTurn turn = terms.turn();
+            return turn == null ? QueueTurn.Answer.ALL_WAIT : turn.poll(nowNanos);
+        }
+
+        void proceed(long nowNanos) {
+            resume(/* rejection= */ null, nowNanos);
+        }
+
+        private void resume(@Nullable LocalResponse rejection, long nowNanos) {
+            if (!loop.inEventLoop()) {
+                loop.execute(() -> {
+                    // The client may have left meanwhile, and the object may serve another request by now.
+                    if (ticket != null && !ticket.hasLeft()) {
+                        resume(rejection, System.nanoTime());
+                    }
+                });
+            } else if (rejection == null) {
                 request.proceed(nowNanos);
             } else {
                 request.rejectHeld(rejection);
@@ -59,17 +82,23 @@ public final class HeldRequests {
     private final class TimedQueue extends TimerWheel.Timer {
         private final String name;
         private final boolean hasTurns;
-        private final HeldQueue<Held> queue = new HeldQueue<>();
+        private final HeldQueue<Held> queue;
 
         private TimedQueue(String name, boolean hasTurns) {
             this.name = name;
             this.hasTurns = hasTurns;
-            turnQueues += hasTurns ? 1 : 0;
+            queue = hasTurns
+                    ? turnQueues.join(name)
+                    : new HeldQueue<>(worker.shared().get(HeldQueue.Usage.class, name, HeldQueue.Usage::new));
         }
 
+        /** Turns are polled at every tick, because they also depend on the time. */
         private void arm(long nowNanos) {
-            long wakeNanos = queue.wakeNanos();
-            worker.wheel().arm(this, hasTurns && wakeNanos - nowNanos > POLL_NANOS ? nowNanos + POLL_NANOS : wakeNanos);
+            if (!hasTurns && queue.size() > 0) {
+                worker.wheel().arm(this, queue.wakeNanos());
+            } else if (!armed()) {
+                worker.wheel().arm(this, nowNanos);
+            }
         }
 
         /** The timer is not rescheduled when a request leaves, so the queue may be empty by now. */
@@ -77,37 +106,32 @@ public final class HeldRequests {
         public void expired(long nowNanos) {
             try {
                 for (Held due = queue.pollExpired(nowNanos); due != null; due = queue.pollExpired(nowNanos)) {
-                    due.onDeadline(nowNanos);
+                    due.resume(due.terms.rejection(), nowNanos);
                 }
-                admitReady(nowNanos);
+                if (hasTurns) {
+                    TurnQueues.admitReady(queue, nowNanos);
+                }
             } finally {
                 if (queue.size() > 0) {
                     arm(nowNanos);
                 } else {
-                    queues.remove(name);
-                    turnQueues -= hasTurns ? 1 : 0;
+                    close();
                 }
             }
         }
 
-        /** Resumes the requests that may proceed. Polls every rank, since a blocked rank need not block higher ones. */
-        private void admitReady(long nowNanos) {
-            for (int rank = 0; hasTurns && rank < QueueTurn.RANKS; rank++) {
-                Held next = queue.next(rank, held -> poll(held, nowNanos), nowNanos);
-                while (next != null) {
-                    next.request().proceed(nowNanos);
-                    next = queue.next(rank, held -> poll(held, nowNanos), nowNanos);
-                }
+        private void close() {
+            worker.wheel().remove(this);
+            queues.remove(name);
+            if (hasTurns) {
+                turnQueues.leave(name);
             }
-        }
-
-        private static QueueTurn.Answer poll(Held held, long nowNanos) {
-            return held.turn() == null ? QueueTurn.Answer.ALL_WAIT : held.turn().poll(nowNanos);
         }
     }
 
-    HeldRequests(ProxyWorker worker) {
+    HeldRequests(ProxyWorker worker, SharedResources shared) {
         this.worker = worker;
+        turnQueues = shared.get(TurnQueues.class, "held requests", TurnQueues::new);
     }
 
     /** Enqueues a request. Returns null if the queue is full. */
@@ -115,41 +139,30 @@ public final class HeldRequests {
         RequestQueue in = terms.queue();
         QueueTurn turn = terms.turn();
         TimedQueue timed = queues.computeIfAbsent(in.name(), name -> new TimedQueue(name, turn != null));
-        int capacity = (int) share(in.requests());
-        timed.queue.limit(capacity, capacity * in.sharePercent() / 100, share(in.bodyBytes()));
-        HeldQueue<Held>.Ticket ticket = timed.queue.enqueue(
-                new Held(request, terms.rejection(), turn),
-                turn == null ? 0 : turn.rank(),
-                terms.untilNanos(),
-                nowNanos);
+        timed.queue.limit(in.requests(), (int) ((long) in.requests() * in.sharePercent() / 100), in.bodyBytes());
+        var held = new Held(worker.loop(), request, terms);
+        held.ticket = timed.queue.enqueue(held, turn == null ? 0 : turn.rank(), terms.untilNanos(), nowNanos);
         timed.arm(nowNanos);
-        return ticket;
+        if (turn != null && held.ticket != null) {
+            // Another worker may have freed a slot since the filter found none.
+            turnQueues.schedulePoll(worker.loop());
+        }
+        return held.ticket;
     }
 
     /** Signals that a request of this loop has completed. The queues are polled after the current event. */
     public void requestCompleted() {
-        if (turnQueues > 0 && !isPollScheduled) {
-            isPollScheduled = true;
-            worker.loop().execute(() -> {
-                isPollScheduled = false;
-                long nowNanos = System.nanoTime();
-                List.copyOf(queues.values()).forEach(timed -> timed.admitReady(nowNanos));
-            });
-        }
-    }
-
-    /** Returns this worker's share of a node-wide limit, rounded up. */
-    private long share(long nodeLimit) {
-        return -Math.floorDiv(-nodeLimit, worker.count());
+        turnQueues.schedulePoll(worker.loop());
     }
 
     /** Resumes the requests that wait for these removed pools, because they can no longer be admitted. */
     void poolsRemoved(Set<String> names, long nowNanos) {
         for (TimedQueue timed : List.copyOf(queues.values())) {
             timed.queue.drainMatching(
-                    held -> held.request().poolName() != null
-                            && names.contains(held.request().poolName()),
-                    held -> held.request().proceed(nowNanos));
+                    held -> held.loop.inEventLoop()
+                            && held.request.poolName() != null
+                            && names.contains(held.request.poolName()),
+                    held -> held.proceed(nowNanos));
         }
     }
 
@@ -162,7 +175,7 @@ public final class HeldRequests {
         for (int left = Math.min(maxRequests, timed.queue.size()); left > 0; left--) {
             Held next = timed.queue.next(nowNanos);
             if (next != null) {
-                next.request().proceed(nowNanos);
+                next.proceed(nowNanos);
             }
         }
     }

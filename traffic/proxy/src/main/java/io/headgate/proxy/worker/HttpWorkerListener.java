@@ -2,28 +2,28 @@ package io.headgate.proxy.worker;
 
 import io.headgate.http.HeadLimits;
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.stats.ListenerStats;
 
 /**
- * One worker's state for an {@link HttpListener}: its share of the connection limit, timeouts and counters. Confined to
+ * One worker's state for an {@link HttpListener}: the connection limit, timeouts and counters. Confined to
  * that worker's event loop; lives while the listener keeps its name and address.
  */
 public final class HttpWorkerListener {
     private HttpListener listener;
     private final ListenerStats stats;
-    private final int workers;
+    private final NodeBudget connections;
     private RequestHead head;
-    private int maxConnections;
     private long headTimeoutNanos;
     private long idleTimeoutNanos;
     private long bodyTimeoutNanos;
     private boolean isRemoved;
 
-    HttpWorkerListener(HttpListener listener, ListenerStats stats, int workers) {
+    HttpWorkerListener(HttpListener listener, ListenerStats stats, NodeBudget connections) {
         this.listener = listener;
         this.stats = stats;
-        this.workers = workers;
+        this.connections = connections;
         head = new RequestHead(listener.headLimits());
         adopt(listener);
     }
@@ -34,7 +34,6 @@ public final class HttpWorkerListener {
             head = new RequestHead(next.headLimits());
         }
         listener = next;
-        maxConnections = Math.max(1, -Math.floorDiv(-next.maxConnections(), workers));
         headTimeoutNanos = next.timeouts().head().toNanos();
         idleTimeoutNanos = next.timeouts().idle().toNanos();
         bodyTimeoutNanos = next.timeouts().body().toNanos();
@@ -66,9 +65,19 @@ public final class HttpWorkerListener {
         return listener.headLimits();
     }
 
-    /** This worker's share of the listener's connections. */
-    public int maxConnections() {
-        return maxConnections;
+    /** Counts a new connection, unless the listener is at its limit. {@link #connectionClosed} must follow. */
+    public boolean admitConnection() {
+        if (!connections.tryAcquire(1, listener.maxConnections())) {
+            return false;
+        }
+        stats.accepted++;
+        stats.open++;
+        return true;
+    }
+
+    public void connectionClosed() {
+        stats.open--;
+        connections.release(1);
     }
 
     public long headTimeoutNanos() {

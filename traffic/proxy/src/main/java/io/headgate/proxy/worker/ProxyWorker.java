@@ -12,6 +12,8 @@ import io.headgate.proxy.accesslog.AccessLog;
 import io.headgate.proxy.accesslog.AccessLogWriter;
 import io.headgate.proxy.accesslog.CompletedExchange;
 import io.headgate.proxy.accesslog.ExchangeObserver;
+import io.headgate.proxy.filter.NodeBudget;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.proxy.io.IoTransport;
@@ -57,6 +59,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -76,16 +79,16 @@ public final class ProxyWorker {
 
     private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The pipes per worker. Linux allows an unprivileged user 256 pipes of the size that {@link SplicePipe} uses. */
-    private static final int SPLICE_PIPES = 64;
+    /** Half of the 256 pipes of this size that Linux allows an unprivileged user: a handover runs two processes. */
+    private static final int SPLICE_PIPES = 128;
 
     private final int index;
-    private final int count;
     private final EventLoop loop;
     private final ProxyEvent.Sink events;
     private final FileDescriptorGuard descriptors;
+    private final SharedResources shared;
     private final TimerWheel wheel;
-    private final HeldRequests held = new HeldRequests(this);
+    private final HeldRequests held;
     private final FilterChain filterChain = new FilterChain(this);
     private final ResponsePhase responsePhase = new ResponsePhase();
     private final IdentityHashMap<WorkerLocal<?>, Object> locals = new IdentityHashMap<>();
@@ -107,7 +110,7 @@ public final class ProxyWorker {
     /** Allocated on first use. */
     private @Nullable ByteBuf datagramBuffer;
 
-    private final SplicePipe.Pool splicePipes = new SplicePipe.Pool(SPLICE_PIPES);
+    private final SplicePipe.Pool splicePipes;
 
     private final Map<String, HttpWorkerListener> listeners = new HashMap<>();
     private final Map<String, ListenSocket> listenSockets = new HashMap<>();
@@ -135,8 +138,8 @@ public final class ProxyWorker {
     private @Nullable AccessLogWriter accessLog;
     private Set<String> secretParameters = Set.of();
     private @Nullable ExchangeObserver exchangeObserver;
-    /** The earliest time at which another successful request is sampled. */
-    private long nextSampleNanos;
+    /** The earliest time at which another successful request is sampled. Shared by all workers. */
+    private final AtomicLong nextSampleNanos;
 
     private @Nullable RoundTripObserver roundTripObserver;
     /**
@@ -181,19 +184,23 @@ public final class ProxyWorker {
 
     public ProxyWorker(
             int index,
-            int count,
+            
             EventLoop loop,
             IoTransport transport,
             ProxyEvent.Sink events,
             FileDescriptorGuard descriptors,
             SharedPools sharedPools,
+            SharedResources shared,
             Function<ProxyWorker, ConnectionFactory> upstreamConnections,
             long randomSeed) {
         this.index = index;
-        this.count = count;
         this.loop = loop;
         this.events = events;
         this.descriptors = descriptors;
+        this.shared = shared;
+        held = new HeldRequests(this, shared);
+        splicePipes = shared.get(SplicePipe.Pool.class, "relays", () -> new SplicePipe.Pool(SPLICE_PIPES));
+        nextSampleNanos = shared.get(AtomicLong.class, "next sample", () -> new AtomicLong(System.nanoTime()));
         random = new SplittableRandom(randomSeed);
         allocator = ByteBufAllocator.DEFAULT;
         wheel = new TimerWheel(System.nanoTime());
@@ -223,8 +230,8 @@ public final class ProxyWorker {
         return index;
     }
 
-    public int count() {
-        return count;
+    public SharedResources shared() {
+        return shared;
     }
 
     public EventLoop loop() {
@@ -265,7 +272,7 @@ public final class ProxyWorker {
     public <T> T local(WorkerLocal<T> key) {
         Object state = locals.get(key);
         if (state == null) {
-            state = key.create(loop);
+            state = key.create(loop, shared);
             locals.put(key, state);
         }
         return key.cast(state);
@@ -341,7 +348,7 @@ public final class ProxyWorker {
             if (listener instanceof HttpListener http) {
                 HttpWorkerListener same = old.remove(http.name());
                 if (same == null) {
-                    same = new HttpWorkerListener(http, listenerStats(http.name()), count);
+                    same = new HttpWorkerListener(http, listenerStats(http.name()), listenerConnections(http.name()));
                 } else {
                     same.adopt(http);
                 }
@@ -393,6 +400,11 @@ public final class ProxyWorker {
 
     private List<HostTable<VirtualHost>> hostTables() {
         return listeners.values().stream().map(each -> each.listener().hosts()).toList();
+    }
+
+    /** Returns the count of a listener's connections on all workers. */
+    public NodeBudget listenerConnections(String name) {
+        return shared.budget("connections " + name);
     }
 
     public ListenerStats listenerStats(String name) {
@@ -571,7 +583,6 @@ public final class ProxyWorker {
 
     public void observeExchanges(ExchangeObserver observer) {
         exchangeObserver = observer;
-        nextSampleNanos = recentNanos();
     }
 
     /** Returns the observer of completed requests, or null if none is set. */
@@ -579,13 +590,11 @@ public final class ProxyWorker {
         return exchangeObserver;
     }
 
-    /** Returns whether to report a successful request to the observer: at most one per second. */
+    /** Returns whether to report a successful request to the observer: at most one per second on the node. */
     public boolean isSampleDue() {
-        if (recentNanos() - nextSampleNanos < 0) {
-            return false;
-        }
-        nextSampleNanos = recentNanos() + SAMPLE_INTERVAL_NANOS;
-        return true;
+        long dueNanos = nextSampleNanos.get();
+        return recentNanos() - dueNanos >= 0
+                && nextSampleNanos.compareAndSet(dueNanos, recentNanos() + SAMPLE_INTERVAL_NANOS);
     }
 
     /** Logs a request whose head could not be read. */

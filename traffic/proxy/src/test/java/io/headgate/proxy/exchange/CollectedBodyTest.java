@@ -9,6 +9,7 @@ import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.RequestQueue;
 import io.headgate.proxy.filter.Resumer;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RawHttp2Connection;
@@ -38,7 +39,7 @@ final class CollectedBodyTest {
     private static final int MAX_BYTES = FilterResult.ReadBody.MAX_BYTES;
 
     @AutoClose
-    private final RunningProxy proxy = new RunningProxy(1);
+    private final RunningProxy proxy = new RunningProxy(4);
 
     private final BlockingQueue<Integer> handledLengths = new LinkedBlockingQueue<>();
     private final BlockingQueue<Integer> completedStatuses = new LinkedBlockingQueue<>();
@@ -200,7 +201,7 @@ final class CollectedBodyTest {
         InetSocketAddress address = serve(reading(MAX_BYTES));
         gate = new CompletableFuture<>();
         String body = "x".repeat(MAX_BYTES);
-        for (long fitting = CollectedBody.BUDGET_BYTES / (MAX_BYTES + CollectedBody.REQUEST_BYTES);
+        for (long fitting = SharedResources.BASE_HEAP_BYTES / 8 / (MAX_BYTES + CollectedBody.REQUEST_BYTES);
                 fitting > 0;
                 fitting--) {
             TestClient client = TestClient.Version.HTTP1.connect(address).post(body);

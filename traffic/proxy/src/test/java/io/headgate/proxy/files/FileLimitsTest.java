@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.proxy.message.LocalResponse;
-import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.testkit.Await;
@@ -47,7 +47,7 @@ final class FileLimitsTest {
     @TempDir
     private Path directory;
 
-    private final RunningProxy proxy = new RunningProxy(1);
+    private final RunningProxy proxy = new RunningProxy(4);
     private final ObservedFileOpener disk = new ObservedFileOpener(FileOpener.system());
 
     @AfterEach
@@ -126,11 +126,10 @@ final class FileLimitsTest {
         };
         proxy.serve(SnapshotBuilder.to().filters(lookUp));
 
-        try (RawHttp1Connection connection = proxy.connect()) {
-            for (int id = 0; id <= capacity; id++) {
-                assertThat(files.getFirst().isClosed).isFalse();
-                connection.send("GET /" + id + " HTTP/1.1\r\nHost: a\r\n\r\n").read();
-            }
+        // Each connection may reach another worker.
+        for (int id = 0; id <= capacity; id++) {
+            assertThat(files.getFirst().isClosed).isFalse();
+            proxy.get("/" + id);
         }
 
         Await.until("the oldest file to be closed", () -> files.getFirst().isClosed);
@@ -138,18 +137,20 @@ final class FileLimitsTest {
     }
 
     /** Returns a cache on {@code loop} whose entries leave only by eviction, however long the test takes. */
-    private static FileCache cacheWithoutSweep(ScheduledExecutorService loop) {
-        return FileCache.LOCAL.create(new ScheduledThreadPoolExecutor(0) {
-            @Override
-            public void execute(Runnable task) {
-                loop.execute(task);
-            }
+    private static FileCache cacheWithoutSweep(ScheduledExecutorService loop, SharedResources shared) {
+        return FileCache.LOCAL.create(
+                new ScheduledThreadPoolExecutor(0) {
+                    @Override
+                    public void execute(Runnable task) {
+                        loop.execute(task);
+                    }
 
-            @Override
-            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-                return loop.schedule(() -> {}, delay, unit);
-            }
-        });
+                    @Override
+                    public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                        return loop.schedule(() -> {}, delay, unit);
+                    }
+                },
+                shared);
     }
 
     @Tag("exhaustive")

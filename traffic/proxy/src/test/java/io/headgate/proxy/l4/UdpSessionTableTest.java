@@ -50,10 +50,11 @@ class UdpSessionTableTest {
                 default -> {
                     assertThat(table.touch(client, now)).isEqualTo(known ? "s" + client : null);
                     if (!known) {
-                        table.add(client, "s" + client, now, MAX, told::add);
+                        table.add(client, "s" + client, now);
                     }
                     model.add(new Heard(client, now));
                     if (model.size() > MAX) {
+                        told.add(table.takeEldest());
                         expected.add("s" + model.removeFirst().client());
                     }
                 }

@@ -2,6 +2,7 @@ package io.headgate.proxy.testing;
 
 import io.headgate.balance.EndpointHealth;
 import io.headgate.proxy.Proxy;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.health.HealthUpdate;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.EndpointStats;
@@ -30,7 +31,7 @@ public final class RunningProxy implements AutoCloseable {
 
     /** With {@link IoTransport#NIO}, successive connections go to successive workers. */
     public RunningProxy(int workers, IoTransport transport) {
-        proxy = new Proxy(workers, transport, events::add);
+        proxy = new Proxy(workers, transport, events::add, new SharedResources(SharedResources.BASE_HEAP_BYTES));
         proxy.health().subscribe(Runnable::run, verdicts::addAll);
     }
 

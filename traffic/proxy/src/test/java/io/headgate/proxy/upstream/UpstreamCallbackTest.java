@@ -10,6 +10,7 @@ import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.HttpConnectionFactory;
 import io.headgate.proxy.exchange.EndpointSelector;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.io.FileDescriptorGuard;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.message.WebSocketHandshake;
@@ -47,12 +48,13 @@ class UpstreamCallbackTest {
     private final SharedPools pools = new SharedPools(_ -> {});
     private final ProxyWorker worker = new ProxyWorker(
             /* index= */ 0,
-            /* count= */ 1,
+            
             group.next(),
             IoTransport.AUTO.resolve(),
             _ -> {},
             new FileDescriptorGuard(FileDescriptorGuard.allowed(), _ -> {}),
             pools,
+            new SharedResources(SharedResources.BASE_HEAP_BYTES),
             HttpConnectionFactory::new,
             /* randomSeed= */ 1);
 

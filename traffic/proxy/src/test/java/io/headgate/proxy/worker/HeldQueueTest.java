@@ -10,6 +10,7 @@ import io.headgate.proxy.filter.QueueTurn;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +27,24 @@ class HeldQueueTest {
     }
 
     @Test
+    void aRequestOnItsWayToItsOwnWorkerIsNotChargedAndCanStillLeave() {
+        var usage = new HeldQueue.Usage();
+        var queue = new HeldQueue<String>(usage);
+        queue.limit(/* capacity= */ 1, /* reservedPerRank= */ 0, /* maxBodyBytes= */ 10);
+        var ticket = Objects.requireNonNull(queue.enqueue("a", 0, /* deadlineNanos= */ 1, /* nowNanos= */ 0));
+        assertThat(queue.next(/* nowNanos= */ 0)).isEqualTo("a");
+        assertThat(ticket.hasLeft()).isFalse();
+        assertThat(ticket.addBodyBytes(5)).isTrue();
+        ticket.leave();
+        assertThat(ticket.hasLeft()).isTrue();
+        assertThat(usage.slots().used()).isZero();
+        assertThat(usage.bodyBytes().used()).isZero();
+    }
+
+    @Test
     void soManyArePassedOverThatToAskCostsAsMuchAsOneRequest() {
         int all = HeldQueue.MAX_SKIPPED + 1;
-        var queue = new HeldQueue<Integer>();
+        var queue = new HeldQueue<Integer>(new HeldQueue.Usage());
         queue.limit(all, /* reservedPerRank= */ 0, /* maxBodyBytes= */ 0);
         for (int number = 0; number < all; number++) {
             assertThat(queue.enqueue(number, 0, /* deadlineNanos= */ 1, /* nowNanos= */ 0))
@@ -73,7 +89,7 @@ class HeldQueueTest {
     /** The queue, and beside it a list that says what the queue has to do. */
     private static final class Model {
         private final TestCase tc;
-        private final HeldQueue<Guest> queue = new HeldQueue<>();
+        private final HeldQueue<Guest> queue = new HeldQueue<>(new HeldQueue.Usage());
         private final List<Guest> waiting = new ArrayList<>();
         private final List<Guest> gone = new ArrayList<>();
         private int most;

@@ -1,43 +1,68 @@
 package io.headgate.configuration.filter.compress;
 
 import io.headgate.configuration.filter.compress.CompressionPolicy.Encoding;
+import io.headgate.proxy.filter.EvictingBudget;
+import io.headgate.proxy.filter.NodeBudget;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The encoders of one event loop: bounds the memory of those in use, and keeps a few idle ones, because creating one
  * costs more than compressing a small body. Confined to that loop.
+ *
+ * <p>The budgets count for all loops together, and scale with the heap. Idle encoders may use the memory that active
+ * ones do not, so that many loops can each keep one.
  */
 final class EncoderPool {
     /** Enough for 250 concurrent gzip responses, 32 with zstd or 21 with Brotli, at the default levels. */
     static final int MAX_ACTIVE_BYTES = 64 << 20;
 
+    /** The memory beyond that of active encoders, and the most that one loop keeps after a burst. */
     private static final int MAX_IDLE_BYTES = 16 << 20;
 
     static final WorkerLocal<EncoderPool> OF_WORKER =
-            new WorkerLocal<>(EncoderPool.class, _ -> new EncoderPool(), EncoderPool::close);
+            new WorkerLocal<>(EncoderPool.class, EncoderPool::new, EncoderPool::close);
 
-    private record Idle(Encoding encoding, StreamEncoder encoder) {}
+    private record Idle(Encoding encoding, StreamEncoder encoder, long sinceNanos) {}
 
     /** The most recently used comes first. */
     private final ArrayDeque<Idle> idle = new ArrayDeque<>();
 
-    private int activeBytes;
+    private final NodeBudget activeBytes;
+    private final long maxActiveBytes;
+    private final EvictingBudget.Account idleBudget;
     private int idleBytes;
+
+    EncoderPool(Executor loop, SharedResources shared) {
+        activeBytes = shared.budget("active encoders");
+        maxActiveBytes = shared.scaled(MAX_ACTIVE_BYTES);
+        long maxBytes = shared.scaled(MAX_ACTIVE_BYTES + MAX_IDLE_BYTES);
+        idleBudget = shared.evictingBudget("idle encoders")
+                .open(loop, () -> maxBytes - activeBytes.used(), () -> idle.getLast().sinceNanos, this::closeOldest);
+    }
 
     /** Returns an encoder, which must be passed to {@link #recycle} or {@link #discard}; null at the memory limit. */
     @Nullable
     StreamEncoder acquire(Encoding encoding) {
         int bytes = StreamEncoders.memoryBytes(encoding);
-        if (activeBytes + bytes > MAX_ACTIVE_BYTES) {
+        if (!activeBytes.tryAcquire(bytes, maxActiveBytes)) {
             return null;
         }
         StreamEncoder reused = takeIdle(encoding);
-        StreamEncoder encoder = reused != null ? reused : StreamEncoders.create(encoding);
-        activeBytes += bytes;
-        return encoder;
+        if (reused != null) {
+            return reused;
+        }
+        try {
+            idleBudget.trim();
+            return StreamEncoders.create(encoding);
+        } catch (RuntimeException | Error e) {
+            activeBytes.release(bytes);
+            throw e;
+        }
     }
 
     private @Nullable StreamEncoder takeIdle(Encoding encoding) {
@@ -45,7 +70,7 @@ final class EncoderPool {
             Idle candidate = candidates.next();
             if (candidate.encoding.equals(encoding)) {
                 candidates.remove();
-                idleBytes -= StreamEncoders.memoryBytes(encoding);
+                refund(candidate);
                 return candidate.encoder;
             }
         }
@@ -55,15 +80,16 @@ final class EncoderPool {
     /** Takes back an encoder that has finished its body. */
     void recycle(Encoding encoding, StreamEncoder encoder) {
         int bytes = StreamEncoders.memoryBytes(encoding);
-        activeBytes -= bytes;
+        activeBytes.release(bytes);
         idleBytes += bytes;
-        idle.addFirst(new Idle(encoding, encoder));
+        idle.addFirst(new Idle(encoding, encoder, System.nanoTime()));
+        idleBudget.added(bytes);
         shrinkTo(MAX_IDLE_BYTES);
     }
 
     /** Frees an encoder whose body was cut short, and which may still hold a part of it. */
     void discard(Encoding encoding, StreamEncoder encoder) {
-        activeBytes -= StreamEncoders.memoryBytes(encoding);
+        activeBytes.release(StreamEncoders.memoryBytes(encoding));
         encoder.close();
     }
 
@@ -73,9 +99,19 @@ final class EncoderPool {
 
     private void shrinkTo(int maxBytes) {
         while (idleBytes > maxBytes) {
-            Idle oldest = idle.removeLast();
-            idleBytes -= StreamEncoders.memoryBytes(oldest.encoding);
-            oldest.encoder.close();
+            closeOldest();
         }
+    }
+
+    private void closeOldest() {
+        Idle oldest = idle.removeLast();
+        refund(oldest);
+        oldest.encoder.close();
+    }
+
+    private void refund(Idle removed) {
+        int bytes = StreamEncoders.memoryBytes(removed.encoding);
+        idleBytes -= bytes;
+        idleBudget.removed(bytes);
     }
 }

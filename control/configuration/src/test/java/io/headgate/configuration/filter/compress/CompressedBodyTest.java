@@ -6,6 +6,7 @@ import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import com.github.luben.zstd.ZstdInputStream;
 import io.headgate.configuration.filter.compress.CompressionPolicy.Encoding;
 import io.headgate.proxy.filter.BodyTransformer.Mode;
+import io.headgate.proxy.filter.SharedResources;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -26,8 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class CompressedBodyTest {
+    private final SharedResources shared = new SharedResources(SharedResources.BASE_HEAP_BYTES);
+
     @AutoClose
-    private final EncoderPool pool = new EncoderPool();
+    private final EncoderPool pool = new EncoderPool(Runnable::run, shared);
 
     private CompressedBody body(Encoding encoding) {
         return new CompressedBody(encoding, Objects.requireNonNull(pool.acquire(encoding)), pool, (_, _) -> {});
@@ -120,6 +123,9 @@ final class CompressedBodyTest {
         }
         assertThat(pool.acquire(encoding)).isNull();
 
+        assertThat(new EncoderPool(Runnable::run, shared).acquire(encoding))
+                .as("on another worker")
+                .isNull();
         pool.recycle(encoding, first);
         assertThat(pool.acquire(encoding)).isSameAs(first);
         others.removeLast().close();
@@ -128,5 +134,25 @@ final class CompressedBodyTest {
 
         others.forEach(CompressedBody::close);
         pool.discard(encoding, first);
+    }
+
+    @Test
+    void theIdleEncodersOfAllWorkersShareOneBudget() {
+        var encoding = new Encoding(ContentCoding.ZSTD, 3);
+        List<EncoderPool> workers = new ArrayList<>();
+        List<StreamEncoder> encoders = new ArrayList<>();
+        // Forty fit.
+        for (int i = 0; i < 41; i++) {
+            workers.add(new EncoderPool(Runnable::run, shared));
+            encoders.add(Objects.requireNonNull(workers.getLast().acquire(encoding)));
+            workers.getLast().recycle(encoding, encoders.getLast());
+        }
+        for (int i = 40; i >= 0; i--) {
+            StreamEncoder again = Objects.requireNonNull(workers.get(i).acquire(encoding));
+            assertThat(again.equals(encoders.get(i)))
+                    .as("worker %d kept its encoder", i)
+                    .isEqualTo(i > 0);
+            workers.get(i).discard(encoding, again);
+        }
     }
 }

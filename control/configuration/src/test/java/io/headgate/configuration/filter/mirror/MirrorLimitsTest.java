@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the bounds on what a mirror that does not respond can cost an event loop. */
+/** Tests the bounds on what a mirror that does not respond can cost a node. */
 @Tag("slow")
 final class MirrorLimitsTest {
     private static final int MAX_COPIES = 1_024;

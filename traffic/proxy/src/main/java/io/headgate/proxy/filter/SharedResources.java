@@ -1,0 +1,75 @@
+package io.headgate.proxy.filter;
+
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The objects that all workers of one proxy share, such as the counts of its limits. Thread-safe.
+ *
+ * <p>An object is created at its first use, and lives for as long as a worker refers to it. So the count of a removed
+ * listener lasts until its last connection has closed, and no worker has to find out that it is the last user.
+ */
+public final class SharedResources {
+    /** The heap for which memory budgets are stated. */
+    public static final long BASE_HEAP_BYTES = 512L << 20;
+
+    private static final int MAX_SCALE = 32;
+
+    private record Key(Class<?> type, String name) {}
+
+    private final Map<Key, WeakReference<Object>> objects = new ConcurrentHashMap<>();
+    private final long heapBytes;
+
+    /** The size of {@link #objects} after collected objects were last removed. Guarded by {@code this}. */
+    private int prunedSize;
+
+    /** @param heapBytes the maximum size of the heap */
+    public SharedResources(long heapBytes) {
+        this.heapBytes = heapBytes;
+    }
+
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Returns a memory budget: {@code base} for each full {@link #BASE_HEAP_BYTES} of heap, 1 to 32 times. */
+    public long scaled(long base) {
+        return base * Math.clamp(heapBytes / BASE_HEAP_BYTES, 1, MAX_SCALE);
+    }
+
+    /** Returns the object of this type and name, which the caller must retain. Locks only to create it. */
+    public <T> T get(Class<T> type, String name, Supplier<T> create) {
+        var key = new Key(type, name);
+        Object found = find(key);
+        return type.cast(found != null ? found : addIfAbsent(key, create.get()));
+    }
+
+    public NodeBudget budget(String name) {
+        return get(NodeBudget.class, name, NodeBudget::new);
+    }
+
+    public EvictingBudget evictingBudget(String name) {
+        return get(EvictingBudget.class, name, EvictingBudget::new);
+    }
+
+    private @Nullable Object find(Key key) {
+        WeakReference<Object> reference = objects.get(key);
+        return reference == null ? null : reference.get();
+    }
+
+    private synchronized Object addIfAbsent(Key key, Object created) {
+        Object found = find(key);
+        if (found != null) {
+            return found;
+        }
+        if (objects.size() > 2 * prunedSize) {
+            objects.values().removeIf(reference -> reference.refersTo(null));
+            prunedSize = objects.size();
+        }
+        objects.put(key, new WeakReference<>(created));
+        return created;
+    }
+}
