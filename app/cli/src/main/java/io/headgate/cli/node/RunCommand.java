@@ -82,7 +82,10 @@ public final class RunCommand {
         CommandSpecs.add(
                 spec,
                 CommandSpecs.option(
-                        "--workers", "N", Integer.class, "Number of event loops (default: one per processor)."),
+                        "--workers",
+                        "N",
+                        Integer.class,
+                        "Number of event loops (default: one per processor, if memory allows)."),
                 CommandSpecs.option(
                         "--transport",
                         "NAME",
@@ -142,7 +145,9 @@ public final class RunCommand {
                     spec.commandLine(), spec.positionalParameters().getFirst(), "Missing required parameter: 'FILE'");
         }
         Path file = given.matchedPositionalValue(0, NodeRuntime.Settings.NO_FILE);
-        int workers = given.matchedOptionValue("--workers", Runtime.getRuntime().availableProcessors());
+        int workers = given.hasMatchedOption("--workers")
+                ? given.matchedOptionValue("--workers", 0)
+                : DefaultWorkers.ofThisProcess().count();
         String site = given.matchedOptionValue("--site", null);
         Path roundTrips = given.matchedOptionValue("--round-trips", null);
         if (roundTrips != null && site == null) {
@@ -166,8 +171,9 @@ public final class RunCommand {
         EventFormat logFormat = given.matchedOptionValue("--log-format", EventFormat.TEXT);
         Path data = given.matchedOptionValue(
                 "--data", SecretFile.defaultDirectory(System.getenv(), System.getProperty("user.home", "")));
-        if (workers < 1 || workers > 1024) {
-            throw new ParameterException(spec.commandLine(), "--workers: " + workers + " (expected: 1..1024)");
+        if (workers < 1 || workers > DefaultWorkers.MAX) {
+            throw new ParameterException(
+                    spec.commandLine(), "--workers: " + workers + " (expected: 1.." + DefaultWorkers.MAX + ")");
         }
         if (isController && own != null && !own.atStart().isEdge()) {
             return CommandError.say(
@@ -194,6 +200,12 @@ public final class RunCommand {
         try (var end = new GracefulShutdown(manager, events);
                 var _ = new EventWriter(events, spec.commandLine().getErr(), logFormat)) {
             LibraryLog.tellTo(events);
+            if (!given.hasMatchedOption("--workers")
+                    && (own == null || own.atStart().isEdge())) {
+                DefaultWorkers.ofThisProcess()
+                        .reduction()
+                        .ifPresent(message -> events.publish(NodeEvent.Kind.PROBLEM, message));
+            }
             return run(settings, own, end);
         } finally {
             LibraryLog.tellTo(null);

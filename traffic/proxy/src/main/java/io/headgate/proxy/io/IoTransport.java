@@ -30,6 +30,7 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerDomainSocketChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
+import io.netty.util.internal.PlatformDependent;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -53,6 +54,13 @@ public enum IoTransport {
 
     /** Held while creating event loops or loading TLS: some Netty classes cannot be initialized concurrently. */
     public static final Object INIT_LOCK = new Object();
+
+    /** Returns the limit on the direct memory from which all transports allocate their buffers. */
+    public static long maxDirectBytes() {
+        synchronized (INIT_LOCK) {
+            return PlatformDependent.maxDirectMemory();
+        }
+    }
 
     /** Returns the transport that {@link #AUTO} selects on this machine; any other transport returns itself. */
     public IoTransport resolve() {
