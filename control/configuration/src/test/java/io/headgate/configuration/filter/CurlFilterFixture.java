@@ -11,6 +11,7 @@ import io.headgate.configuration.filter.spi.FilterRow;
 import io.headgate.configuration.filter.spi.RouteFilterType;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
+import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
@@ -61,7 +62,8 @@ public final class CurlFilterFixture implements AutoCloseable {
         }
     }
 
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy =
+            new Proxy(1, IoTransport.NIO, _ -> {}, new SharedResources(SharedResources.BASE_HEAP_BYTES));
     private final int port = FreePorts.next();
     private final ServerSocket endpoint = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private volatile EndpointScript script = _ -> {};

@@ -7,6 +7,7 @@
  *
  * <p>The worker also owns the machinery of HTTP filters: {@code FilterChain} runs the request phase, {@code
  * ResponsePhase} the response phase, and {@code HeldRequests} queues the requests that filters have held or suspended.
+ * Those that wait at a concurrency limit are in the {@code TurnQueues}, which all workers share.
  *
  * <p>This package implements no protocol. A listener's socket is a {@code ListenSocket}, and a client connection
  * registers as a {@code ProxyWorker.Drainable} so that a drain can wait for it.

@@ -3,6 +3,7 @@ package io.headgate.proxy.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.Proxy;
+import io.headgate.proxy.cgi.ErrorOutputLog;
 import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
@@ -15,20 +16,26 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.stats.ListenerStats;
+import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.testing.Layer4Snapshot;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.TcpEndpoint;
 import io.headgate.proxy.testing.UdpEcho;
+import io.headgate.proxy.upstream.Pool;
 import io.headgate.testkit.Await;
 import java.io.IOException;
+import java.lang.ref.Reference;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -284,6 +291,31 @@ final class NodeWideLimitsTest {
         Await.until(
                 open + " open of " + accepted,
                 () -> stats(proxy).accepted() == accepted && stats(proxy).open() == open);
+    }
+
+    @Test
+    void allWorkersWriteErrorOutputThroughOneThrottle() throws Exception {
+        List<ProxyEvent> events = new CopyOnWriteArrayList<>();
+        ErrorOutputLog log = shared.get(ErrorOutputLog.class, "cgi", () -> new ErrorOutputLog(events::add));
+        TcpEndpoint application = own(new TcpEndpoint());
+        HttpFilter variables = request -> {
+            request.setCgiVariables(Map.of("REQUEST_METHOD", "POST"));
+            return FilterResult.CONTINUE;
+        };
+        var snapshot = SnapshotBuilder.to().endpoint(application.address(), /* draining= */ false);
+        Proxy proxy = serve(
+                IoTransport.NIO,
+                snapshot.protocol(Pool.Protocol.FASTCGI).filters(variables).build());
+        byte[] stderrRecord = {1, 7, 0, 1, 0, 1, 0, 0, 'x'};
+        for (int i = 0; i < 2; i++) {
+            connect(proxy).send(post("/", ""));
+            own(application.take()).getOutputStream().write(stderrRecord);
+        }
+        try {
+            Await.until("both messages", () -> events.size() == 2);
+        } finally {
+            Reference.reachabilityFence(log);
+        }
     }
 
     @Test
