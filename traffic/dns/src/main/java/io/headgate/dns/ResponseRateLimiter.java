@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
  * is full gives up the account whose time is the earliest: the one that is limited least. Under a flood from more
  * networks than there are accounts some responses are therefore allowed too many, never too few, but by 64-bit hashes
  * that collide.
+ *
  * <p>The limiters of all workers share the accounts, without a lock. Workers that open an account at the same moment
  * may each allow one response too many.
- *
  *
  * <p>Worked number: 10 per second and a burst of 3: responses at 0, 0, 0 are allowed, a fourth at 0 is not, one at 100
  * ms is.

@@ -131,7 +131,8 @@ public final class Proxy implements AutoCloseable {
             for (int i = 0; i < workers; i++) {
                 EventLoop loop = group.next();
                 this.workers.add(new ProxyWorker(
-                        i, loop,
+                        i,
+                        loop,
                         this.transport,
                         this::publish,
                         descriptors,

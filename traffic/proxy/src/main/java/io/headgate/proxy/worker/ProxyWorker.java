@@ -184,7 +184,6 @@ public final class ProxyWorker {
 
     public ProxyWorker(
             int index,
-            
             EventLoop loop,
             IoTransport transport,
             ProxyEvent.Sink events,

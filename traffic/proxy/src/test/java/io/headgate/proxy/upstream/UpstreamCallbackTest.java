@@ -48,7 +48,6 @@ class UpstreamCallbackTest {
     private final SharedPools pools = new SharedPools(_ -> {});
     private final ProxyWorker worker = new ProxyWorker(
             /* index= */ 0,
-            
             group.next(),
             IoTransport.AUTO.resolve(),
             _ -> {},
