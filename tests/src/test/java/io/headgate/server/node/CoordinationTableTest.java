@@ -145,7 +145,6 @@ class CoordinationTableTest {
         var gossip = new Gossip("alone", 0);
         var random = new Random(1);
         gossip.step(new Gossip.Input.Nodes(Set.of("alone", "other")), 0, random);
-        gossip.step(new Gossip.Input.Subjects(Set.of("api/127.0.0.1:1")), 0, random);
         gossip.step(new Gossip.Input.Found("api/127.0.0.1:1", true), 1, random);
         return Boolean.TRUE.equals(gossip.opinion("api/127.0.0.1:1").isUp());
     }

@@ -3,178 +3,132 @@ package io.headgate.gossip;
 import io.headgate.gossip.Message.Kind;
 import io.headgate.gossip.Message.MemberState;
 import io.headgate.gossip.Message.News;
-import io.headgate.gossip.Message.Status;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's state machine for the gossip protocol, which detects failed nodes (SWIM) and spreads health observations.
+ * One node's state machine for the gossip protocol, which detects failed nodes and spreads health observations.
  * Sans-I/O; confined to its owner's thread.
  *
- * <h2>Who is there</h2>
+ * <h2>Membership</h2>
  *
- * <p>As in Das, Gupta, Motivala, "SWIM" (2002): in every period a node asks one other whether it is there, and if that
- * does not answer, some others to ask it. Who does not answer any of them is suspected, and may object before it counts
- * as dead. So the load of a node does not grow with their number. Who the nodes are is not found out here, the owner
- * says it. Unlike there, dead nodes are asked too, now and then: after a partition nobody else would tell that they are
- * back.
+ * <p>The owner supplies the set of nodes, and the {@link PeerFailureDetector} decides which of them are present.
  *
- * <h2>What they have found</h2>
+ * <h2>Findings</h2>
  *
- * <p>Each node numbers its own findings and only it changes them, so that nothing has to be agreed on and the order in
- * which news arrive is of no matter: {@link NodeObservations}. Every question and answer says how much is known, and
- * brings some of what the other lacks.
+ * <p>Each node numbers its own findings and only it changes them, so they need no agreement and may arrive in any
+ * order: see {@link NodeObservations}. A node pushes its changes directly to every present peer, in pings that it
+ * repeats until they are acknowledged: see {@link PushSchedule}. Every node needs every finding, so forwarding them as
+ * an epidemic would only add duplicates.
  *
- * <h2>What is played again</h2>
+ * <p>Periodic probes also compare the versions of a few random nodes' findings (anti-entropy). That carries findings
+ * around a broken link, and from nodes of releases that do not push. Its delay grows linearly with the fleet.
  *
- * <p>Somebody may record what nodes send, and send it again when they have ended or started anew. So a question has a
- * random number, and only an answer to one that is still open, from whom it was put to, says that a node is there which
- * was not, and what it has found. What else is heard of such a node is a reason to ask it.
+ * <h2>Replays</h2>
+ *
+ * <p>An attacker can record datagrams, and send them again after a node has exited or restarted. Each request therefore
+ * has a random number. Only the addressee's response to an open request can make a node present, or supply its first
+ * findings. Any other sign of life merely starts a probe.
  */
 public final class Gossip {
-    /** How often the owner gives a {@link Input.Tick}. */
+    /** The interval at which the owner supplies {@link Input.Tick}. */
     public static final long TICK_NANOS = 100_000_000;
 
-    /** Ticks in which one node is asked, first by itself, then by others. */
-    static final int PERIOD_TICKS = 5;
+    /** The room in a probe or its response for other members' states, and for versions. Findings get the rest. */
+    private static final int MEMBER_BYTES = 250;
 
-    private static final int DIRECT_TICKS = 2;
+    private static final int VERSION_BYTES = 400;
 
-    /** Others that are asked to reach a node that does not answer. */
-    private static final int RELAYS = 3;
+    /** At least as many nodes as fit into that room. */
+    private static final int SAMPLE_SIZE = 21;
 
-    /** How long a suspected node may object. */
-    static final long SUSPICION_NANOS = 6 * PERIOD_TICKS * TICK_NANOS;
+    /** The time after which a response is no longer accepted. */
+    private static final long REQUEST_TICKS = PeerFailureDetector.SUSPICION_NANOS / TICK_NANOS;
 
-    /** One of so many periods is for a node that counts as dead. */
-    private static final int DEAD_SHARE = 4;
-
-    /** What a message may hold of each kind, so that it fits into 1,400 bytes. */
-    private static final int MEMBER_BYTES = 300;
-
-    private static final int KNOWN_BYTES = 400;
-    private static final int NEWS_BYTES = 500;
-
-    /** A question that is not answered in so many ticks never will be: as long as a suspected node may object. */
-    private static final int OPEN_TICKS = (int) (SUSPICION_NANOS / TICK_NANOS);
-
-    /**
-     * Questions that are open at one time. A node puts two a second by itself, others come from those who want
-     * something passed on.
-     */
-    private static final int MOST_OPEN = 256;
+    /** Bounds the memory that replayed relay requests can occupy. */
+    private static final int MAX_REQUESTS_PER_PEER = 64;
 
     /** Low bits of an incarnation. The others hold the time in milliseconds, until the year 2248. */
     private static final int RANDOM_BITS = 20;
 
     private final String self;
-    private long incarnation;
+    private final PeerFailureDetector detector;
+    private final PushSchedule pushes = new PushSchedule();
+    private final NodeObservations own = new NodeObservations();
+    private final VoteTally tally = new VoteTally();
 
-    /** By name, without this node. */
-    private final TreeMap<String, Peer> peers = new TreeMap<>();
+    /** By node, including this one. */
+    private final Map<String, NodeObservations> observations = new HashMap<>();
 
-    /** Of all nodes that are known, this one included. */
-    private final TreeMap<String, NodeObservations> findings = new TreeMap<>();
+    /** The open requests by their numbers, oldest first. */
+    private final SequencedMap<Long, Request> requests = new LinkedHashMap<>();
 
-    /** Who is asked next: everybody once, in an order that is drawn anew. */
-    private final List<String> round = new ArrayList<>();
+    /** The number of the latest tick, counted from 0. */
+    private long tick = -1;
 
-    private int ticks;
-    private int periods;
+    private record Request(String to, long tick, Purpose purpose) {}
 
-    /** Whom this period is about; null for nobody, or if it has answered. */
-    private @Nullable String asked;
+    private sealed interface Purpose {
+        /** A probe of the addressee, or of another peer through it. */
+        record Probe(String peer) implements Purpose {}
 
-    /** The tick in which that began. */
-    private int askedTick;
+        /** A probe on behalf of another node. */
+        record Relay(String requester, long sequence) implements Purpose {}
 
-    /** By their numbers, the oldest first. */
-    private final LinkedHashMap<Long, Question> open = new LinkedHashMap<>();
-
-    private SortedSet<String> present;
-
-    /**
-     * A question of this node.
-     *
-     * @param to whom it was put to
-     * @param about who is there if it is answered
-     * @param passedOn the question of another node that this is for; null: it is this node's own
-     */
-    private record Question(
-            String to, String about, int tick, @Nullable PassedOn passedOn) {
-        /** Whether a node has just been asked whether it is there. */
-        boolean hasJustAsked(String node, int now) {
-            return to.equals(node) && about.equals(node) && now - tick < PERIOD_TICKS;
-        }
+        /** A push of this node's findings up to a version. */
+        record Push(ObservationVersion upTo) implements Purpose {}
     }
 
-    private record PassedOn(String asker, long sequence) {}
-
-    private static final class Peer {
-        private MemberState state;
-        private long sinceNanos;
-
-        Peer(MemberState state, long sinceNanos) {
-            this.state = state;
-            this.sinceNanos = sinceNanos;
-        }
-    }
-
-    /** What the node is told. */
+    /** An event for the state machine. */
     public sealed interface Input {
         /** Another {@link #TICK_NANOS} have passed. */
         record Tick() implements Input {}
 
-        /** A message has arrived. From somebody who is not among the nodes it has no effect. */
+        /** A message has arrived. It is ignored unless its sender is one of the nodes. */
         record Received(Message message) implements Input {}
 
-        /** Who the nodes are, from now on; this one may be among them. */
+        /** The set of nodes from now on, with or without this one. */
         record Nodes(Set<String> names) implements Input {}
 
-        /** This node has found a subject up or down. */
+        /** This node has found a subject up or down. Ignored if the subject is too long for a datagram. */
         record Found(String subject, boolean isUp) implements Input {}
 
-        /** Only these subjects matter any more: what was found of others is forgotten, here and by all. */
-        record Subjects(Set<String> names) implements Input {}
+        /** This node withdraws its findings about some subjects, here and on all peers. */
+        record Withdrawn(Set<String> subjects) implements Input {}
     }
 
-    /** What the node wants done. */
+    /** An action for the owner. */
     public sealed interface Effect {
-        /** It may be lost. */
+        /** A message to send. It may be lost. */
         record Send(String to, Message message) implements Effect {}
 
-        /** There may be another {@link #opinion} of these. */
+        /** The {@link #opinion} of these subjects may have changed. */
         record Heard(Set<String> subjects) implements Effect {}
-
-        /** Others are there than before; this node always is. */
-        record Present(SortedSet<String> nodes) implements Effect {}
     }
 
     /**
-     * A node that knows nobody yet.
+     * Creates a node without peers.
      *
-     * @param incarnation different at every start, see {@link #incarnation}; if an earlier start had a greater one, the
-     *     node is heard a little later
+     * @param incarnation different at every start, see {@link #incarnation}; if an earlier start had a greater one,
+     *     peers accept the node a little later
      */
     public Gossip(String self, long incarnation) {
         this.self = self;
-        this.incarnation = incarnation;
-        NodeObservations own = new NodeObservations();
-        own.restart(incarnation);
-        findings.put(self, own);
-        present = alone();
+        detector = new PeerFailureDetector(self, incarnation);
+        own.renumber(incarnation, Set.of());
+        observations.put(self, own);
     }
 
     /**
@@ -185,391 +139,292 @@ public final class Gossip {
         return (wallMillis << RANDOM_BITS) + random.nextInt(1 << RANDOM_BITS);
     }
 
-    private SortedSet<String> alone() {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(Set.of(self)));
-    }
-
-    /** Takes one input and says what to do, in order. */
+    /** Processes one input, and returns its effects in order. */
     public List<Effect> step(Input input, long nowNanos, RandomGenerator random) {
-        List<Effect> effects = new ArrayList<>();
-        Set<String> heard = new TreeSet<>();
+        var step = new Step(random);
         switch (input) {
-            case Input.Tick() -> tick(effects, nowNanos, random);
-            case Input.Received(var message) -> received(message, effects, heard, nowNanos, random);
-            case Input.Nodes(var names) -> nodes(names, heard, nowNanos);
+            case Input.Tick() -> step.tick(nowNanos);
+            case Input.Received(var message) -> step.receive(message);
+            case Input.Nodes(var names) -> {
+                detector.setNodes(names, step, random);
+                observations.keySet().removeIf(node -> !node.equals(self) && !names.contains(node));
+            }
             case Input.Found(var subject, var isUp) -> {
-                Boolean before = own().of(subject);
-                if (before == null || before != isUp) {
-                    own().add(subject, isUp);
-                    heard.add(subject);
+                if (!Objects.equals(own.of(subject), isUp) && GossipCodec.canCarry(subject)) {
+                    own.add(subject, isUp);
+                    step.effects.add(new Effect.Heard(Set.of(subject)));
                 }
             }
-            case Input.Subjects(var names) -> keepOnly(names);
-        }
-        tellPresent(effects, heard);
-        if (!heard.isEmpty()) {
-            effects.add(new Effect.Heard(heard));
-        }
-        return effects;
-    }
-
-    /** What those who are there have found of a subject. */
-    public HealthVotes opinion(String subject) {
-        int up = 0;
-        int down = 0;
-        for (String node : present) {
-            NodeObservations its = node.equals(self) ? null : findings.get(node);
-            Boolean found = its == null ? null : its.of(subject);
-            if (found != null) {
-                up += found ? 1 : 0;
-                down += found ? 0 : 1;
+            case Input.Withdrawn(var subjects) -> {
+                if (subjects.stream().anyMatch(subject -> own.of(subject) != null)) {
+                    own.renumber(own.seen().generation() + 1, subjects);
+                }
             }
         }
-        return new HealthVotes(own().of(subject), up, down);
+        Set<String> changed = tally.takeChanged();
+        if (!changed.isEmpty()) {
+            step.effects.add(new Effect.Heard(changed));
+        }
+        return step.effects;
     }
 
-    /** Those who are there, this node included: neither dead nor unknown. */
+    /** Returns the present nodes' votes on a subject, in constant time. */
+    public HealthVotes opinion(String subject) {
+        return opinion(subject, own.of(subject));
+    }
+
+    /** Returns the present peers' votes, together with a result that this node may not have published. */
+    HealthVotes opinion(String subject, @Nullable Boolean ownResult) {
+        return tally.votes(subject, ownResult);
+    }
+
+    /** Returns how often a subject has lost the last vote of a peer. */
+    long abandonedCount() {
+        return tally.abandonedCount();
+    }
+
+    /** Returns an immutable set of the nodes that have responded and are not dead, including this one. */
     public SortedSet<String> present() {
-        return present;
+        return detector.present();
     }
 
     /** Returns the peers that have failed to respond. A peer that has not been probed yet is not among them. */
     public SortedSet<String> dead() {
-        SortedSet<String> dead = new TreeSet<>();
-        peers.forEach((name, peer) -> {
-            if (peer.state.status() == Status.DEAD) {
-                dead.add(name);
-            }
-        });
-        return dead;
+        return detector.dead();
     }
 
-    /** Returns the known findings of one node about the subjects with a prefix. Linear in all of its findings. */
+    /** Returns the number of nodes in any state, including this one. */
+    int nodeCount() {
+        return detector.peerCount() + 1;
+    }
+
+    /** Returns an immutable map of one node's known findings about the subjects with a prefix. */
     public SortedMap<String, Boolean> findings(String node, String prefix) {
-        SortedMap<String, Boolean> found = new TreeMap<>();
-        NodeObservations its = findings.get(node);
-        if (its != null) {
-            for (String subject : its.subjects()) {
-                if (subject.startsWith(prefix)) {
-                    found.put(subject, Boolean.TRUE.equals(its.of(subject)));
-                }
-            }
-        }
-        return found;
+        NodeObservations copy = observations.get(node);
+        return copy == null ? Collections.emptySortedMap() : copy.withPrefix(prefix);
     }
 
-    /** What a node has found of a subject, as far as is known here; null for nothing. For tests. */
+    /** Returns one node's known finding about a subject, or null. */
     @Nullable
     Boolean found(String node, String subject) {
-        NodeObservations its = findings.get(node);
-        return its == null ? null : its.of(subject);
+        NodeObservations copy = observations.get(node);
+        return copy == null ? null : copy.of(subject);
     }
 
-    private NodeObservations own() {
-        return findings.computeIfAbsent(self, _ -> new NodeObservations());
+    private void merge(News news, ObservationVersion available, boolean isFresh) {
+        String reporter = news.reporter();
+        if (!detector.isPeer(reporter)) {
+            return;
+        }
+        NodeObservations copy = observations.get(reporter);
+        if (copy == null && isFresh) {
+            copy = new NodeObservations();
+            copy.countIn(detector.isPresent(reporter) ? tally : null);
+            observations.put(reporter, copy);
+        }
+        if (copy != null) {
+            copy.merge(news, available);
+        }
     }
 
-    private void keepOnly(Set<String> subjects) {
-        Map<String, Boolean> kept = new TreeMap<>();
-        boolean forgets = false;
-        for (String subject : own().subjects()) {
-            if (subjects.contains(subject)) {
-                kept.put(subject, Boolean.TRUE.equals(own().of(subject)));
+    /** Returns the versions of as many of the nodes' findings as fit into a message. */
+    private Map<String, ObservationVersion> versions(List<String> nodes) {
+        Map<String, ObservationVersion> versions = new HashMap<>();
+        for (String node : GossipCodec.fitting(nodes, GossipCodec::bytesOfKnown, VERSION_BYTES)) {
+            NodeObservations copy = observations.get(node);
+            versions.put(node, copy == null ? ObservationVersion.NOTHING : copy.seen());
+        }
+        return versions;
+    }
+
+    /** Composes the messages of one step. */
+    private final class Step implements PeerFailureDetector.Actions, PushSchedule.Actions {
+        private final List<Effect> effects = new ArrayList<>();
+        private final RandomGenerator random;
+
+        Step(RandomGenerator random) {
+            this.random = random;
+        }
+
+        void tick(long nowNanos) {
+            tick++;
+            while (!requests.isEmpty() && tick - requests.firstEntry().getValue().tick > REQUEST_TICKS) {
+                requests.pollFirstEntry();
+            }
+            detector.tick(tick, nowNanos, this, random);
+            pushes.tick(tick, own.seen(), this);
+        }
+
+        void receive(Message message) {
+            String from = message.from();
+            if (!detector.isPeer(from)) {
+                return;
+            }
+            Request request = message.kind() == Kind.ACK ? requests.get(message.sequence()) : null;
+            boolean isFresh = request != null && request.to.equals(from);
+            mergeContents(message, isFresh);
+            switch (message.kind()) {
+                case PING -> {
+                    ObservationVersion version = message.known().get(self);
+                    if (version != null) {
+                        pushes.requested(from, version);
+                    }
+                    send(from, reply(Kind.ACK, message.sequence(), message));
+                }
+                case ACK -> {
+                    if (request != null && isFresh) {
+                        requests.remove(message.sequence());
+                        complete(request, message);
+                    }
+                }
+                case RELAY -> {
+                    if (detector.isPeer(message.about())) {
+                        request(message.about(), new Purpose.Relay(from, message.sequence()), List.of(), List.of());
+                    }
+                }
+                case NEWS -> {}
+            }
+        }
+
+        private void mergeContents(Message message, boolean isFresh) {
+            message.members().forEach(state -> detector.merge(state, isFresh, this));
+            if (!isFresh && !detector.isPresent(message.from())) {
+                detector.verify(message.from());
+            }
+            ObservationVersion held = message.known().get(self);
+            if (held != null && own.seen().isBehind(held)) {
+                // The peer holds the findings of an earlier start as newer than the current ones.
+                own.renumber(held.generation() + 1, Set.of());
+            }
+            for (News news : message.news()) {
+                merge(news, message.known().getOrDefault(news.reporter(), ObservationVersion.NOTHING), isFresh);
+            }
+        }
+
+        private void complete(Request request, Message response) {
+            detector.responded(request.to, request.tick);
+            switch (request.purpose) {
+                case Purpose.Probe(var peer) -> {
+                    detector.responded(peer, request.tick);
+                    Message missing = reply(Kind.NEWS, 0, response);
+                    if (!missing.news().isEmpty()) {
+                        send(request.to, missing);
+                    }
+                }
+                case Purpose.Relay(var requester, var sequence) ->
+                    send(requester, message(Kind.ACK, sequence, requester, detector.stateOf(request.to), List.of()));
+                // Earlier releases respond with the versions of random nodes. Anti-entropy repairs a wrong guess.
+                case Purpose.Push(var upTo) ->
+                    pushes.acknowledged(request.to, response.known().getOrDefault(self, upTo), tick, own.seen(), this);
+            }
+        }
+
+        /** Returns this node's side of the comparison in a message, with the findings that its sender lacks. */
+        private Message reply(Kind kind, long sequence, Message received) {
+            // Sorted first, because a simulation must not depend on the iteration order of the map.
+            List<String> nodes = new ArrayList<>(received.known().keySet());
+            Collections.sort(nodes);
+            Collections.shuffle(nodes, random);
+            List<MemberState> states =
+                    GossipCodec.fitting(detector.corrections(received.members()), GossipCodec::bytes, MEMBER_BYTES);
+            Message reply = message(kind, sequence, received.from(), states, nodes);
+            for (String node : nodes) {
+                NodeObservations copy = observations.get(node);
+                ObservationVersion known = received.known().get(node);
+                if (copy != null && known != null && known.isBehind(copy.seen())) {
+                    for (News news : copy.after(node, known, GossipCodec.room(reply), /* maxParts= */ 1)) {
+                        reply = reply.with(news);
+                    }
+                }
+            }
+            return reply;
+        }
+
+        @Override
+        public void pingAndCompare(String peer) {
+            List<MemberState> sample = detector.sample(SAMPLE_SIZE, random);
+            List<String> nodes = new ArrayList<>(List.of(self));
+            sample.forEach(state -> nodes.add(state.name()));
+            request(
+                    peer,
+                    new Purpose.Probe(peer),
+                    GossipCodec.fitting(sample, GossipCodec::bytes, MEMBER_BYTES),
+                    nodes);
+        }
+
+        @Override
+        public void ping(String peer) {
+            request(peer, new Purpose.Probe(peer), List.of(), List.of());
+        }
+
+        @Override
+        public void pingThrough(String relay, String peer) {
+            long sequence = open(relay, new Purpose.Probe(peer));
+            send(relay, new Message(Kind.RELAY, self, sequence, peer, detector.statesFor(peer), Map.of(), List.of()));
+        }
+
+        @Override
+        public void announce(String to, List<MemberState> states) {
+            send(to, message(Kind.NEWS, 0, to, states, List.of()));
+        }
+
+        @Override
+        public void presenceChanged(String peer, boolean isPresent) {
+            NodeObservations copy = observations.get(peer);
+            if (copy != null) {
+                copy.countIn(isPresent ? tally : null);
+            }
+            if (isPresent) {
+                pushes.add(peer, random);
             } else {
-                forgets = true;
+                pushes.remove(peer);
             }
         }
-        if (forgets) {
-            renumber(own().seen().generation() + 1, kept);
+
+        @Override
+        public void exchangeVersions(String peer, ObservationVersion assumed) {
+            request(peer, new Purpose.Push(assumed), List.of(), List.of(self, peer));
         }
-    }
 
-    private void renumber(long generation, Map<String, Boolean> kept) {
-        own().restart(generation);
-        kept.forEach(own()::add);
-    }
-
-    /** Moves past findings of an earlier start that a peer holds as newer than this node's own. */
-    private void overtake(ObservationVersion known) {
-        if (own().seen().isBehind(known)) {
-            Map<String, Boolean> all = new TreeMap<>();
-            own().subjects().forEach(subject -> all.put(subject, Boolean.TRUE.equals(own().of(subject))));
-            renumber(known.generation() + 1, all);
-        }
-    }
-
-    private void nodes(Set<String> names, Set<String> heard, long nowNanos) {
-        for (String name : names) {
-            if (!name.equals(self)) {
-                peers.computeIfAbsent(name, _ -> new Peer(new MemberState(name, 0, Status.ALIVE), nowNanos));
+        @Override
+        public void push(String peer, ObservationVersion after, int window) {
+            Message empty = message(Kind.NEWS, 0, peer, List.of(), List.of(self));
+            Iterator<News> parts =
+                    own.after(self, after, GossipCodec.room(empty), window).iterator();
+            while (parts.hasNext()) {
+                News part = parts.next();
+                Message message = empty.with(part);
+                send(peer, parts.hasNext() ? message : message.asPing(open(peer, new Purpose.Push(part.upTo()))));
             }
         }
-        for (String gone : List.copyOf(peers.keySet())) {
-            if (!names.contains(gone)) {
-                peers.remove(gone);
-                NodeObservations its = findings.remove(gone);
-                if (its != null) {
-                    its.subjects().forEach(heard::add);
-                }
-            }
-        }
-    }
 
-    /** What somebody has found counts while it is there. */
-    private void tellPresent(List<Effect> effects, Set<String> heard) {
-        SortedSet<String> now = new TreeSet<>(alone());
-        peers.forEach((name, peer) -> {
-            if (peer.state.isPresent()) {
-                now.add(name);
-            }
-        });
-        if (!now.equals(present)) {
-            Set<String> changed = new TreeSet<>(now);
-            changed.addAll(present);
-            changed.removeIf(name -> now.contains(name) && present.contains(name));
-            for (String name : changed) {
-                NodeObservations its = findings.get(name);
-                if (its != null) {
-                    its.subjects().forEach(heard::add);
-                }
-            }
-            present = Collections.unmodifiableSortedSet(now);
-            effects.add(new Effect.Present(present));
+        @Override
+        public void stalled(String peer) {
+            detector.verify(peer);
         }
-    }
 
-    // -----------------------------------------------------------------------------------------------------------------
-    // Who is there.
+        private void request(String to, Purpose purpose, List<MemberState> states, List<String> compared) {
+            send(to, message(Kind.PING, open(to, purpose), to, states, compared));
+        }
 
-    private void tick(List<Effect> effects, long nowNanos, RandomGenerator random) {
-        int tick = ticks++ % PERIOD_TICKS;
-        String silent = asked;
-        if (tick == 0) {
-            Peer mute = silent == null ? null : peers.get(silent);
-            if (mute != null && mute.state.status() == Status.ALIVE) {
-                change(mute, mute.state.as(Status.SUSPECT), nowNanos);
+        /** Registers a request, and returns its number. */
+        private long open(String to, Purpose purpose) {
+            if (requests.size() >= MAX_REQUESTS_PER_PEER * nodeCount()) {
+                requests.pollFirstEntry();
             }
-            for (Peer peer : peers.values()) {
-                if (peer.state.status() == Status.SUSPECT && nowNanos - peer.sinceNanos >= SUSPICION_NANOS) {
-                    change(peer, peer.state.as(Status.DEAD), nowNanos);
-                }
-            }
-            ask(effects, random);
-        } else if (tick == DIRECT_TICKS && silent != null) {
-            List<String> others = new ArrayList<>(present);
-            others.remove(self);
-            others.remove(silent);
-            Collections.shuffle(others, random);
-            for (String other : others.subList(0, Math.min(RELAYS, others.size()))) {
-                put(Kind.RELAY, new Question(other, silent, ticks, null), effects, random);
-            }
+            long sequence = random.nextLong(1, Long.MAX_VALUE);
+            requests.put(sequence, new Request(to, tick, purpose));
+            return sequence;
         }
-    }
 
-    private static void change(Peer peer, MemberState state, long nowNanos) {
-        peer.state = state;
-        peer.sinceNanos = nowNanos;
-    }
+        private Message message(Kind kind, long sequence, String to, List<MemberState> states, List<String> compared) {
+            List<MemberState> members = new ArrayList<>(detector.statesFor(to));
+            members.addAll(states);
+            return new Message(kind, self, sequence, "", members, versions(compared), List.of());
+        }
 
-    private void ask(List<Effect> effects, RandomGenerator random) {
-        open.values().removeIf(question -> ticks - question.tick > OPEN_TICKS);
-        asked = next(/* dead= */ periods++ % DEAD_SHARE == DEAD_SHARE - 1, random);
-        askedTick = ticks;
-        if (asked != null) {
-            ask(asked, effects, random);
+        private void send(String to, Message message) {
+            effects.add(new Effect.Send(to, message));
         }
-    }
-
-    private void ask(String node, List<Effect> effects, RandomGenerator random) {
-        put(Kind.PING, new Question(node, node, ticks, null), effects, random);
-    }
-
-    private void put(Kind kind, Question question, List<Effect> effects, RandomGenerator random) {
-        if (open.size() == MOST_OPEN) {
-            open.pollFirstEntry();
-        }
-        long sequence = random.nextLong(1, Long.MAX_VALUE);
-        open.put(sequence, question);
-        String about = kind == Kind.RELAY ? question.about : "";
-        effects.add(new Effect.Send(question.to, message(kind, question.to, sequence, about, Map.of(), random)));
-    }
-
-    private @Nullable String next(boolean dead, RandomGenerator random) {
-        if (dead) {
-            List<String> all = peers.values().stream()
-                    .filter(peer -> peer.state.status() == Status.DEAD)
-                    .map(peer -> peer.state.name())
-                    .toList();
-            if (!all.isEmpty()) {
-                return all.get(random.nextInt(all.size()));
-            }
-        }
-        for (int turn = 0; turn < 2; turn++) {
-            while (!round.isEmpty()) {
-                String candidate = round.removeLast();
-                Peer peer = peers.get(candidate);
-                if (peer != null && peer.state.status() != Status.DEAD) {
-                    return candidate;
-                }
-            }
-            round.addAll(peers.keySet());
-            Collections.shuffle(round, random);
-        }
-        return null;
-    }
-
-    private void received(
-            Message message, List<Effect> effects, Set<String> heard, long nowNanos, RandomGenerator random) {
-        String from = message.from();
-        if (!peers.containsKey(from)) {
-            return;
-        }
-        Question question = message.kind() == Kind.ACK ? open.get(message.sequence()) : null;
-        boolean isAnswer = question != null && question.to.equals(from);
-        for (MemberState state : message.members()) {
-            hear(state, isAnswer, effects, nowNanos, random);
-        }
-        overtake(message.known().getOrDefault(self, ObservationVersion.NOTHING));
-        for (News news : message.news()) {
-            // The first that is heard of a node's findings is said now, so that they are not those of another life.
-            boolean isTimely = isAnswer || findings.containsKey(news.reporter());
-            if (isTimely && !news.reporter().equals(self) && peers.containsKey(news.reporter())) {
-                heard.addAll(findings.computeIfAbsent(news.reporter(), _ -> new NodeObservations())
-                        .take(news));
-            }
-        }
-        switch (message.kind()) {
-            case PING ->
-                effects.add(new Effect.Send(
-                        from, message(Kind.ACK, from, message.sequence(), "", message.known(), random)));
-            case ACK -> {
-                if (question != null && isAnswer) {
-                    open.remove(message.sequence());
-                    answered(question, message, effects, random);
-                }
-            }
-            case RELAY -> {
-                String about = message.about();
-                if (peers.containsKey(about)) {
-                    var passedOn = new PassedOn(from, message.sequence());
-                    put(Kind.PING, new Question(about, about, ticks, passedOn), effects, random);
-                }
-            }
-            case NEWS -> {}
-        }
-    }
-
-    private void answered(Question question, Message message, List<Effect> effects, RandomGenerator random) {
-        // An answer that took longer than its period says nothing of this one.
-        if (question.about.equals(asked) && question.tick - askedTick >= 0) {
-            asked = null;
-        }
-        PassedOn passedOn = question.passedOn;
-        if (passedOn != null) {
-            effects.add(new Effect.Send(
-                    passedOn.asker, message(Kind.ACK, passedOn.asker, passedOn.sequence, "", Map.of(), random)));
-        }
-        if (!news(message.known(), random).isEmpty()) {
-            effects.add(new Effect.Send(
-                    message.from(), message(Kind.NEWS, message.from(), 0, "", message.known(), random)));
-        }
-    }
-
-    /** @param isAnswer whether it is known to be said now */
-    private void hear(
-            MemberState state, boolean isAnswer, List<Effect> effects, long nowNanos, RandomGenerator random) {
-        if (state.name().equals(self)) {
-            if (state.status() != Status.ALIVE && state.incarnation() >= incarnation) {
-                incarnation = state.incarnation() + 1;
-            }
-            return;
-        }
-        Peer peer = peers.get(state.name());
-        if (peer == null || !state.overrules(peer.state)) {
-            return;
-        }
-        if (isAnswer || peer.state.isPresent() || !state.isPresent()) {
-            change(peer, state, nowNanos);
-        } else if (open.values().stream().noneMatch(question -> question.hasJustAsked(state.name(), ticks))) {
-            ask(state.name(), effects, random);
-        }
-    }
-
-    // -----------------------------------------------------------------------------------------------------------------
-    // What a message holds.
-
-    private Message message(
-            Kind kind,
-            String to,
-            long sequence,
-            String about,
-            Map<String, ObservationVersion> theirs,
-            RandomGenerator random) {
-        return new Message(kind, self, sequence, about, members(to, random), known(random), news(theirs, random));
-    }
-
-    /** This node itself, the receiver, who may want to object, and then what is newest. */
-    private List<MemberState> members(String to, RandomGenerator random) {
-        List<MemberState> members = new ArrayList<>();
-        members.add(new MemberState(self, incarnation, Status.ALIVE));
-        Peer receiver = peers.get(to);
-        if (receiver != null && receiver.state.status() != Status.ALIVE) {
-            members.add(receiver.state);
-        }
-        int left = MEMBER_BYTES - members.stream().mapToInt(GossipCodec::bytes).sum();
-        List<Peer> others = new ArrayList<>(peers.values());
-        Collections.shuffle(others, random);
-        long newest = others.stream().mapToLong(peer -> peer.sinceNanos).reduce(0, (a, b) -> a - b > 0 ? a : b);
-        others.sort(Comparator.comparingLong(peer -> newest - peer.sinceNanos));
-        // Half of the room for others whose turn comes at random, so that in the end everybody hears everything.
-        boolean isNewest = true;
-        while (!others.isEmpty()) {
-            Peer peer = isNewest ? others.removeFirst() : others.remove(random.nextInt(others.size()));
-            isNewest = !isNewest;
-            if (peer.state.name().equals(to)) {
-                continue;
-            }
-            left -= GossipCodec.bytes(peer.state);
-            if (left < 0) {
-                break;
-            }
-            members.add(peer.state);
-        }
-        return members;
-    }
-
-    private Map<String, ObservationVersion> known(RandomGenerator random) {
-        List<String> names = new ArrayList<>(peers.keySet());
-        names.add(self);
-        Collections.shuffle(names, random);
-        Map<String, ObservationVersion> known = new HashMap<>();
-        int left = KNOWN_BYTES;
-        for (String name : names) {
-            left -= GossipCodec.bytesOfKnown(name);
-            if (left < 0) {
-                break;
-            }
-            NodeObservations its = findings.get(name);
-            known.put(name, its == null ? ObservationVersion.NOTHING : its.seen());
-        }
-        return known;
-    }
-
-    /** What somebody lacks who knows so much. */
-    private List<News> news(Map<String, ObservationVersion> theirs, RandomGenerator random) {
-        List<String> names = new ArrayList<>(new TreeSet<>(theirs.keySet()));
-        Collections.shuffle(names, random);
-        List<News> news = new ArrayList<>();
-        int left = NEWS_BYTES;
-        for (String name : names) {
-            NodeObservations its = findings.get(name);
-            News missing =
-                    its == null ? null : its.after(name, theirs.getOrDefault(name, ObservationVersion.NOTHING), left);
-            if (missing != null) {
-                news.add(missing);
-                left -= GossipCodec.bytes(missing);
-            }
-        }
-        return news;
     }
 }

@@ -11,12 +11,12 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 
 /**
  * Encodes and decodes gossip messages. Stateless.
@@ -35,6 +35,12 @@ import java.util.TreeMap;
  * of this is used.
  */
 public final class GossipCodec {
+    /** The largest message. Encryption adds 28 bytes, and a datagram of 1,400 bytes is rarely fragmented. */
+    static final int MAX_BYTES = 1_372;
+
+    /** The longest subject that fits into a push between nodes with the longest names. */
+    static final int MAX_SUBJECT_BYTES = 900;
+
     private static final int VERSION = 1;
 
     /** By their numbers. */
@@ -48,22 +54,69 @@ public final class GossipCodec {
         return text(state.name()) + 9;
     }
 
-    static int bytesOfKnown(String name) {
-        return text(name) + 16;
-    }
-
     static int bytes(Finding finding) {
         return text(finding.subject()) + 9;
     }
 
     static int bytes(News news) {
-        return text(news.reporter())
-                + 17
-                + news.findings().stream().mapToInt(GossipCodec::bytes).sum();
+        return bytesOfEmptyNews(news.reporter()) + sum(news.findings(), GossipCodec::bytes);
+    }
+
+    static int bytes(Message message) {
+        return 13
+                + text(message.from())
+                + text(message.about())
+                + sum(message.members(), GossipCodec::bytes)
+                + sum(message.known().keySet(), GossipCodec::bytesOfKnown)
+                + sum(message.news(), GossipCodec::bytes);
+    }
+
+    static int bytesOfKnown(String name) {
+        return text(name) + 16;
+    }
+
+    static int bytesOfEmptyNews(String reporter) {
+        return text(reporter) + 17;
+    }
+
+    /** Returns the number of bytes that can be added to a message. */
+    static int room(Message message) {
+        return MAX_BYTES - bytes(message);
+    }
+
+    static boolean canCarry(String subject) {
+        return text(subject) - Short.BYTES <= MAX_SUBJECT_BYTES;
+    }
+
+    /** Returns a view of the longest prefix of a list that fits into {@code room} bytes. */
+    static <T> List<T> fitting(List<T> items, ToIntFunction<T> bytes, int room) {
+        int used = 0;
+        for (int i = 0; i < items.size(); i++) {
+            used += bytes.applyAsInt(items.get(i));
+            if (used > room) {
+                return items.subList(0, i);
+            }
+        }
+        return items;
+    }
+
+    private static <T> int sum(Iterable<T> items, ToIntFunction<T> bytes) {
+        int sum = 0;
+        for (T item : items) {
+            sum += bytes.applyAsInt(item);
+        }
+        return sum;
     }
 
     private static int text(String text) {
-        return 2 + text.getBytes(StandardCharsets.UTF_8).length;
+        int bytes = Short.BYTES + text.length();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == 0 || c >= 0x80) {
+                bytes += c < 0x800 ? 1 : 2;
+            }
+        }
+        return bytes;
     }
 
     /** Writes a message. */

@@ -1,16 +1,17 @@
 package io.headgate.gossip;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /**
  * A gossip message between two nodes, small enough for an unfragmented datagram.
  *
- * @param from who sent it
- * @param sequence of a question and its answer; 0 for {@link Kind#NEWS}
- * @param about whom {@link Kind#RELAY} asks to reach; otherwise empty
- * @param members what the sender knows of some nodes
- * @param known how much the sender knows of what some nodes have found
+ * @param from the sender's name
+ * @param sequence the number of a request and its response; 0 for {@link Kind#NEWS}
+ * @param about the node to probe for {@link Kind#RELAY}; otherwise empty
+ * @param members the sender's view of some nodes
+ * @param known the versions of the sender's copies of some nodes' findings
  * @param news findings that the receiver may lack
  */
 public record Message(
@@ -21,15 +22,15 @@ public record Message(
         List<MemberState> members,
         Map<String, ObservationVersion> known,
         List<News> news) {
-    /** What is wanted. */
+    /** The role of a message. */
     public enum Kind {
-        /** Are you there? */
+        /** A request for an {@link #ACK}. */
         PING,
-        /** Yes. */
+        /** The response to a request. */
         ACK,
-        /** Ask another one whether it is there, and tell me. */
+        /** A request to ping another node, and to respond if that node does. */
         RELAY,
-        /** Nothing. */
+        /** A message that needs no response. */
         NEWS
     }
 
@@ -69,6 +70,12 @@ public record Message(
         News {
             findings = List.copyOf(findings);
         }
+
+        /** Returns the version of a copy that has merged these findings. */
+        ObservationVersion upTo() {
+            return new ObservationVersion(
+                    generation, findings.isEmpty() ? after : findings.getLast().version());
+        }
     }
 
     /** That a subject was found up, or down. */
@@ -78,5 +85,15 @@ public record Message(
         members = List.copyOf(members);
         known = Map.copyOf(known);
         news = List.copyOf(news);
+    }
+
+    Message with(News more) {
+        List<News> all = new ArrayList<>(news);
+        all.add(more);
+        return new Message(kind, from, sequence, about, members, known, all);
+    }
+
+    Message asPing(long requestNumber) {
+        return new Message(Kind.PING, from, requestNumber, about, members, known, news);
     }
 }

@@ -32,14 +32,14 @@ class GossipTest {
     @HegelTest
     void theOrderOfNewsIsOfNoMatter(TestCase tc) {
         var source = new NodeObservations();
-        source.restart(tc.draw(integers(1, 5)));
+        source.renumber(tc.draw(integers(1, 5)), Set.of());
         var copy = new NodeObservations();
         List<News> underWay = new ArrayList<>();
         Map<String, Boolean> now = new HashMap<>();
         for (int i = tc.draw(integers(0, 150)); i > 0; i--) {
             switch (tc.draw(integers(0, 15))) {
                 case 0 -> {
-                    source.restart(source.seen().generation() + 1);
+                    source.renumber(source.seen().generation() + 1, now.keySet());
                     now.clear();
                 }
                 case 1, 2, 3, 4, 5 -> {
@@ -48,25 +48,18 @@ class GossipTest {
                     source.add(subject, isUp);
                     now.put(subject, isUp);
                 }
-                case 6, 7, 8, 9 -> {
-                    News news = source.after("n", copy.seen(), tc.draw(integers(10, 40)));
-                    if (news != null) {
-                        underWay.add(news);
-                    }
-                }
+                case 6, 7, 8, 9 -> underWay.addAll(source.after("n", copy.seen(), tc.draw(integers(30, 60)), 2));
                 // Whoever hears them starts anew, while news are under way.
                 case 10 -> copy = new NodeObservations();
                 default -> {
                     if (!underWay.isEmpty()) {
-                        copy.take(underWay.get(tc.draw(integers(0, underWay.size() - 1))));
+                        copy.merge(underWay.get(tc.draw(integers(0, underWay.size() - 1))), source.seen());
                     }
                 }
             }
         }
-        for (News news = source.after("n", copy.seen(), 1_000);
-                news != null;
-                news = source.after("n", copy.seen(), 1_000)) {
-            copy.take(news);
+        for (News news : source.after("n", copy.seen(), 1_000, 1)) {
+            copy.merge(news, source.seen());
         }
         assertThat(copy.seen()).isEqualTo(source.seen());
         for (int subject = 0; subject < 4; subject++) {
@@ -78,51 +71,55 @@ class GossipTest {
     @Test
     void newsThatAssumeMoreThanIsKnownAreLeftOut() {
         var source = new NodeObservations();
-        source.restart(1);
-        source.add("a", true);
-        News first = Objects.requireNonNull(source.after("n", ObservationVersion.NOTHING, 100));
-        source.add("b", true);
-        source.add("c", true);
-        News late = Objects.requireNonNull(source.after("n", new ObservationVersion(1, 2), 100));
+        source.renumber(1, Set.of());
+        List.of("a", "b", "c").forEach(subject -> source.add(subject, true));
+        List<News> parts = source.after("n", ObservationVersion.NOTHING, 32, 3);
         var copy = new NodeObservations();
-        copy.take(first);
-        assertThat(copy.take(late)).isEmpty();
-        assertThat(copy.take(Objects.requireNonNull(source.after("n", copy.seen(), 100))))
-                .containsExactly("b", "c");
-    }
-
-    @HegelTest
-    void aFewLookAfterEachSubjectAndWhoGoesLeavesTheOthersAsTheyWere(TestCase tc) {
-        int count = tc.draw(integers(1, 12));
-        Set<String> nodes = new TreeSet<>();
-        for (int i = 0; i < count; i++) {
-            nodes.add("edge-" + i);
-        }
-        String subject = "api/10.0.0." + tc.draw(integers(0, 255)) + ":80";
-        Set<String> checkers = new TreeSet<>(nodes);
-        checkers.removeIf(node -> !CheckerAssignment.include(node, subject, nodes));
-        assertThat(checkers).hasSize(Math.min(count, CheckerAssignment.COUNT));
-        String gone = "edge-" + tc.draw(integers(0, count - 1));
-        Set<String> left = new TreeSet<>(nodes);
-        left.remove(gone);
-        for (String checker : checkers) {
-            assertThat(checker.equals(gone) || CheckerAssignment.include(checker, subject, left))
-                    .isTrue();
-        }
+        copy.merge(parts.get(0), source.seen());
+        copy.merge(parts.get(2), source.seen());
+        assertThat(copy.withPrefix("")).containsOnlyKeys("a");
+        parts.forEach(part -> copy.merge(part, source.seen()));
+        assertThat(copy.withPrefix("")).containsOnlyKeys("a", "b", "c");
     }
 
     @Test
-    void subjectsAreSharedOutEvenly() {
-        Set<String> nodes = new TreeSet<>();
-        for (int i = 0; i < 10; i++) {
-            nodes.add("edge-" + i);
+    void aNewGenerationChangesOnlyTheWithdrawnVotes() {
+        var source = new NodeObservations();
+        source.renumber(1, Set.of());
+        List.of("a", "b", "c").forEach(subject -> source.add(subject, true));
+        var tally = new VoteTally();
+        var copy = new NodeObservations();
+        copy.countIn(tally);
+        source.after("n", copy.seen(), 32, 3).forEach(part -> copy.merge(part, source.seen()));
+        assertThat(tally.takeChanged()).isEqualTo(copy.withPrefix("").keySet()).hasSize(3);
+
+        source.renumber(2, Set.of("b"));
+        source.after("n", copy.seen(), 32, 3).forEach(part -> copy.merge(part, source.seen()));
+
+        assertThat(tally.takeChanged()).containsExactly("b");
+        assertThat(copy.withPrefix("")).containsOnlyKeys("a", "c");
+    }
+
+    @Test
+    void theLongestSubjectIsDeliveredAndALongerOneBlocksNothing() {
+        String a = "a".repeat(63);
+        String b = "b".repeat(63);
+        var sender = new Gossip(a, 10);
+        var receiver = new Gossip(b, 20);
+        var nodes = new TreeMap<>(Map.of(a, sender, b, receiver));
+        nodes.values().forEach(node -> node.step(new Input.Nodes(nodes.keySet()), 0, random));
+        String longest = "😀".repeat(GossipCodec.MAX_SUBJECT_BYTES / 6);
+        for (String subject : List.of(longest, longest + longest, "short")) {
+            sender.step(new Input.Found(subject, true), 0, random);
         }
-        for (String node : nodes) {
-            long its = IntStream.range(0, 10_000)
-                    .filter(i -> CheckerAssignment.include(node, "api/10.0." + i / 256 + "." + i % 256 + ":80", nodes))
-                    .count();
-            assertThat(its).isBetween(2_700L, 3_300L);
+        for (int tick = 0; tick < 10; tick++) {
+            for (Effect.Send sent : tick(nodes, tick)) {
+                assertThat(GossipCodec.encode(sent.message()))
+                        .hasSize(GossipCodec.bytes(sent.message()))
+                        .hasSizeLessThanOrEqualTo(GossipCodec.MAX_BYTES);
+            }
         }
+        assertThat(receiver.findings(a, "")).containsOnlyKeys(longest, "short");
     }
 
     @Test
@@ -204,7 +201,7 @@ class GossipTest {
         a.step(new Input.Found("kept", false), 0, random);
         exchange(a, b);
         assertThat(b.opinion("old")).isEqualTo(new HealthVotes(null, 0, 1));
-        a.step(new Input.Subjects(Set.of("kept")), 0, random);
+        a.step(new Input.Withdrawn(Set.of("old")), 0, random);
         exchange(a, b);
         assertThat(b.opinion("old")).isEqualTo(new HealthVotes(null, 0, 0));
         assertThat(b.opinion("kept")).isEqualTo(new HealthVotes(null, 0, 1));
@@ -282,6 +279,66 @@ class GossipTest {
         assertThat(again.opinion("by-c")).isEqualTo(new HealthVotes(null, 0, 1));
     }
 
+    private Map<String, Gossip> connected(String... names) {
+        Map<String, Gossip> nodes = new TreeMap<>();
+        List.of(names).forEach(name -> nodes.put(name, new Gossip(name, 1)));
+        nodes.values().forEach(node -> node.step(new Input.Nodes(nodes.keySet()), 0, random));
+        IntStream.range(0, 10).forEach(tick -> tick(nodes, tick));
+        return nodes;
+    }
+
+    @Test
+    void aNodeThatPausesForTwoSecondsStaysPresent() {
+        Map<String, Gossip> nodes = connected("a", "b", "c", "d", "e");
+        var others = new TreeMap<>(nodes);
+        others.remove("a");
+        for (int tick = 10; tick < 100; tick++) {
+            tick(tick < 30 ? others : nodes, tick);
+            nodes.values().forEach(node -> assertThat(node.present()).hasSize(5));
+        }
+    }
+
+    @Test
+    void aNodeChecksAnAbandonedSubjectWithoutPublishingTheResult() {
+        Map<String, Gossip> nodes = connected("a", "b", "c", "d");
+        Gossip a = Objects.requireNonNull(nodes.get("a"));
+        Gossip b = Objects.requireNonNull(nodes.get("b"));
+        String subject = IntStream.range(0, 100)
+                .mapToObj(i -> "api/" + i)
+                .filter(each -> !new CheckerAssignment("a", a.present()).includes(each))
+                .findFirst()
+                .orElseThrow();
+        var checks = new SharedChecks("a", a);
+        b.step(new Input.Found(subject, true), 0, random);
+        tick(nodes, 10);
+        assertThat(checks.checks(subject)).isFalse();
+        assertThat(IntStream.range(0, 100).anyMatch(_ -> checks.tick())).isFalse();
+
+        b.step(new Input.Withdrawn(Set.of(subject)), 0, random);
+        tick(nodes, 11);
+
+        assertThat(checks.tick()).isTrue();
+        assertThat(checks.checks(subject)).isTrue();
+        assertThat(checks.report(subject, false)).isEmpty();
+        assertThat(checks.votes(subject).isUp()).isFalse();
+    }
+
+    @Test
+    void aNodeWithdrawsItsResultsWhenItFindsItselfAloneInALargeFleet() {
+        var gossip = new Gossip("0", 1);
+        var checks = new SharedChecks("0", gossip);
+        Set<String> names =
+                Set.copyOf(IntStream.range(0, 200).mapToObj(Integer::toString).toList());
+        checks.checking(names);
+        checks.report("1", true).forEach(input -> gossip.step(input, 0, random));
+
+        gossip.step(new Input.Nodes(names), 0, random);
+
+        assertThat(checks.tick()).isTrue();
+        assertThat(checks.checking(names)).containsExactly(new Input.Withdrawn(Set.of("1")));
+        assertThat(checks.report("2", true)).isEmpty();
+    }
+
     /** One tick of each, and all that follows from it at once. Gives what was sent. */
     private List<Effect.Send> tick(Map<String, Gossip> nodes, int tick) {
         List<Effect.Send> sent = new ArrayList<>();
@@ -312,7 +369,7 @@ class GossipTest {
 
     /** Some periods, in which every message arrives at once. */
     private void exchange(Gossip a, Gossip b) {
-        for (int tick = 0; tick < 4 * Gossip.PERIOD_TICKS; tick++) {
+        for (int tick = 0; tick < 4 * PeerFailureDetector.PERIOD_TICKS; tick++) {
             List<Effect> effects = new ArrayList<>(a.step(new Input.Tick(), tick, random));
             effects.addAll(b.step(new Input.Tick(), tick, random));
             while (!effects.isEmpty()) {

@@ -11,13 +11,12 @@ import io.headgate.base.task.TaskSupervisor;
 import io.headgate.configuration.read.BoundAddresses;
 import io.headgate.fleet.secrets.GossipCipher;
 import io.headgate.fleet.secrets.NodeKeyring;
-import io.headgate.gossip.CheckerAssignment;
 import io.headgate.gossip.Gossip;
 import io.headgate.gossip.Gossip.Effect;
 import io.headgate.gossip.Gossip.Input;
 import io.headgate.gossip.GossipCodec;
-import io.headgate.gossip.HealthVotes;
 import io.headgate.gossip.Message;
+import io.headgate.gossip.SharedChecks;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthPeers;
 import io.headgate.telemetry.EventLog;
@@ -33,7 +32,6 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,8 +51,8 @@ import org.jspecify.annotations.Nullable;
  * under the lock: the effects of a step are queued in {@link #callbacks} and run after it is released.
  */
 public final class HealthGossipNode implements HealthPeers, AutoCloseable {
-    /** The interval between reassignments of health checks while this node checks endpoints assigned to others. */
-    private static final long REASSIGNMENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** Room for a burst from every peer of a large fleet. The kernel may grant less. */
+    private static final int RECEIVE_BUFFER_BYTES = 2 << 20;
 
     private final String name;
     private final DatagramSocket socket;
@@ -67,6 +65,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     private final DeferredCallbacks callbacks = new DeferredCallbacks();
 
     private final Gossip gossip;
+    private final SharedChecks sharedChecks;
     private Map<String, InetSocketAddress> addresses = Map.of();
 
     private final PresenceFollower presence;
@@ -76,13 +75,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     /** The state that {@link #presence} got last. */
     private ServingGossip serving = ServingGossip.NONE;
 
-    private boolean hasServingChanged;
-
-    /** Whether this node checks endpoints that are assigned to other nodes. */
-    private boolean checksForOthers;
-
-    /** The earliest time of the next reassignment for that reason. */
-    private long nextReassignmentNanos = System.nanoTime() + REASSIGNMENT_NANOS;
+    private boolean hasClaimChanged;
 
     /**
      * Binds the socket and starts the gossip thread.
@@ -109,6 +102,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
         this.events = events;
         this.secrets = secrets;
         gossip = new Gossip(name, Gossip.incarnation(System.currentTimeMillis(), ThreadLocalRandom.current()));
+        sharedChecks = new SharedChecks(name, gossip);
         try {
             socket = new DatagramSocket(bind);
         } catch (IOException e) {
@@ -116,6 +110,11 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
                     "node.gossip: cannot bind " + BoundAddresses.shown(bind) + ": " + e.getMessage()
                             + ". Use an address of this machine and a free UDP port.",
                     e);
+        }
+        try {
+            socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
+        } catch (IOException _) {
+            // The default size only causes more retransmissions.
         }
         task = tasks.platformTask("gossip", new TickAndReceive());
         task.wake();
@@ -163,23 +162,15 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     @Override
     public boolean checks(Endpoint endpoint) {
         synchronized (lock) {
-            String subject = subject(endpoint);
-            if (CheckerAssignment.include(name, subject, gossip.present())) {
-                return true;
-            }
-            HealthVotes others = gossip.opinion(subject);
-            boolean isUnknown = others.othersUp() + others.othersDown() == 0;
-            checksForOthers |= isUnknown;
-            return isUnknown;
+            return sharedChecks.checks(subject(endpoint));
         }
     }
 
     @Override
     public void checking(Set<Endpoint> endpoints) {
+        Set<String> subjects = endpoints.stream().map(HealthGossipNode::subject).collect(Collectors.toSet());
         synchronized (lock) {
-            Set<String> subjects = new HashSet<>(ServingGossip.subjects(gossip, name));
-            endpoints.forEach(endpoint -> subjects.add(subject(endpoint)));
-            step(new Input.Subjects(subjects));
+            sharedChecks.checking(subjects).forEach(this::step);
         }
         callbacks.run();
     }
@@ -188,7 +179,9 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     public EndpointHealth reportResult(Endpoint endpoint, EndpointHealth found) {
         EndpointHealth status;
         synchronized (lock) {
-            step(new Input.Found(subject(endpoint), found == EndpointHealth.HEALTHY));
+            sharedChecks
+                    .report(subject(endpoint), found == EndpointHealth.HEALTHY)
+                    .forEach(this::step);
             status = aggregateStatus(endpoint);
         }
         callbacks.run();
@@ -198,7 +191,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
     @Override
     public EndpointHealth aggregateStatus(Endpoint endpoint) {
         synchronized (lock) {
-            Boolean isUp = gossip.opinion(subject(endpoint)).isUp();
+            Boolean isUp = sharedChecks.votes(subject(endpoint)).isUp();
             return isUp == null ? EndpointHealth.PENDING : isUp ? EndpointHealth.HEALTHY : EndpointHealth.UNHEALTHY;
         }
     }
@@ -222,12 +215,7 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
                     if (!endpoints.isEmpty()) {
                         callbacks.add(() -> proxy.peerHealthChanged(endpoints));
                     }
-                    hasServingChanged |= subjects.stream().anyMatch(ServingGossip::isClaim);
-                }
-                case Effect.Present(var nodes) -> {
-                    callbacks.add(() -> logPeers(nodes));
-                    hasServingChanged = true;
-                    callbacks.add(proxy::reassignHealthChecks);
+                    hasClaimChanged |= subjects.stream().anyMatch(ServingGossip::isClaim);
                 }
             }
         }
@@ -282,19 +270,29 @@ public final class HealthGossipNode implements HealthPeers, AutoCloseable {
             if (writers.followsAny()) {
                 pushWriters(nowNanos);
             }
-            if (checksForOthers && nowNanos - nextReassignmentNanos >= 0) {
-                nextReassignmentNanos = nowNanos + REASSIGNMENT_NANOS;
-                checksForOthers = false;
-                callbacks.add(proxy::reassignHealthChecks);
-            }
+            reassignChecks();
         }
         callbacks.run();
     }
 
     /** Under the lock. */
+    private void reassignChecks() {
+        SortedSet<String> before = sharedChecks.nodes();
+        if (sharedChecks.tick()) {
+            SortedSet<String> nodes = sharedChecks.nodes();
+            if (!nodes.equals(before)) {
+                callbacks.add(() -> logPeers(nodes));
+            }
+            callbacks.add(proxy::reassignHealthChecks);
+        }
+    }
+
+    /** Under the lock. */
     private void passOnServing() {
-        if (hasServingChanged || !gossip.dead().equals(serving.dead())) {
-            hasServingChanged = false;
+        if (hasClaimChanged
+                || !gossip.present().equals(serving.responding())
+                || !gossip.dead().equals(serving.dead())) {
+            hasClaimChanged = false;
             ServingGossip current = ServingGossip.of(gossip);
             serving = current;
             callbacks.add(() -> presence.update(nodes -> nodes.gossiped(current, System.nanoTime())));

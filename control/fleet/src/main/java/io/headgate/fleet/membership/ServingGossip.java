@@ -52,7 +52,7 @@ public record ServingGossip(Set<String> responding, Map<String, Claim> claims, S
 
     /** Returns the inputs that replace this node's claim, in the order in which peers must receive them. */
     public static List<Gossip.Input.Found> publish(Gossip gossip, String self, Claim claim) {
-        SortedMap<String, Boolean> addresses = gossip.findings(self, ADDRESS);
+        SortedMap<String, Boolean> addresses = new TreeMap<>(gossip.findings(self, ADDRESS));
         addresses.replaceAll((_, _) -> false);
         claim.addresses().forEach(address -> addresses.put(ADDRESS + address, true));
         List<Gossip.Input.Found> inputs = new ArrayList<>();
@@ -60,11 +60,6 @@ public record ServingGossip(Set<String> responding, Map<String, Claim> claims, S
         inputs.add(new Gossip.Input.Found(SERVING, claim.state() == ServingState.SERVING));
         inputs.add(new Gossip.Input.Found(STARTED, claim.state() != ServingState.STARTING));
         return inputs;
-    }
-
-    /** Returns the subjects of this node's claim, which {@link Gossip.Input.Subjects} has to keep. */
-    static Set<String> subjects(Gossip gossip, String self) {
-        return gossip.findings(self, PREFIX).keySet();
     }
 
     static boolean isClaim(String subject) {
