@@ -121,6 +121,16 @@ final class ConcurrencyGate {
         }
 
         @Override
+        public boolean hasWaiters() {
+            for (RunningConcurrencyLimit limit : limits) {
+                if (limit.limit().waiting() > 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
         public void onRetryAfter(int status, long delayNanos) {
             long nowNanos = System.nanoTime();
             for (RunningConcurrencyLimit limit : limits) {
@@ -197,6 +207,11 @@ final class ConcurrencyGate {
             if (other != null) {
                 other.onRetryAfter(status, delayNanos);
             }
+        }
+
+        @Override
+        public boolean hasWaiters() {
+            return listeners[rank].hasWaiters();
         }
 
         @Override

@@ -465,7 +465,9 @@ public final class Proxy implements AutoCloseable {
      */
     public synchronized List<UdpSessionHandover> pauseDatagrams() {
         List<UdpSessionHandover> clients = new ArrayList<>();
-        onEachWorker(worker -> layer4(worker).pauseDatagrams(clients));
+        // All pause first: a worker that still reads could evict a listed session, whose descriptor is then reused.
+        onEachWorker(worker -> layer4(worker).pauseDatagrams());
+        onEachWorker(worker -> layer4(worker).addSessionsTo(clients));
         return List.copyOf(clients);
     }
 

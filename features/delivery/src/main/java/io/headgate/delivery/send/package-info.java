@@ -12,7 +12,7 @@
  *
  * <h2>Design notes</h2>
  *
- * <p>URLs do not use the proxy's pools, which belong to a configuration, exist once per worker and trust their
+ * <p>URLs do not use the proxy's pools, which belong to a configuration and trust their
  * endpoints. The JDK's clients cannot be told which address to connect to, and repeat requests on stale connections.
  * Responses are parsed by the proxy's sans-I/O codec, so both kinds of target accept the same ones.
  *

@@ -610,7 +610,6 @@ public final class Exchange {
             filtered = null;
             ended.endRoute(status, headLatencyNanos());
         }
-        worker.held().requestCompleted();
     }
 
     private void notifyObserver(ExchangeObserver observer, @Nullable String reason, long nowNanos) {

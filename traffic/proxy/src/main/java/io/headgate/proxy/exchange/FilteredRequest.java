@@ -129,6 +129,9 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         if (completed != null) {
             listener = null;
             completed.onComplete(status, endpointNanos);
+            if (completed.hasWaiters()) {
+                worker.held().pollTurns();
+            }
         }
     }
 

@@ -35,6 +35,11 @@ public interface ExchangeListener {
      */
     default void onComplete(int status, long endpointNanos) {}
 
+    /** Returns, after {@link #onComplete}, whether a {@link QueueTurn} may wait for what this exchange has freed. */
+    default boolean hasWaiters() {
+        return false;
+    }
+
     /**
      * Called when an endpoint responds with 429 or 503 and {@code Retry-After}, even if the request is then retried.
      *

@@ -28,6 +28,11 @@ record ListenerPair(ExchangeListener first, ExchangeListener second) implements 
     }
 
     @Override
+    public boolean hasWaiters() {
+        return first.hasWaiters() || second.hasWaiters();
+    }
+
+    @Override
     public void onRetryAfter(int status, long delayNanos) {
         first.onRetryAfter(status, delayNanos);
         second.onRetryAfter(status, delayNanos);

@@ -2,7 +2,8 @@ package io.headgate.proxy.filter;
 
 /**
  * Decides when a held request may leave its queue, where that depends on other requests ending. It is polled when a
- * request ends, and every few milliseconds. Either all requests of a queue have a turn, or none has.
+ * request ends that {@linkplain ExchangeListener#hasWaiters has waiters}, and every few milliseconds. Either all
+ * requests of a queue have a turn, or none has.
  *
  * <p>Any event loop may poll it, under the queue's lock, so a poll must not block. All polls happen before the request
  * proceeds or completes.

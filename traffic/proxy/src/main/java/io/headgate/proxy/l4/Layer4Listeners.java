@@ -95,12 +95,13 @@ public final class Layer4Listeners {
         return udp.get(name);
     }
 
-    /** Stops reading datagrams from clients and endpoints, and adds the sessions to {@code all}. */
-    public void pauseDatagrams(List<UdpSessionHandover> all) {
-        for (UdpWorkerListener listener : udp.values()) {
-            listener.setReading(false);
-            listener.addClientsTo(all);
-        }
+    /** Stops reading datagrams from clients and endpoints. */
+    public void pauseDatagrams() {
+        udp.values().forEach(listener -> listener.setReading(false));
+    }
+
+    public void addSessionsTo(List<UdpSessionHandover> all) {
+        udp.values().forEach(listener -> listener.addClientsTo(all));
     }
 
     /** Takes this worker's sessions out of {@code all}, and starts reading datagrams. */

@@ -58,6 +58,10 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     private boolean isOneWay = true;
 
     private boolean draining;
+
+    /** Whether a handover is using the sessions' descriptors. They are then neither evicted nor expired. */
+    private boolean isPaused;
+
     /** The drain deadline; meaningful while {@link #draining}. */
     private long endNanos;
 
@@ -69,7 +73,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
                 .evictingBudget("sessions " + listener.name() + " " + listener.bind())
                 .open(
                         worker.loop(),
-                        () -> listener().maxSessions(),
+                        () -> isPaused ? Long.MAX_VALUE : listener().maxSessions(),
                         sessions::eldestNanos,
                         () -> evict(sessions.takeEldest()));
     }
@@ -97,6 +101,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
 
     /** Starts or stops reading from clients and endpoints. Unread datagrams stay queued in the kernel. */
     void setReading(boolean reads) {
+        isPaused = !reads;
         sockets.forEach(socket -> socket.read(reads));
         sessions.all().forEach(session -> session.listen(reads));
     }
@@ -317,6 +322,10 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     public void expired(long nowNanos) {
         if (draining) {
             endSessions(nowNanos);
+            return;
+        }
+        if (isPaused) {
+            worker.wheel().arm(this, nowNanos + DRAIN_POLL_NANOS);
             return;
         }
         long idleNanos = listener.idle().toNanos();

@@ -24,6 +24,7 @@ public final class HeldRequests {
     private final ProxyWorker worker;
     private final Map<String, TimedQueue> queues = new HashMap<>();
     private final TurnQueues turnQueues;
+    private boolean isPollScheduled;
 
     /** The queue's view of a held request. The request has left the queue when it is resumed or rejected. */
     public interface Request {
@@ -145,14 +146,20 @@ public final class HeldRequests {
         timed.arm(nowNanos);
         if (turn != null && held.ticket != null) {
             // Another worker may have freed a slot since the filter found none.
-            turnQueues.schedulePoll(worker.loop());
+            pollTurns();
         }
         return held.ticket;
     }
 
-    /** Signals that a request of this loop has completed. The queues are polled after the current event. */
-    public void requestCompleted() {
-        turnQueues.schedulePoll(worker.loop());
+    /** Polls the requests of all workers that wait for a turn, after the current event. */
+    public void pollTurns() {
+        if (!isPollScheduled) {
+            isPollScheduled = true;
+            worker.loop().execute(() -> {
+                isPollScheduled = false;
+                turnQueues.poll(System.nanoTime());
+            });
+        }
     }
 
     /** Resumes the requests that wait for these removed pools, because they can no longer be admitted. */

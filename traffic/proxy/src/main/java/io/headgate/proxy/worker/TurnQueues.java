@@ -3,8 +3,6 @@ package io.headgate.proxy.worker;
 import io.headgate.proxy.filter.QueueTurn;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The queues whose requests wait for a {@link QueueTurn}. All workers share them, so priorities and the order of
@@ -17,7 +15,6 @@ final class TurnQueues {
     private record Joined(HeldQueue<HeldRequests.Held> queue, int workers) {}
 
     private final Map<String, Joined> byName = new ConcurrentHashMap<>();
-    private final AtomicBoolean isPollScheduled = new AtomicBoolean();
 
     /** Returns the queue of this name, which exists until each call has been followed by {@link #leave}. */
     HeldQueue<HeldRequests.Held> join(String name) {
@@ -34,15 +31,8 @@ final class TurnQueues {
                 name, (_, known) -> known.workers == 1 ? null : new Joined(known.queue, known.workers - 1));
     }
 
-    /** Polls all queues after the current event of {@code loop}, unless a loop is already about to. */
-    void schedulePoll(Executor loop) {
-        if (!byName.isEmpty() && !isPollScheduled.get() && isPollScheduled.compareAndSet(false, true)) {
-            loop.execute(() -> {
-                isPollScheduled.set(false);
-                long nowNanos = System.nanoTime();
-                byName.values().forEach(joined -> admitReady(joined.queue, nowNanos));
-            });
-        }
+    void poll(long nowNanos) {
+        byName.values().forEach(joined -> admitReady(joined.queue, nowNanos));
     }
 
     /** Resumes the requests that may proceed. Polls every rank, since a blocked rank need not block higher ones. */

@@ -3,6 +3,7 @@ package io.headgate.proxy.upstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.l4.UdpSessionHandover;
 import io.headgate.proxy.testing.Layer4Snapshot;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
@@ -12,8 +13,12 @@ import io.headgate.proxy.testing.UdpEcho;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -51,6 +56,37 @@ class RelayLimitsTest {
                 assertThat(surplus.ended()).isTrue();
             }
             assertThat(endpoint.waiting()).isZero();
+        }
+    }
+
+    @Test
+    void sessionsThatAreListedForAHandoverStayOpen() throws Exception {
+        try (var endpoint = new UdpEcho("a");
+                var threads = Executors.newSingleThreadExecutor()) {
+            proxy.proxy()
+                    .swap(Layer4Snapshot.to(endpoint.address())
+                            .maxConnections(8)
+                            .udp());
+            InetSocketAddress address = proxy.proxy().localAddress(SnapshotBuilder.LISTENER);
+            var isDone = new AtomicBoolean();
+            Future<?> flood = threads.submit(() -> {
+                while (!isDone.get()) {
+                    try (DatagramSocket client = UdpEcho.client(address)) {
+                        UdpEcho.send(client, "?");
+                    }
+                }
+                return null;
+            });
+            try {
+                RunningProxy.await("evictions", () -> proxy.listenerStats().accepted() > 50);
+                assertThat(proxy.proxy().pauseDatagrams())
+                        .map(UdpSessionHandover::descriptor)
+                        .doesNotHaveDuplicates()
+                        .hasSize((int) proxy.listenerStats().open());
+            } finally {
+                isDone.set(true);
+            }
+            flood.get();
         }
     }
 

@@ -132,6 +132,11 @@ final class NodeWideLimitsTest {
         }
 
         @Override
+        public boolean hasWaiters() {
+            return hasSlot;
+        }
+
+        @Override
         public void onComplete(int status, long endpointNanos) {
             if (hasSlot) {
                 freeSlots.incrementAndGet();
