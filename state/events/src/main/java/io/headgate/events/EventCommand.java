@@ -110,7 +110,7 @@ public sealed interface EventCommand<R> {
     record Reclaim() implements EventCommand<StepResult> {}
 
     /** A command that needs cluster format 3. Without it, the command is rejected as unsupported. */
-    sealed interface SinceFormat3 permits TrackLog, RecordLoss, AcknowledgeLoss, TrackClock {}
+    sealed interface SinceFormat3 permits TrackLog, RecordLoss, AcknowledgeLoss, TrackClock, BriefSync {}
 
     /**
      * Applies a report to the lineage of an external topic whose ends have been reported, and returns the lineage. It
@@ -129,4 +129,14 @@ public sealed interface EventCommand<R> {
 
     /** Returns the store's clock. From the first of these commands on, the store's ages leave out the clock's gaps. */
     record TrackClock() implements EventCommand<EventClock>, SinceFormat3 {}
+
+    /**
+     * A {@link Sync} whose result lists only the {@code watched} senders, unless a sender has joined or left since the
+     * caller's last complete list. Ids ascend, so the size and the highest id of that list identify it. Either command
+     * may repeat the other.
+     *
+     * @param watched ids of other senders. The caller therefore recognizes a complete list by its own entry
+     */
+    record BriefSync(Sync sync, int knownSenders, long newestSender, List<Long> watched)
+            implements EventCommand<SyncResult>, SinceFormat3 {}
 }

@@ -65,4 +65,7 @@ public sealed interface EventQuery<R> {
 
     /** Returns the subscriptions that have lost events, by id. A member of release 0.3.0 rejects it likewise. */
     record ListLosses(long firstSubscription, int limit) implements EventQuery<List<SubscriptionLoss>> {}
+
+    /** Like {@link ReadUsage}, but lists only the oldest sender. A member of release 0.3.0 rejects it likewise. */
+    record ReadBriefUsage() implements EventQuery<EventStoreUsage> {}
 }

@@ -8,7 +8,7 @@ import java.util.List;
  * @param rejected the consumers whose commits had no effect, because the sender does not hold them in that generation,
  *     the cursor is out of range, or the data of an external event is missing
  * @param grants one for each claim
- * @param senders all registered senders
+ * @param senders all registered senders by id, or those that a {@link EventCommand.BriefSync} watches
  * @param isFull whether the quota is used up
  */
 public record SyncResult(List<ConsumerId> rejected, List<Grant> grants, List<SenderEntry> senders, boolean isFull) {

@@ -8,9 +8,7 @@ import io.headgate.events.EventCommand;
 import io.headgate.events.EventStoreRejection;
 import io.headgate.events.SenderEntry;
 import io.headgate.events.SyncResult;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +43,7 @@ final class SenderLease {
     private final Consumer<SyncBatch> filler;
     private final BiConsumer<EventCommand.Sync, SyncResult> listener;
     private final EngineContext.Wakeup wakeup;
-    private Map<Long, Observation> observations = new LinkedHashMap<>();
+    private final SenderPeers peers = new SenderPeers();
 
     /** 0 until Join has succeeded. */
     private long sender;
@@ -59,13 +57,11 @@ final class SenderLease {
     /** When the next Sync is wanted, once the one in flight has its result. */
     private long nextNanos;
 
+    private boolean isBriefSyncSupported;
     private boolean isLossReported;
     private boolean isLeaving;
     private boolean hasEnded;
     private String storeError = "";
-
-    /** A sender, and for how long its renewals have been seen unchanged. */
-    private record Observation(SenderEntry entry, long unchangedNanos) {}
 
     /**
      * Begins to join.
@@ -88,6 +84,16 @@ final class SenderLease {
 
     long sender() {
         return sender;
+    }
+
+    /** Returns all registered senders, as of the latest Sync. */
+    List<SenderEntry> senders() {
+        return peers.registered();
+    }
+
+    /** Records that the store has format 3. Finding that out with a Sync would delay a renewal. */
+    void allowBriefSync() {
+        isBriefSyncSupported = true;
     }
 
     boolean isValid() {
@@ -155,7 +161,10 @@ final class SenderLease {
         EventCommand.Sync sync = inFlight == null ? nextSync() : inFlight;
         inFlight = sync;
         long sentNanos = context.nowNanos;
-        context.submit(sync, result -> synced(sync, sentNanos, result), failure -> failed(sync, failure));
+        context.submit(
+                isBriefSyncSupported ? peers.abbreviate(sync) : sync,
+                result -> synced(sync, sentNanos, result),
+                failure -> failed(sync, failure));
         wakeup.cancel();
         wakeup.within(REPEAT_NANOS);
     }
@@ -198,7 +207,10 @@ final class SenderLease {
         if (!isOpen(sync)) {
             return;
         }
-        if (failure instanceof EventStoreRejection rejection
+        if (EventStoreRejection.isUnsupported(failure)) {
+            isBriefSyncSupported = false;
+            retry(failure, RETRY_NANOS);
+        } else if (failure instanceof EventStoreRejection rejection
                 && (rejection.reason() == EventStoreRejection.Reason.SENDER_EXPIRED
                         || rejection.reason() == EventStoreRejection.Reason.INVALID)) {
             reportLoss("The store has ended this node's lease (" + EngineContext.describe(rejection) + ").");
@@ -224,20 +236,11 @@ final class SenderLease {
     private void observe(List<SenderEntry> senders) {
         long elapsed = Math.min(context.nowNanos - succeededNanos, REPEAT_NANOS);
         succeededNanos = context.nowNanos;
-        Map<Long, Observation> next = new LinkedHashMap<>();
-        for (SenderEntry entry : senders) {
-            Observation last = observations.get(entry.id());
-            long unchanged = last != null && last.entry.equals(entry) ? last.unchangedNanos + elapsed : 0;
-            next.put(entry.id(), new Observation(entry, unchanged));
-            nextNanos = Math.min(nextNanos, context.nowNanos + LEASE_NANOS - unchanged);
-        }
-        observations = next;
+        peers.observe(sender, senders, elapsed);
+        nextNanos = Math.min(nextNanos, context.nowNanos + LEASE_NANOS - peers.longestUnchangedNanos());
     }
 
     private List<SenderEntry> expired() {
-        return observations.values().stream()
-                .filter(observation -> observation.unchangedNanos >= LEASE_NANOS)
-                .map(Observation::entry)
-                .toList();
+        return peers.unchangedFor(LEASE_NANOS);
     }
 }

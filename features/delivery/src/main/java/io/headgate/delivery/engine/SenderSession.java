@@ -214,8 +214,8 @@ final class SenderSession {
             }
         }
         Map<String, Long> live = new TreeMap<>();
-        result.senders().forEach(sender -> live.merge(sender.node(), sender.id(), Math::max));
-        isOldestSender = result.senders().stream().map(SenderEntry::id).allMatch(id -> id >= lease.sender());
+        lease.senders().forEach(sender -> live.merge(sender.node(), sender.id(), Math::max));
+        isOldestSender = lease.senders().stream().map(SenderEntry::id).allMatch(id -> id >= lease.sender());
         if (!live.equals(nodes)) {
             nodes = live;
             assignAll();
@@ -306,6 +306,7 @@ final class SenderSession {
                 new EventCommand.TrackClock(),
                 stored -> {
                     context.wallMillis = context.clock.follow(stored);
+                    lease.allowBriefSync();
                     reportGap(stored);
                     knowClock();
                 },

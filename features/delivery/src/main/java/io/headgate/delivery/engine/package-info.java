@@ -9,6 +9,7 @@
  *   SenderClock           the wall time, checked against the store's
  *   SenderSession         the catalog, and which subscriptions have commits or claims for the next Sync
  *     SenderLease         Join, Sync and Leave; the lease, and the expiry of other senders
+ *       SenderPeers         the other senders, and which of them this one watches
  *     SubscriptionSender  one subscription: its settings, assigned partitions and claims
  *       SubscriptionShare   its share of the limits, by demand
  *       AttemptScheduler    starts attempts as the lease, the share and the pace allow

@@ -57,8 +57,16 @@ public final class BlockingEventStore {
         return await(store.query(query));
     }
 
+    /** Returns the usage. Its senders may be limited to the oldest. */
     public EventStoreUsage usage() {
-        return query(new EventQuery.ReadUsage());
+        try {
+            return query(new EventQuery.ReadBriefUsage());
+        } catch (EventStoreRejection rejection) {
+            if (!EventStoreRejection.isUnsupported(rejection)) {
+                throw rejection;
+            }
+            return query(new EventQuery.ReadUsage());
+        }
     }
 
     /** Returns all topics by id. */

@@ -39,10 +39,27 @@ public final class SenderAssignment {
                 .toList();
     }
 
-    /** Mixes with the finalizer of SplitMix64, because names such as n1 and n2 have adjacent hash codes. */
+    /**
+     * Returns the senders that follow one on a hash ring, so that each has {@code count} watchers. The hash separates
+     * senders that started together, and may therefore fail together.
+     */
+    public static List<Long> watchedBy(long sender, Collection<Long> senders, int count) {
+        long position = mix(sender);
+        return senders.stream()
+                .filter(other -> other != sender)
+                .sorted((one, other) -> Long.compareUnsigned(mix(one) - position, mix(other) - position))
+                .limit(count)
+                .toList();
+    }
+
+    /** Mixes the bits, because names such as n1 and n2 have adjacent hash codes. */
     private static long weight(long subscription, String node) {
-        long bits = subscription * 0x9E3779B97F4A7C15L + node.hashCode();
-        bits = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;
+        return mix(subscription * 0x9E3779B97F4A7C15L + node.hashCode());
+    }
+
+    /** The finalizer of SplitMix64. */
+    private static long mix(long value) {
+        long bits = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
         bits = (bits ^ (bits >>> 27)) * 0x94D049BB133111EBL;
         return bits ^ (bits >>> 31);
     }

@@ -82,6 +82,12 @@ final class SimulatedSenders {
     /** Whether the external log skips offsets, as transactions and compaction make it. */
     boolean hasGaps = true;
 
+    /** The time that the store takes for a command. */
+    Duration writeLatency = Duration.ZERO;
+
+    /** The store as the processes use it, which a test may wrap. */
+    EventStore endpoint = new FormattedStore();
+
     boolean isFormatHeld;
     int logReads;
     int commits;
@@ -530,8 +536,9 @@ final class SimulatedSenders {
         private void execute(EngineEffect effect) {
             switch (effect) {
                 case EngineEffect.Submit(var request, var command) -> {
-                    call(request, () -> formatted.submit(command));
-                    if (command instanceof EventCommand.Sync sync) {
+                    call(request, writeLatency, () -> endpoint.submit(command));
+                    EventCommand<?> plain = command instanceof EventCommand.BriefSync brief ? brief.sync() : command;
+                    if (plain instanceof EventCommand.Sync sync) {
                         commits += sync.commits().size();
                         if (random.nextDouble() < loss) {
                             after(Duration.ofMillis(random.nextInt(10_000)), () -> {
@@ -542,9 +549,10 @@ final class SimulatedSenders {
                 }
                 case EngineEffect.Query(var request, var query) -> {
                     logReads += query instanceof EventQuery.ReadEvents ? 1 : 0;
-                    call(request, () -> store.query(query));
+                    call(request, Duration.ZERO, () -> endpoint.query(query));
                 }
-                case EngineEffect.ReadExternal(var request, var _, var read) -> call(request, () -> readExternal(read));
+                case EngineEffect.ReadExternal(var request, var _, var read) ->
+                    call(request, Duration.ZERO, () -> readExternal(read));
                 case EngineEffect.Send send -> attempt(send);
                 case EngineEffect.SendOversized(var _, var send) ->
                     after(
@@ -556,11 +564,12 @@ final class SimulatedSenders {
             }
         }
 
-        private void call(long request, Supplier<CompletableFuture<?>> server) {
-            transmit(request, () -> {
+        private void call(long request, Duration latency, Supplier<CompletableFuture<?>> server) {
+            transmit(request, latency, () -> {
                 var _ = server.get()
                         .whenComplete((result, failure) -> transmit(
                                 request,
+                                Duration.ZERO,
                                 () -> step(
                                         failure == null
                                                 ? new EngineInput.Completed(request, result)
@@ -568,11 +577,11 @@ final class SimulatedSenders {
             });
         }
 
-        private void transmit(long request, Runnable arrival) {
+        private void transmit(long request, Duration latency, Runnable arrival) {
             if (isCutOff || random.nextDouble() < loss) {
                 after(STORE_TIMEOUT, () -> step(new EngineInput.Failed(request, new RuntimeException("timeout"))));
             } else {
-                after(messageDelay(), arrival);
+                after(messageDelay().plus(latency), arrival);
             }
         }
 

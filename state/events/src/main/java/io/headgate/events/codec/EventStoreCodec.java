@@ -42,7 +42,8 @@ public final class EventStoreCodec {
             EventCommand.TrackLog.class,
             EventCommand.RecordLoss.class,
             EventCommand.AcknowledgeLoss.class,
-            EventCommand.TrackClock.class);
+            EventCommand.TrackClock.class,
+            EventCommand.BriefSync.class);
 
     private static final DerivedCodec<Object> COMMANDS = DerivedCodec.oneOf(COMMAND_TYPES);
 
@@ -62,7 +63,8 @@ public final class EventStoreCodec {
             EventQuery.ListProgress.class,
             EventQuery.ReadUsage.class,
             EventQuery.ReadLineage.class,
-            EventQuery.ListLosses.class));
+            EventQuery.ListLosses.class,
+            EventQuery.ReadBriefUsage.class));
 
     private record Rejected(Reason reason, String message) {}
 

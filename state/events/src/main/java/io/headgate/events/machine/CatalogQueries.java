@@ -9,6 +9,7 @@ import io.headgate.events.EventActivity;
 import io.headgate.events.EventLimits;
 import io.headgate.events.EventQuery;
 import io.headgate.events.EventStoreUsage;
+import io.headgate.events.SenderEntry;
 import io.headgate.events.ShareHolding;
 import io.headgate.events.SubscriptionEntry;
 import io.headgate.events.SubscriptionProgress;
@@ -144,7 +145,7 @@ final class CatalogQueries {
         return consumer.unread() == 0 ? NONE : StoredPartition.timeMillis(consumer.partition.event(consumer.cursor));
     }
 
-    EventStoreUsage usage() {
+    EventStoreUsage usage(List<SenderEntry> senders) {
         List<EventStoreUsage.Topic> topics = new ArrayList<>();
         for (StoredTopic topic : state.topicsChangedAfter(0)) {
             long oldestMillis = NONE;
@@ -156,7 +157,7 @@ final class CatalogQueries {
             topics.add(new EventStoreUsage.Topic(
                     topic.entry(), topic.events, topic.eventBytes, orZero(oldestMillis), topic.subscriptions));
         }
-        return new EventStoreUsage(state.usedBytes(), state.quotaBytes, topics, new SenderTable(state).entries());
+        return new EventStoreUsage(state.usedBytes(), state.quotaBytes, topics, senders);
     }
 
     private static long orZero(long millis) {

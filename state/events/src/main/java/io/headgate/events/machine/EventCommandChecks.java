@@ -52,6 +52,10 @@ final class EventCommandChecks {
             case EventCommand.Join join ->
                 range("bytes of a node's name", size(join.node()), 0, EventLimits.MAX_NAME_BYTES);
             case EventCommand.Sync sync -> sync(sync);
+            case EventCommand.BriefSync brief -> {
+                sync(brief.sync());
+                range("watched senders", brief.watched().size(), 0, EventLimits.MAX_SENDERS);
+            }
             case EventCommand.TrackLog track -> report(track.report());
             case EventCommand.RecordLoss loss -> offset(loss.until());
             case EventCommand.RemoveSubscription _,

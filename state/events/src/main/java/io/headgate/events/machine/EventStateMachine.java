@@ -53,7 +53,9 @@ public final class EventStateMachine {
             case EventCommand.RetryDeadLetters retry -> new ReplayCommands(state).retry(retry);
             case EventCommand.DiscardDeadLetters discard -> new ReplayCommands(state).discard(discard);
             case EventCommand.Join join -> new SenderTable(state).join(join);
-            case EventCommand.Sync sync -> new SenderSync(state, sync).execute();
+            case EventCommand.Sync sync -> new SenderSync(state, sync).execute(SenderTable::entries);
+            case EventCommand.BriefSync brief ->
+                new SenderSync(state, brief.sync()).execute(senders -> senders.entriesFor(brief));
             case EventCommand.Leave leave -> new SenderTable(state).remove(leave.sender());
             case EventCommand.Reclaim _ -> EventReclaimer.reclaim(state);
             case EventCommand.TrackLog track -> new LineageTable(state).track(track);
@@ -88,7 +90,8 @@ public final class EventStateMachine {
             case EventQuery.ListDeliveries list -> new DeliveryQueries(state).listDeliveries(list);
             case EventQuery.FindDelivery find -> new DeliveryQueries(state).findDelivery(find);
             case EventQuery.ListProgress list -> new CatalogQueries(state).progress(list);
-            case EventQuery.ReadUsage _ -> new CatalogQueries(state).usage();
+            case EventQuery.ReadUsage _ -> new CatalogQueries(state).usage(new SenderTable(state).entries());
+            case EventQuery.ReadBriefUsage _ -> new CatalogQueries(state).usage(new SenderTable(state).oldest(1));
             case EventQuery.ReadLineage read -> new LineageTable(state).read(read.topic());
             case EventQuery.ListLosses list -> new LossTable(state).list(list);
         };

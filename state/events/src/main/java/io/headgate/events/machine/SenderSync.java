@@ -17,6 +17,7 @@ import io.headgate.store.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
 /** Executes one {@link EventCommand.Sync}. */
 final class SenderSync {
@@ -33,7 +34,8 @@ final class SenderSync {
         holdings = new HoldingTable(state, senders);
     }
 
-    SyncResult execute() {
+    /** @param listing selects the senders of the result, after the command's changes */
+    SyncResult execute(Function<SenderTable, List<SenderEntry>> listing) {
         SenderTable.Row sender = senders.find(command.sender());
         if (sender == null) {
             throw new EventStoreRejection(
@@ -44,7 +46,7 @@ final class SenderSync {
         senders.renew(command.sender(), sender, command.sequence(), rejected);
         List<SyncResult.Grant> grants = new ArrayList<>();
         command.claims().forEach(claim -> grants.add(grant(claim.subscription())));
-        return new SyncResult(rejected, grants, senders.entries(), state.usedBytes() >= state.quotaBytes);
+        return new SyncResult(rejected, grants, listing.apply(senders), state.usedBytes() >= state.quotaBytes);
     }
 
     /** Returns the consumers whose commits were rejected. */

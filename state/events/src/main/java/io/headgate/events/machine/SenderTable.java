@@ -12,12 +12,14 @@ import io.headgate.pages.EntryCursor;
 import io.headgate.pages.TreeEntry;
 import io.headgate.pages.TreeScan;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The registered senders, all of which it reads at once. */
+/** The registered senders. Confined to one command or query. */
 final class SenderTable {
     /**
      * A sender.
@@ -36,28 +38,69 @@ final class SenderTable {
     private static final Duration ABANDONED = Duration.ofMinutes(10);
 
     private final EventStoreState state;
-    private final Map<Long, Row> senders = new TreeMap<>();
+
+    /** The rows that were found or saved, because each holding of each subscription looks up its sender. */
+    private final Map<Long, Row> cache = new HashMap<>();
 
     SenderTable(EventStoreState state) {
         this.state = state;
-        EntryCursor cursor = state.rows.scan(EventTree.SENDERS, TreeScan.ALL);
-        for (TreeEntry row = cursor.next(); row != null; row = cursor.next()) {
-            senders.put(field(row, 0), CODEC.decode(EventRows.value(row)));
-        }
     }
 
     @Nullable
     Row find(long id) {
-        return senders.get(id);
+        return cache.computeIfAbsent(id, _ -> state.rows.get(EventTree.SENDERS, key(id), CODEC));
     }
 
     List<SenderEntry> entries() {
-        return senders.entrySet().stream()
-                .map(sender -> new SenderEntry(sender.getKey(), sender.getValue().node, sender.getValue().renewals))
+        return oldest(Integer.MAX_VALUE);
+    }
+
+    List<SenderEntry> oldest(int limit) {
+        return read(limit).entrySet().stream()
+                .map(sender -> entry(sender.getKey(), sender.getValue()))
                 .toList();
     }
 
+    List<SenderEntry> entriesFor(EventCommand.BriefSync command) {
+        if (!isKnownTo(command)) {
+            return entries();
+        }
+        List<SenderEntry> watched = new ArrayList<>();
+        for (long id : command.watched()) {
+            Row sender = find(id);
+            if (sender != null) {
+                watched.add(entry(id, sender));
+            }
+        }
+        return watched;
+    }
+
+    private boolean isKnownTo(EventCommand.BriefSync command) {
+        int count = 0;
+        long newest = 0;
+        EntryCursor cursor = state.rows.scan(EventTree.SENDERS, TreeScan.ALL);
+        for (TreeEntry row = cursor.next(); row != null; row = cursor.next()) {
+            count++;
+            newest = field(row, 0);
+        }
+        return count == command.knownSenders() && newest == command.newestSender();
+    }
+
+    private Map<Long, Row> read(int limit) {
+        Map<Long, Row> senders = new TreeMap<>();
+        EntryCursor cursor = state.rows.scan(EventTree.SENDERS, TreeScan.ALL);
+        for (TreeEntry row = cursor.next(); row != null && senders.size() < limit; row = cursor.next()) {
+            senders.put(field(row, 0), CODEC.decode(EventRows.value(row)));
+        }
+        return senders;
+    }
+
+    private static SenderEntry entry(long id, Row sender) {
+        return new SenderEntry(id, sender.node, sender.renewals);
+    }
+
     long join(EventCommand.Join command) {
+        Map<Long, Row> senders = read(Integer.MAX_VALUE);
         for (Map.Entry<Long, Row> sender : senders.entrySet()) {
             if (sender.getValue().token == command.token()
                     && sender.getValue().node.equals(command.node())) {
@@ -87,19 +130,19 @@ final class SenderTable {
 
     /** Removes a sender unless it has renewed its lease since it was seen. */
     void expire(SenderEntry seen) {
-        Row sender = senders.get(seen.id());
+        Row sender = find(seen.id());
         if (sender != null && sender.renewals == seen.renewals()) {
             remove(seen.id());
         }
     }
 
     boolean remove(long id) {
-        senders.remove(id);
+        cache.remove(id);
         return state.rows.delete(EventTree.SENDERS, key(id)) != null;
     }
 
     private void save(long id, Row sender) {
-        senders.put(id, sender);
+        cache.put(id, sender);
         state.rows.put(EventTree.SENDERS, key(id), CODEC.encode(sender));
     }
 }

@@ -84,6 +84,13 @@ final class EventFormatTest {
         apply(new EventCommand.AcknowledgeLoss(id));
         read(new EventQuery.ReadLineage(2));
         read(new EventQuery.ListLosses(0, 2));
+        long watched = store.apply(new EventCommand.Join("watched", 12));
+        long sender = store.apply(new EventCommand.Join("watcher", 13));
+        var sync = new EventCommand.Sync(sender, 1, List.of(), List.of(), List.of());
+        var brief = new EventCommand.BriefSync(sync, 3, sender, List.of(watched));
+        apply(brief);
+        assertThat(ByteBuffer.wrap(EventStoreCodec.encodeCommand(brief))).matches(EventStoreCodec::needsFormat3);
+        read(new EventQuery.ReadBriefUsage());
     }
 
     private boolean hasLine(String start) {

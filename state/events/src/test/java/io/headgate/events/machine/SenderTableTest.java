@@ -41,4 +41,21 @@ final class SenderTableTest {
 
         assertThat(renew(renewing, 2)).map(SenderEntry::id).containsExactly(renewing, added);
     }
+
+    @Test
+    void aBriefSyncListsAllSendersOnlyAfterTheyHaveChanged() {
+        long self = join(0);
+        long watched = join(1);
+        long leaving = join(2);
+        long newest = join(3);
+        var sync = new EventCommand.Sync(self, 1, List.of(), List.of(), List.of());
+        var brief = new EventCommand.BriefSync(sync, 4, newest, List.of(watched, -1L));
+        assertThat(store.apply(brief).senders()).map(SenderEntry::id).containsExactly(watched);
+
+        store.apply(new EventCommand.Leave(leaving));
+        assertThat(store.apply(brief).senders()).map(SenderEntry::id).containsExactly(self, watched, newest);
+
+        long added = join(4);
+        assertThat(store.apply(brief).senders()).map(SenderEntry::id).containsExactly(self, watched, newest, added);
+    }
 }
