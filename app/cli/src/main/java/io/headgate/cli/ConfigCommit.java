@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -34,7 +33,6 @@ import picocli.CommandLine.Option;
  */
 public final class ConfigCommit {
     private static final DurationBounds WAIT = new DurationBounds(Duration.ZERO, Duration.ofHours(1));
-    private static final int POLL_MILLIS = 50;
 
     @Mixin
     private StoreClientOptions client = new StoreClientOptions();
@@ -136,7 +134,8 @@ public final class ConfigCommit {
         while (true) {
             boolean isRefused = false;
             List<String> missing = new ArrayList<>();
-            for (RolloutStatus.NodeAnswer said : answers.now()) {
+            List<RolloutStatus.NodeAnswer> results = answers.now();
+            for (RolloutStatus.NodeAnswer said : results) {
                 NodeReport node = said.node();
                 switch (said.answer()) {
                     case SERVES -> {
@@ -164,7 +163,7 @@ public final class ConfigCommit {
             if (deadlineNanos - System.nanoTime() <= 0) {
                 return client.failed("timed out: the revision is not yet served by " + String.join(", ", missing));
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            Thread.sleep(RolloutStatus.pollDelay(results.size(), deadlineNanos - System.nanoTime()));
         }
     }
 

@@ -51,7 +51,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +65,6 @@ public final class ConfigApi implements NodeComponent {
     /** The admin server's answers may take a minute. */
     private static final DurationBounds WAIT = new DurationBounds(Duration.ofMillis(1), Duration.ofSeconds(50));
 
-    private static final int POLL_MILLIS = 50;
     private static final int DEFAULT_REVISIONS = 20;
     private static final int MAX_CHANGES = 10;
 
@@ -410,7 +408,7 @@ public final class ConfigApi implements NodeComponent {
         var rollout = new RolloutStatus(store, revision);
         List<RolloutStatus.NodeAnswer> results = rollout.now();
         while (!isServed(results) && deadlineNanos - System.nanoTime() > 0) {
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            Thread.sleep(RolloutStatus.pollDelay(results.size(), deadlineNanos - System.nanoTime()));
             results = rollout.now();
         }
         return nodes(store, results, revision);

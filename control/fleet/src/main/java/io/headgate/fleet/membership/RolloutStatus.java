@@ -3,10 +3,12 @@ package io.headgate.fleet.membership;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.store.KeyValue;
 import io.headgate.store.Store;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * no revision id, a report from before the revision was made does not count. Confined to one thread.
  */
 public final class RolloutStatus {
+    private static final Duration MIN_POLL_DELAY = Duration.ofMillis(50);
+    private static final int MAX_REPORTS_PER_SECOND = 500;
+
     private final Store store;
     private final ConfigRepository repository;
     private final long revision;
@@ -62,6 +67,12 @@ public final class RolloutStatus {
             results.add(new NodeAnswer(node, answer));
         }
         return results;
+    }
+
+    /** Returns the time to wait before the next {@link #now}, which bounds the store's load in a fleet of any size. */
+    public static Duration pollDelay(int nodes, long remainingNanos) {
+        long pacedNanos = TimeUnit.SECONDS.toNanos(nodes) / MAX_REPORTS_PER_SECOND;
+        return Duration.ofNanos(Math.max(MIN_POLL_DELAY.toNanos(), Math.min(pacedNanos, remainingNanos)));
     }
 
     private boolean isAbout(long number, @Nullable String id, boolean isLater) {

@@ -88,4 +88,13 @@ class RolloutStatusTest {
         store.put(edge.key(), old);
         assertThat(answer(first)).isEqualTo(Answer.SERVES);
     }
+
+    @Test
+    void onlyALargeFleetIsPolledLessOftenAndNotBeyondTheDeadline() {
+        assertThat(RolloutStatus.pollDelay(1, Long.MAX_VALUE)).hasMillis(50);
+        assertThat(RolloutStatus.pollDelay(25, Long.MAX_VALUE)).hasMillis(50);
+        assertThat(RolloutStatus.pollDelay(500, Long.MAX_VALUE)).hasMillis(1_000);
+        assertThat(RolloutStatus.pollDelay(500, Duration.ofMillis(300).toNanos()))
+                .hasMillis(300);
+    }
 }
