@@ -51,6 +51,7 @@ public final class RangeMirror<T> implements AutoCloseable {
     private long revision;
 
     private long watchedPolls;
+    private boolean mayLag;
 
     /** The next check samples the first key from here on. */
     private Bytes sampleFrom;
@@ -69,10 +70,16 @@ public final class RangeMirror<T> implements AutoCloseable {
 
     /** Returns the values in the order of their keys. Success is no proof that the store is reachable. */
     public List<T> poll() {
-        if (watch == null || !catchUp(watch)) {
+        mayLag = watch != null && catchUp(watch);
+        if (!mayLag) {
             reload();
         }
         return entries.values().stream().map(Parsed::value).toList();
+    }
+
+    /** Returns whether the latest poll relied on the watch, and may therefore have missed a completed write. */
+    public boolean mayLag() {
+        return mayLag;
     }
 
     /** Makes the next poll a linearizable read, for a decision that must not miss a completed write. */

@@ -11,7 +11,6 @@ import io.headgate.fleet.membership.NodeReport;
 import io.headgate.store.Bytes;
 import io.headgate.store.IsolationLevel;
 import io.headgate.store.KeyRange;
-import io.headgate.store.KeyValue;
 import io.headgate.store.Store;
 import io.headgate.writer.WriterRepository;
 import java.time.Duration;
@@ -51,6 +50,7 @@ public final class ScalingController implements SingletonController<ControllerCo
     private final Node node;
     private final NodeReportPublisher news;
     private final RecommenderStore histories = new RecommenderStore(this::unreadable);
+    private final NodeLoadReader loads = new NodeLoadReader(this::unreadable);
     private final Map<String, ControlledTarget> handled = new TreeMap<>();
     private final Map<String, Actuator> actuators = new TreeMap<>();
 
@@ -160,6 +160,7 @@ public final class ScalingController implements SingletonController<ControllerCo
         List<ScalingPlan> plans = node.plans();
         forgetOthers(plans);
         if (plans.isEmpty()) {
+            loads.reset();
             return List.of();
         }
         news.tell(sight, new NodeLoad(node.process(), node.uses()), node.replicas(), restMillis(plans));
@@ -224,13 +225,10 @@ public final class ScalingController implements SingletonController<ControllerCo
         if (turn.token() != token) {
             // The previous leader may have made a decision between this node's read and its election.
             hear(sight.store());
+            loads.reset();
             token = turn.token();
         }
-        Map<String, NodeLoad> uses = new HashMap<>();
-        for (KeyValue found : sight.store().range(ScalingKeys.NODES, 0)) {
-            ScalingKeys.read(found, NodeLoad.class, this::unreadable)
-                    .ifPresent(use -> uses.put(ScalingKeys.node(found), use));
-        }
+        Map<String, NodeLoad> uses = loads.poll(sight.store());
         List<ScalingPlan> plans = plans(sight.store());
         Map<String, ScalingDecision> orders = new HashMap<>();
         for (ScalingPlan plan : plans) {
@@ -342,6 +340,11 @@ public final class ScalingController implements SingletonController<ControllerCo
         its.demand().want(wish(plan, sight, turn), nowMillis);
         RequiredSize need = its.demand().need(order, restMillis, nowMillis);
         ScalingDecision next = ScalingStateMachine.next(order, need, actuator.follow(order), plan, name, nowMillis);
+        if (next.size() == 0 && order.size() > 0 && loads.mayLag()) {
+            // A lagging copy looks like a pool without requests, so the next poll decides.
+            loads.reset();
+            return;
+        }
         if (!next.equals(sizes.order(plan.name()))) {
             write(sight.store(), turn, ScalingKeys.order(plan.name()), ScalingKeys.value(next));
             sizes = sizes.with(plan.name(), next);
