@@ -25,10 +25,16 @@ final class AggregationPolicy {
     /** An aggregator is replaced after this time without a sum, or twice this time after its claim. */
     private static final long TAKEOVER_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
+    /** With a slow store, the timeout is this many of the observer's own rounds instead. */
+    private static final int TAKEOVER_ROUNDS = 8;
+
+    /** With a slow store, aggregation continues for this many timeouts. */
+    private static final int LINGER_TIMEOUTS = 4;
+
     /** The time for which a writer counts as recent. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The time for which aggregation continues after the last sign that it is needed. */
+    /** The least time for which aggregation continues after the last sign that it is needed. */
     private static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** An unused inbox is checked this often, for the delayed write of a process that has crashed. */
@@ -41,9 +47,15 @@ final class AggregationPolicy {
     private final Map<Long, Long> writers = new HashMap<>();
 
     private boolean wroteLastSum;
-    private long crowdedUntilNanos;
-    private long aggregatedUntilNanos;
-    private long takeoverNanos;
+    private boolean isCrowded;
+    private boolean isAggregated;
+    private long lastCrowdNanos;
+    private long lastSumNanos;
+
+    /** The number of timeouts after {@link #lastSumNanos} at which the role is vacant; 0 if it was never taken. */
+    private int graceTimeouts;
+
+    private long timeoutNanos = TAKEOVER_NANOS;
     private long inboxCheckNanos;
 
     /** @param crowdSize the number of recent writers from which they use the inbox */
@@ -51,15 +63,33 @@ final class AggregationPolicy {
         // A release that reads sums as batches must not record one in a checkpoint as this writer's own batch.
         id = ~writer;
         this.crowdSize = crowdSize;
-        crowdedUntilNanos = nowNanos;
-        aggregatedUntilNanos = nowNanos;
-        takeoverNanos = nowNanos;
+        lastSumNanos = nowNanos;
         inboxCheckNanos = nowNanos;
     }
 
     /** Returns the number that identifies this ledger's sums. */
     long id() {
         return id;
+    }
+
+    /** Adopts the crowd of another period, but not its aggregator. */
+    void inherit(AggregationPolicy other) {
+        if (other.isCrowded) {
+            observeCrowd(crowdSize, other.lastCrowdNanos);
+        }
+    }
+
+    /** Adapts the timeouts to the latency of the store, and ends aggregation if it is no longer needed. */
+    void beginRound(long nowNanos, long previousRoundNanos) {
+        timeoutNanos = Math.max(TAKEOVER_NANOS, TAKEOVER_ROUNDS * previousRoundNanos);
+        isCrowded &= nowNanos - lastCrowdNanos < lingerNanos();
+        isAggregated &= isCrowded || nowNanos - lastSumNanos < lingerNanos();
+    }
+
+    /** Gives the writer of a sum of unknown age the time to write another. */
+    void presumeAggregator(long nowNanos) {
+        lastSumNanos = nowNanos;
+        graceTimeouts = 2;
     }
 
     /** Records entries that were appended recently. */
@@ -81,22 +111,24 @@ final class AggregationPolicy {
 
     private void observeSum(UsageEntry.Sum sum, long nowNanos) {
         wroteLastSum = sum.aggregator() == id;
-        aggregatedUntilNanos = nowNanos + LINGER_NANOS;
-        takeoverNanos = nowNanos + (sum.isClaim() ? 2 * TAKEOVER_NANOS : TAKEOVER_NANOS);
+        isAggregated = true;
+        lastSumNanos = nowNanos;
+        graceTimeouts = sum.isClaim() ? 2 : 1;
         inboxCheckNanos = nowNanos;
         observeCrowd(sum.recentWriters(), nowNanos);
     }
 
     private void observeCrowd(int size, long nowNanos) {
         if (size >= crowdSize) {
-            crowdedUntilNanos = nowNanos + LINGER_NANOS;
-            aggregatedUntilNanos = crowdedUntilNanos;
+            isCrowded = true;
+            isAggregated = true;
+            lastCrowdNanos = nowNanos;
             inboxCheckNanos = nowNanos;
         }
     }
 
     void observeEmptyInbox(long nowNanos) {
-        if (!isAggregated(nowNanos)) {
+        if (!isAggregated) {
             inboxCheckNanos = nowNanos + INBOX_CHECK_NANOS;
         }
     }
@@ -106,31 +138,34 @@ final class AggregationPolicy {
     }
 
     /** Returns whether the log has too many writers for them to append directly. */
-    boolean isCrowded(long nowNanos) {
-        return nowNanos - crowdedUntilNanos < 0;
+    boolean isCrowded() {
+        return isCrowded;
     }
 
-    boolean isAggregator(long nowNanos) {
-        return wroteLastSum && isAggregated(nowNanos);
+    boolean isAggregator() {
+        return wroteLastSum && isAggregated;
     }
 
     boolean lacksAggregator(long nowNanos) {
-        return nowNanos - takeoverNanos >= 0;
+        return nowNanos - lastSumNanos >= graceTimeouts * timeoutNanos;
     }
 
+private long lingerNanos() {
+return Math.max(LINGER_NANOS, LINGER_TIMEOUTS * timeoutNanos);
+}
+
+/** A ledger without waiting batches does not notice slow commits, so it leaves a quick takeover to the writers. */
     boolean isInboxCheckDue(long nowNanos) {
-        return crowdSize != NEVER && nowNanos - inboxCheckNanos >= 0;
+        return crowdSize != NEVER
+                && nowNanos - inboxCheckNanos >= 0
+                && (graceTimeouts == 0 || nowNanos - lastSumNanos >= lingerNanos());
     }
 
     /** Returns the longest interval between rounds. */
-    long intervalNanos(long nowNanos) {
-        if (!isAggregated(nowNanos)) {
+    long intervalNanos() {
+        if (!isAggregated) {
             return DIRECT_INTERVAL_NANOS;
         }
         return wroteLastSum ? AGGREGATOR_INTERVAL_NANOS : INBOX_INTERVAL_NANOS;
-    }
-
-    private boolean isAggregated(long nowNanos) {
-        return nowNanos - aggregatedUntilNanos < 0;
     }
 }

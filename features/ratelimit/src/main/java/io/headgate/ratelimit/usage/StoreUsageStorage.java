@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.usage;
 
+import io.headgate.base.task.TaskSupervisor;
 import io.headgate.fleet.config.StoreCompactor;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.store.AbortedException;
@@ -12,13 +13,17 @@ import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,14 +48,52 @@ final class StoreUsageStorage implements UsageStorage {
     private record Mark(long revision, long atNanos) {}
 
     private final StoreAddress address;
+    private final TaskSupervisor tasks;
+    private final AtomicLong writtenBytes = new AtomicLong();
+
+    // Guarded by this. A failed connection is closed by its last user, so that one job does not fail the others.
     private @Nullable Store connection;
-    private long writtenBytes;
+    private int users;
+    private boolean hasFailed;
 
     /** The revision up to which the next compaction goes; null if none is due. */
     private @Nullable Mark mark;
 
-    StoreUsageStorage(StoreAddress address) {
+    StoreUsageStorage(StoreAddress address, TaskSupervisor tasks) {
         this.address = address;
+        this.tasks = tasks;
+    }
+
+    @Override
+    public void runAll(List<Job> jobs) throws IOException {
+        if (jobs.size() < 2) {
+            UsageStorage.super.runAll(jobs);
+            return;
+        }
+        // As one call, the jobs keep one connection, and do not each wait for a new one during an outage.
+        for (Future<?> ended : call(_ -> runConcurrently(jobs))) {
+            if (ended.state() == Future.State.FAILED) {
+                switch (ended.exceptionNow()) {
+                    case IOException e -> throw e;
+                    case Error e -> throw e;
+                    case Throwable e -> throw new IllegalStateException(e);
+                }
+            }
+        }
+    }
+
+    /** Passes an interrupt on to the jobs, and still waits for them, so that they never overlap with the next round. */
+    private List<Future<?>> runConcurrently(List<Job> jobs) {
+        List<Future<?>> futures = new ArrayList<>();
+        try (ExecutorService threads = tasks.executor("quota-requests")) {
+            for (Job job : jobs) {
+                futures.add(threads.submit(() -> {
+                    job.run();
+                    return job;
+                }));
+            }
+        }
+        return futures;
     }
 
     @Override
@@ -105,19 +148,21 @@ final class StoreUsageStorage implements UsageStorage {
     @Override
     public void deleteAll(List<String> names) throws IOException {
         int maxWrites = call(Store::maxCommitWrites);
+        List<Job> commits = new ArrayList<>();
         for (int from = 0; from < names.size(); from += maxWrites) {
             List<String> part = names.subList(from, Math.min(names.size(), from + maxWrites));
-            call(store -> store.run(IsolationLevel.SERIALIZABLE, transaction -> {
+            commits.add(() -> call(store -> store.run(IsolationLevel.SERIALIZABLE, transaction -> {
                 part.forEach(name -> transaction.delete(key(name)));
                 return part;
-            }));
-            writtenBytes += (long) VERSION_BYTES * part.size();
+            })));
         }
+        runAll(commits);
+        writtenBytes.addAndGet((long) VERSION_BYTES * names.size());
     }
 
     @Override
     public void countForReclaim(byte[] value) {
-        writtenBytes += VERSION_BYTES + value.length;
+        writtenBytes.addAndGet((long) VERSION_BYTES + value.length);
     }
 
     @Override
@@ -128,9 +173,9 @@ final class StoreUsageStorage implements UsageStorage {
     @Override
     public void reclaim(long nowNanos) throws IOException {
         Mark due = mark;
-        if (due == null && writtenBytes >= COMPACTION_BYTES) {
+        if (due == null && writtenBytes.get() >= COMPACTION_BYTES) {
             mark = new Mark(call(store -> store.begin(IsolationLevel.STRICT).startedAt()), nowNanos);
-            writtenBytes = 0;
+            writtenBytes.set(0);
         } else if (due != null && nowNanos - due.atNanos() >= RETENTION_NANOS) {
             mark = null;
             try {
@@ -142,14 +187,15 @@ final class StoreUsageStorage implements UsageStorage {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        hasFailed = false;
         if (connection != null) {
             connection.close();
             connection = null;
         }
     }
 
-    private Store store() throws IOException {
+    private synchronized Store store() throws IOException {
         if (connection == null) {
             connection = address.connect(TIMEOUT);
         }
@@ -157,11 +203,28 @@ final class StoreUsageStorage implements UsageStorage {
     }
 
     private <T> T call(Function<Store, T> request) throws IOException {
+        addUser();
         try {
             return request.apply(store());
         } catch (Unavailable | AbortedException | RefusedException | IllegalStateException e) {
-            close();
+            markFailed();
             throw new IOException(e.getMessage(), e);
+        } finally {
+            removeUser();
+        }
+    }
+
+    private synchronized void addUser() {
+        users++;
+    }
+
+    private synchronized void markFailed() {
+        hasFailed = true;
+    }
+
+    private synchronized void removeUser() {
+        if (--users == 0 && hasFailed) {
+            close();
         }
     }
 

@@ -35,7 +35,7 @@ final class UsageAggregator {
 
     /** Claims the role if it is vacant and batches are waiting, so that only one process reads them all. */
     void takeOverIfVacant(long nowNanos) throws IOException {
-        if (!policy.lacksAggregator(nowNanos) || policy.isAggregator(nowNanos)) {
+        if (!policy.lacksAggregator(nowNanos) || policy.isAggregator()) {
             return;
         }
         if (inbox.isEmpty()) {

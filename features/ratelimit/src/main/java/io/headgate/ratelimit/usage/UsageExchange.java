@@ -2,7 +2,7 @@ package io.headgate.ratelimit.usage;
 
 import java.io.IOException;
 
-/** Exchanges one ledger's counts with its log, directly or through the inbox. Confined to one thread; blocks. */
+/** Exchanges one ledger's counts with its log, directly or through the inbox. Used by one thread at a time; blocks. */
 final class UsageExchange {
     private final UsageLedger ledger;
     private final AggregationPolicy policy;
@@ -19,8 +19,16 @@ final class UsageExchange {
         aggregator = new UsageAggregator(ledger, follower, inbox, policy);
     }
 
+    /** Expects the writers of another period in this one too, so that they do not all begin at the head. */
+    void inheritIfSameSeries(UsageExchange other) {
+        if (ledger.period().series().equals(other.ledger.period().series())) {
+            policy.inherit(other.policy);
+        }
+    }
+
     /** Reads the log, stores all that was counted before this call, and aggregates if that falls to this process. */
-    void round(long nowNanos) throws IOException {
+    void round(long nowNanos, long previousRoundNanos) throws IOException {
+        policy.beginRound(nowNanos, previousRoundNanos);
         ledger.collect();
         follower.catchUp(nowNanos);
         if (writer.checkOverdue(nowNanos)) {
@@ -42,7 +50,7 @@ final class UsageExchange {
     /** Appends batches until none is left or the log is crowded. A batch with an unknown outcome cannot change ways. */
     private void appendDirectly(long nowNanos) throws IOException {
         int conflicts = 0;
-        while (ledger.hasProposal() || !policy.isCrowded(nowNanos)) {
+        while (ledger.hasProposal() || !policy.isCrowded()) {
             UsageEntry batch = ledger.propose(nowNanos);
             if (batch == null) {
                 return;
@@ -57,7 +65,7 @@ final class UsageExchange {
         if (writer.isWaiting() || policy.isInboxCheckDue(nowNanos)) {
             aggregator.takeOverIfVacant(nowNanos);
         }
-        if (policy.isAggregator(nowNanos)) {
+        if (policy.isAggregator()) {
             aggregator.merge(nowNanos);
         }
     }
@@ -79,8 +87,8 @@ final class UsageExchange {
         return writer.isWaiting();
     }
 
-    long intervalNanos(long nowNanos) {
-        return policy.intervalNanos(nowNanos);
+    long intervalNanos() {
+        return policy.intervalNanos();
     }
 
     void suspectRestore() {

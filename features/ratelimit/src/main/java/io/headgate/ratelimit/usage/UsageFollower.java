@@ -92,6 +92,8 @@ final class UsageFollower {
         // The entries of the first read may be of any age.
         if (hasRead) {
             policy.observe(tail.entries(), nowNanos);
+        } else if (tail.checkpoint() != null || tail.entries().stream().anyMatch(UsageEntry.Sum.class::isInstance)) {
+            policy.presumeAggregator(nowNanos);
         }
     }
 }

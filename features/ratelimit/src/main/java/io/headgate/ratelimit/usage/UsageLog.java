@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The logs and checkpoints of all periods in a {@link UsageStorage}. Confined to one thread; blocks. */
+/** The logs and checkpoints of all periods in a {@link UsageStorage}. Has no state of its own; blocks. */
 final class UsageLog {
     /** Bounds the repetitions of a conditional write that other processes keep getting ahead of. */
     static final int MAX_CONFLICTS = 20;

@@ -8,10 +8,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named values that several processes share: the store, or a directory. Confined to one thread; blocks. A write that
- * throws may have been applied, or may be applied later.
+ * Named values that several processes share: the store, or a directory. Confined to one thread and its
+ * {@linkplain #runAll jobs}; blocks. A write that throws may have been applied, or may be applied later.
  */
 interface UsageStorage extends AutoCloseable {
+    /** A sequence of requests to this storage. */
+    @FunctionalInterface
+    interface Job {
+        void run() throws IOException;
+    }
+
+    /**
+     * Runs independent jobs, concurrently if the storage is remote, and waits until all have ended.
+     *
+     * @throws IOException the first failure, which does not stop the other jobs
+     */
+    default void runAll(List<Job> jobs) throws IOException {
+        IOException failure = null;
+        for (Job job : jobs) {
+            try {
+                job.run();
+            } catch (IOException e) {
+                failure = failure == null ? e : failure;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
     byte @Nullable [] get(String name) throws IOException;
 
     /** Returns the values from one name (inclusive) to another (exclusive). Not atomic. */

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * and the methods that open and close series and ledgers; the others are confined to one thread.
  */
 final class UsageSync {
+    private final UsageStorage storage;
     private final UsageLog log;
     private final UsageSweeper sweeper;
     private final AtomicLong writers;
@@ -36,6 +37,9 @@ final class UsageSync {
 
     private long roundStartNanos;
 
+    /** The duration of the round before the last pause, as a measure of the latency of the storage. */
+    private long roundNanos;
+
     /**
      * @param secret used until the storage turns out to have another; the counts until then are dropped in that case
      * @param firstWriter a random number
@@ -48,7 +52,9 @@ final class UsageSync {
             int crowdSize,
             Consumer<String> problems,
             long nowNanos) {
+        this.storage = storage;
         this.secret = secret;
+        roundStartNanos = nowNanos;
         this.crowdSize = crowdSize;
         log = new UsageLog(storage);
         sweeper = new UsageSweeper(log, problems, nowNanos);
@@ -93,10 +99,11 @@ final class UsageSync {
         return exchanges.values().stream().anyMatch(UsageExchange::hasUnmerged);
     }
 
-    /** Returns the pause before the next round. It varies, so that two nodes do not keep writing at the same moment. */
+    /** Called after a round. Returns a pause that varies, so that two nodes do not keep writing at the same moment. */
     long pauseNanos(long nowNanos, RandomGenerator random) {
+        roundNanos = nowNanos - roundStartNanos;
         long intervalNanos = exchanges.values().stream()
-                .mapToLong(exchange -> exchange.intervalNanos(nowNanos))
+                .mapToLong(UsageExchange::intervalNanos)
                 .min()
                 .orElse(AggregationPolicy.DIRECT_INTERVAL_NANOS);
         long pauseNanos = random.nextLong(intervalNanos * 8 / 10, intervalNanos);
@@ -104,7 +111,7 @@ final class UsageSync {
             return pauseNanos;
         }
         // The way through the inbox has more requests, so their time counts as pause. A slow store still gets a rest.
-        return Math.max(pauseNanos / 8, pauseNanos - (nowNanos - roundStartNanos));
+        return Math.max(pauseNanos / 8, pauseNanos - roundNanos);
     }
 
     /**
@@ -114,44 +121,50 @@ final class UsageSync {
      */
     void round(long epochMillis, long nowNanos) throws IOException {
         roundStartNanos = nowNanos;
+        // Rounds without a pause, as at shutdown, are not timed, and must not keep the timeouts of an earlier outage.
+        long previousNanos = roundNanos;
+        roundNanos = 0;
         try {
-            exchangeAll(epochMillis, nowNanos);
+            exchangeAll(epochMillis, nowNanos, previousNanos);
         } catch (IOException e) {
             exchanges.values().forEach(UsageExchange::suspectRestore);
             throw e;
         }
     }
 
-    private void exchangeAll(long epochMillis, long nowNanos) throws IOException {
+    private void exchangeAll(long epochMillis, long nowNanos, long previousNanos) throws IOException {
         secret = log.agree(secret);
-        for (UsageLedger ledger : List.copyOf(retired)) {
+        List<UsageLedger> ended = List.copyOf(retired);
+        List<UsageLedger> current =
+                series.stream().map(its -> its.ledger(epochMillis)).toList();
+        // A new period inherits from the exchange of the previous one, which may be removed next.
+        current.forEach(ledger -> exchange(ledger, nowNanos));
+        for (UsageLedger ledger : ended) {
             if (!ledger.secret().equals(secret) || (!exchange(ledger, nowNanos).hasUnmerged() && ledger.isSettled())) {
                 retired.remove(ledger);
                 exchanges.remove(ledger);
             }
         }
-        List<UsageLedger> current =
-                series.stream().map(its -> its.ledger(epochMillis)).toList();
-        IOException failure = null;
-        for (UsageLedger ledger : Stream.concat(retired.stream(), current.stream())
-                .filter(its -> its.secret().equals(secret))
-                .toList()) {
-            try {
-                exchange(ledger, nowNanos).round(nowNanos);
-            } catch (IOException e) {
-                failure = failure == null ? e : failure;
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
+        // A ledger that an event loop has just retired is in both collections, and must not get two jobs.
+        storage.runAll(Stream.concat(retired.stream(), current.stream())
+                .distinct()
+                .filter(ledger -> ledger.secret().equals(secret))
+                .map(ledger -> exchange(ledger, nowNanos))
+                .<UsageStorage.Job>map(exchange -> () -> exchange.round(nowNanos, previousNanos))
+                .toList());
         Set<String> configured =
                 current.stream().map(ledger -> ledger.period().series()).collect(Collectors.toSet());
         sweeper.sweep(configured, Math.floorDiv(epochMillis, 1_000), nowNanos);
     }
 
     private UsageExchange exchange(UsageLedger ledger, long nowNanos) {
-        return exchanges.computeIfAbsent(ledger, _ -> new UsageExchange(log, ledger, crowdSize, nowNanos));
+        UsageExchange exchange = exchanges.get(ledger);
+        if (exchange == null) {
+            exchange = new UsageExchange(log, ledger, crowdSize, nowNanos);
+            exchanges.values().forEach(exchange::inheritIfSameSeries);
+            exchanges.put(ledger, exchange);
+        }
+        return exchange;
     }
 
     /** Reads the counts that all processes have stored for a period. */

@@ -84,7 +84,7 @@ public final class UsageSyncLoop implements AutoCloseable {
         this.clock = clock;
         this.problems = problems;
         local = new DirectoryUsageStorage(directory);
-        storage = store == null ? local : new StoreUsageStorage(store);
+        storage = store == null ? local : new StoreUsageStorage(store, tasks);
         place = store == null ? directory.toString() : "the store";
         savedSecret = readSecret(local);
         var random = new SecureRandom();

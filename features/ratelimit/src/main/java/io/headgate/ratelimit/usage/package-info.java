@@ -38,6 +38,9 @@
  * <p><b>No lease.</b> The writer of the last sum is the aggregator, and any process claims the role when sums stop. The
  * head fences every sum, so the timeout can be much shorter than a lease of the store.
  *
+ * <p><b>Slow rounds.</b> A round exchanges all ledgers concurrently, so it takes as long as the slowest of them. The
+ * timeout grows with a process's own rounds, so a slow store is not mistaken for a failed aggregator.
+ *
  * <p><b>No acknowledgements.</b> A list of writers in the head or in a sum would make every node's reads grow with the
  * fleet. Without it, a {@code UsageCounter} keeps a lower bound of the usage, which is exact once its batches are
  * merged.

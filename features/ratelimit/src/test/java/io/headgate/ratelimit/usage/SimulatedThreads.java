@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs blocking code in simulated time: one thread at a time, in a repeatable order. */
 final class SimulatedThreads implements AutoCloseable {
@@ -20,6 +23,7 @@ final class SimulatedThreads implements AutoCloseable {
     private final Queue<Wakeup> wakeups =
             new PriorityQueue<>(Comparator.comparingLong(Wakeup::atNanos).thenComparingLong(Wakeup::order));
     private final List<Throwable> failures = new ArrayList<>();
+    private final Set<Semaphore> joining = new HashSet<>();
     private long nowNanos;
     private long order;
     private boolean isClosed;
@@ -41,6 +45,24 @@ final class SimulatedThreads implements AutoCloseable {
             }
             resumeNext();
         });
+    }
+
+    /** Runs each of at least one body on a thread of its own, and waits for all of them. */
+    void runAll(List<Runnable> bodies) {
+        var permit = new Semaphore(0);
+        var running = new AtomicInteger(bodies.size());
+        joining.add(permit);
+        for (Runnable body : bodies) {
+            start(0, () -> {
+                body.run();
+                if (running.decrementAndGet() == 0) {
+                    joining.remove(permit);
+                    wakeups.add(new Wakeup(nowNanos, order++, permit));
+                }
+            });
+        }
+        resumeNext();
+        await(permit);
     }
 
     /** Lets the other threads run. The thread that created this object may call it too. */
@@ -72,6 +94,7 @@ final class SimulatedThreads implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        joining.forEach(Semaphore::release);
         wakeups.forEach(wakeup -> wakeup.permit().release());
         assertThat(failures).isEmpty();
     }

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * Nodes that synchronise on their own schedules in simulated time, and one more node without requests.
@@ -41,6 +43,9 @@ final class TimedUsageFleet implements AutoCloseable {
     final Member idle;
     int failedRounds;
 
+    /** The number of keys, from 0, that every node also serves five times per second. */
+    int commonKeys;
+
     TimedUsageFleet(int nodes, int keys, CountingProcess.Factory factory) {
         this.keys = keys;
         for (int number = 1; number <= nodes; number++) {
@@ -50,7 +55,8 @@ final class TimedUsageFleet implements AutoCloseable {
         rest(2);
     }
 
-    private Member start(CountingProcess.Factory factory, int number) {
+    /** Starts a node, which gets no requests unless it is added to {@link #serving}. */
+    Member start(CountingProcess.Factory factory, int number) {
         var storage = new TimedUsageStorage(store, threads, random);
         CountingProcess process = factory.start(storage, number);
         threads.start(random.nextLong(TimeUnit.SECONDS.toNanos(1)), () -> {
@@ -73,6 +79,11 @@ final class TimedUsageFleet implements AutoCloseable {
                     .toList();
             for (int key = 0; key < keys; key++) {
                 request(serving.get(random.nextInt(serving.size())), key, Long.MAX_VALUE);
+            }
+            for (int key = loadedTicks % 4; key < commonKeys; key += 4) {
+                for (Member member : serving) {
+                    request(member, key, Long.MAX_VALUE);
+                }
             }
             var probe =
                     new Probe(keys + loadedTicks, threads.nowNanos(), connected.get(random.nextInt(connected.size())));
@@ -122,8 +133,7 @@ final class TimedUsageFleet implements AutoCloseable {
 
     /** Returns the writer of the last sum, or any node if there was none. */
     Member aggregator() {
-        return serving.stream()
-                .max(Comparator.comparingLong(member -> member.storage().lastSumNanos))
+        return members().max(Comparator.comparingLong(member -> member.storage().lastSumNanos))
                 .orElseThrow();
     }
 
@@ -135,6 +145,22 @@ final class TimedUsageFleet implements AutoCloseable {
     /** Returns the largest excess over a quota, in seconds of its key's traffic. */
     double excessSeconds() {
         return (double) maxExcess / quota();
+    }
+
+    /** Returns how long the oldest request that some node does not know of has waited. */
+    double backlogSeconds() {
+        return probes.isEmpty() ? 0 : (threads.nowNanos() - probes.getFirst().atNanos()) / 1e9;
+    }
+
+    long total(ToLongFunction<TimedUsageStorage.Traffic> amount) {
+        return members()
+                .map(member -> member.storage().traffic)
+                .mapToLong(amount)
+                .sum();
+    }
+
+    Stream<Member> members() {
+        return Stream.concat(serving.stream(), Stream.of(idle));
     }
 
     void clearAccuracy() {

@@ -3,6 +3,7 @@ package io.headgate.ratelimit.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -11,21 +12,27 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's connection to a simulated store, with the requests that {@link StoreUsageStorage} sends to etcd. A round
- * trip takes 2 ms, and a commit 20 ms more. 1% of the messages are lost, and TCP sends them again after 200 ms.
+ * One node's connection to a simulated store, with the requests that {@link StoreUsageStorage} sends to etcd.
+ * 1% of the messages are lost, and TCP sends them again after 200 ms.
  */
 final class TimedUsageStorage implements UsageStorage {
-    private static final long ONE_WAY_NANOS = 1_000_000;
-    private static final long COMMIT_NANOS = 20_000_000;
     private static final long RETRANSMISSION_NANOS = 200_000_000;
     private static final int MAX_WRITES = 127;
     private static final int MAX_TRANSACTION_BYTES = 1_500_000;
+
+    /** The time of a round trip, and the time that a commit takes in addition. */
+    record Latency(int roundTripMillis, int commitMillis) {
+        static final Latency LOCAL = new Latency(2, 20);
+    }
 
     /** The requests of one connection. Bytes are those of names and values. */
     static final class Traffic {
         long reads;
         long commits;
         long conflicts;
+        long claims;
+        long sums;
+        long directBatches;
         long readBytes;
         long writtenBytes;
     }
@@ -34,6 +41,7 @@ final class TimedUsageStorage implements UsageStorage {
     private final SimulatedThreads threads;
     private final Random random;
     Traffic traffic = new Traffic();
+    Latency latency = Latency.LOCAL;
     boolean isCutOff;
     long lastSumNanos;
 
@@ -41,6 +49,27 @@ final class TimedUsageStorage implements UsageStorage {
         this.store = store;
         this.threads = threads;
         this.random = random;
+    }
+
+    @Override
+    public void runAll(List<Job> jobs) throws IOException {
+        if (jobs.size() < 2) {
+            UsageStorage.super.runAll(jobs);
+            return;
+        }
+        List<IOException> failures = new ArrayList<>();
+        threads.runAll(jobs.stream()
+                .<Runnable>map(job -> () -> {
+                    try {
+                        job.run();
+                    } catch (IOException e) {
+                        failures.add(e);
+                    }
+                })
+                .toList());
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
     }
 
     @Override
@@ -77,8 +106,8 @@ final class TimedUsageStorage implements UsageStorage {
             assertThat(others.size()).isLessThan(MAX_WRITES);
             sendCommit(name.length() + value.length + bytes(others));
             isWritten = store.replace(name, expected, value, others);
-            if (isWritten && others.keySet().stream().anyMatch(other -> other.endsWith("/manifest"))) {
-                lastSumNanos = threads.nowNanos();
+            if (isWritten) {
+                countEntries(others);
             }
             transmit(0);
         }
@@ -93,10 +122,32 @@ final class TimedUsageStorage implements UsageStorage {
 
     @Override
     public void deleteAll(List<String> names) throws IOException {
+        List<Job> commits = new ArrayList<>();
         for (int from = 0; from < names.size(); from += MAX_WRITES) {
             List<String> part = names.subList(from, Math.min(names.size(), from + MAX_WRITES));
-            begin();
-            commit(part.stream().mapToInt(String::length).sum(), () -> part.forEach(name -> store.values.remove(name)));
+            commits.add(() -> {
+                begin();
+                commit(
+                        part.stream().mapToInt(String::length).sum(),
+                        () -> part.forEach(name -> store.values.remove(name)));
+            });
+        }
+        runAll(commits);
+    }
+
+    private void countEntries(Map<String, byte[]> written) throws IOException {
+        for (Map.Entry<String, byte[]> value : written.entrySet()) {
+            if (value.getKey().contains("/entry/")) {
+                switch (UsageCodec.entry(value.getValue())) {
+                    case UsageEntry.Sum sum when sum.isClaim() -> traffic.claims++;
+                    case UsageEntry.Sum _ -> {
+                        traffic.sums++;
+                        lastSumNanos = threads.nowNanos();
+                    }
+                    case UsageEntry.Batch _ -> traffic.directBatches++;
+                    case UsageEntry.Reset _ -> {}
+                }
+            }
         }
     }
 
@@ -113,13 +164,15 @@ final class TimedUsageStorage implements UsageStorage {
 
     private void sendCommit(int bytes) throws IOException {
         assertThat(bytes).isLessThan(MAX_TRANSACTION_BYTES);
-        transmit(COMMIT_NANOS);
+        transmit(latency.commitMillis() * 1_000_000L);
         traffic.commits++;
         traffic.writtenBytes += bytes;
     }
 
     private void transmit(long processingNanos) throws IOException {
-        threads.pause(ONE_WAY_NANOS + processingNanos + (random.nextInt(100) == 0 ? RETRANSMISSION_NANOS : 0));
+        threads.pause(latency.roundTripMillis() * 500_000L
+                + processingNanos
+                + (random.nextInt(100) == 0 ? RETRANSMISSION_NANOS : 0));
         if (isCutOff) {
             throw new IOException("the store is unreachable");
         }

@@ -96,6 +96,7 @@ class UsageInboxTest {
         submit(1, 5);
         var next = new UsageProcess(storage, 3);
         next.round();
+        next.roundAt(5 * SECOND);
         assertThat(next.used(1)).isEqualTo(5);
     }
 
@@ -106,7 +107,9 @@ class UsageInboxTest {
         aggregator.round();
         writer.round();
         restore(backup);
-        new UsageProcess(storage, 3).round();
+        var next = new UsageProcess(storage, 3);
+        next.round();
+        next.roundAt(5 * SECOND);
         writer.roundAt(10 * SECOND);
         assertThat(List.of(logged(1), writer.used(1))).containsOnly(5L);
     }

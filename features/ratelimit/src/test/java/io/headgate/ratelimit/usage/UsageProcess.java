@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A process with one daily quota, whose clocks the test sets. */
+/** A process with daily quotas, whose clocks the test sets. */
 final class UsageProcess implements CountingProcess {
     static final long DAY_MILLIS = 86_400_000;
     static final long TODAY_MILLIS = 20_000 * DAY_MILLIS + DAY_MILLIS / 2;
@@ -17,6 +17,7 @@ final class UsageProcess implements CountingProcess {
     final List<String> problems = new ArrayList<>();
     final UsageSync sync;
     final UsageSeries series;
+    private final List<UsageSeries> quotas = new ArrayList<>();
     long epochMillis = TODAY_MILLIS;
     long nowNanos;
 
@@ -35,15 +36,36 @@ final class UsageProcess implements CountingProcess {
     private UsageProcess(UsageStorage storage, int number, UsageSecret secret, int crowdSize) {
         sync = new UsageSync(storage, secret, (long) number << 32, crowdSize, problems::add, 0);
         series = sync.open(UsageProcess::day, TODAY_MILLIS);
+        quotas.add(series);
+    }
+
+    /** Returns a factory of processes in which consecutive keys belong to different quotas. */
+    static Factory withQuotas(int count) {
+        return (storage, number) -> {
+            var process = new UsageProcess(storage, number);
+            for (int i = 1; i < count; i++) {
+                String name = "api" + i;
+                process.quotas.add(process.sync.open(millis -> day(name, millis), TODAY_MILLIS));
+            }
+            return process;
+        };
     }
 
     static UsagePeriod day(long epochMillis) {
+        return day("api", epochMillis);
+    }
+
+    private static UsagePeriod day(String series, long epochMillis) {
         long startMillis = epochMillis - epochMillis % DAY_MILLIS;
-        return new UsagePeriod("api", startMillis / 1_000, (startMillis + DAY_MILLIS) / 1_000);
+        return new UsagePeriod(series, startMillis / 1_000, (startMillis + DAY_MILLIS) / 1_000);
     }
 
     static UsageKey key(int number) {
         return new UsageKey(number * 0x9E3779B97F4A7C15L, number);
+    }
+
+    private UsageLedger ledgerOf(int key) {
+        return quotas.get(Math.floorMod(key, quotas.size())).ledger(epochMillis);
     }
 
     UsageLedger ledger() {
@@ -60,7 +82,7 @@ final class UsageProcess implements CountingProcess {
     }
 
     UsageCounter counter(int key) {
-        return requireNonNull(ledger().counter(key(key), Integer.MAX_VALUE));
+        return requireNonNull(ledgerOf(key).counter(key(key), Integer.MAX_VALUE));
     }
 
     void count(int key, long units) {
@@ -69,7 +91,7 @@ final class UsageProcess implements CountingProcess {
 
     @Override
     public long used(int key) {
-        return ledger().used(key(key));
+        return ledgerOf(key).used(key(key));
     }
 
     void round() throws IOException {
@@ -93,11 +115,11 @@ final class UsageProcess implements CountingProcess {
     }
 
     long exported(int key) throws IOException {
-        return sync.totals(ledger().period(), nowNanos).counts().getOrDefault(key(key), 0L);
+        return sync.totals(ledgerOf(key).period(), nowNanos).counts().getOrDefault(key(key), 0L);
     }
 
     @Override
     public void reset(int key) throws IOException {
-        sync.reset(ledger(), key(key), nowNanos);
+        sync.reset(ledgerOf(key), key(key), nowNanos);
     }
 }

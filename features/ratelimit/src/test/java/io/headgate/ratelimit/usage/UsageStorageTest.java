@@ -17,6 +17,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,7 +43,7 @@ class UsageStorageTest {
 
     private UsageStorage open(String kind) {
         return kind.equals("store")
-                ? new StoreUsageStorage(timeout -> new MemberStore(member, timeout))
+                ? new StoreUsageStorage(timeout -> new MemberStore(member, timeout), new TaskSupervisor())
                 : new DirectoryUsageStorage(directory.resolve("quotas"));
     }
 
@@ -75,6 +76,26 @@ class UsageStorageTest {
                     .isFalse();
             assertThat(storage.get("head")).isEqualTo(first);
             assertThat(storage.get("entry")).isNull();
+        }
+    }
+
+    @Test
+    void jobsInTheStoreRunConcurrentlyAndOutliveAFailedOne() throws IOException {
+        try (UsageStorage storage = open("store")) {
+            var secondHasRun = new CompletableFuture<Boolean>().orTimeout(20, TimeUnit.SECONDS);
+            UsageStorage.Job first = () -> {
+                secondHasRun.join();
+                storage.put("first", new byte[] {1});
+            };
+            UsageStorage.Job second = () -> {
+                try {
+                    storage.put("too-large", new byte[32 << 20]);
+                } finally {
+                    secondHasRun.complete(true);
+                }
+            };
+            assertThatThrownBy(() -> storage.runAll(List.of(first, second))).isInstanceOf(IOException.class);
+            assertThat(storage.get("first")).containsExactly(1);
         }
     }
 
