@@ -47,6 +47,10 @@ final class AggregationPolicy {
     private final Map<Long, Long> writers = new HashMap<>();
 
     private boolean wroteLastSum;
+
+    /** Whether this round has read a claim that no sum follows yet. */
+    private boolean expectsSum;
+
     private boolean isCrowded;
     private boolean isAggregated;
     private long lastCrowdNanos;
@@ -81,6 +85,7 @@ final class AggregationPolicy {
 
     /** Adapts the timeouts to the latency of the store, and ends aggregation if it is no longer needed. */
     void beginRound(long nowNanos, long previousRoundNanos) {
+        expectsSum = false;
         timeoutNanos = Math.max(TAKEOVER_NANOS, TAKEOVER_ROUNDS * previousRoundNanos);
         isCrowded &= nowNanos - lastCrowdNanos < lingerNanos();
         isAggregated &= isCrowded || nowNanos - lastSumNanos < lingerNanos();
@@ -111,6 +116,7 @@ final class AggregationPolicy {
 
     private void observeSum(UsageEntry.Sum sum, long nowNanos) {
         wroteLastSum = sum.aggregator() == id;
+        expectsSum = sum.isClaim();
         isAggregated = true;
         lastSumNanos = nowNanos;
         graceTimeouts = sum.isClaim() ? 2 : 1;
@@ -150,11 +156,11 @@ final class AggregationPolicy {
         return nowNanos - lastSumNanos >= graceTimeouts * timeoutNanos;
     }
 
-private long lingerNanos() {
-return Math.max(LINGER_NANOS, LINGER_TIMEOUTS * timeoutNanos);
-}
+    private long lingerNanos() {
+        return Math.max(LINGER_NANOS, LINGER_TIMEOUTS * timeoutNanos);
+    }
 
-/** A ledger without waiting batches does not notice slow commits, so it leaves a quick takeover to the writers. */
+    /** A ledger without waiting batches does not notice slow commits, so it leaves a quick takeover to the writers. */
     boolean isInboxCheckDue(long nowNanos) {
         return crowdSize != NEVER
                 && nowNanos - inboxCheckNanos >= 0
@@ -166,6 +172,7 @@ return Math.max(LINGER_NANOS, LINGER_TIMEOUTS * timeoutNanos);
         if (!isAggregated) {
             return DIRECT_INTERVAL_NANOS;
         }
-        return wroteLastSum ? AGGREGATOR_INTERVAL_NANOS : INBOX_INTERVAL_NANOS;
+        // The first sum after a takeover is already late, so it is read early.
+        return wroteLastSum || expectsSum ? AGGREGATOR_INTERVAL_NANOS : INBOX_INTERVAL_NANOS;
     }
 }

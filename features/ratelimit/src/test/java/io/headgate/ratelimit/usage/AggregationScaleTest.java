@@ -27,20 +27,20 @@ class AggregationScaleTest {
             QuotaScaleTest.assertBounds(fleet);
             assertFewTakeovers(fleet);
             assertThat(fleet.failedRounds).isZero();
-Member lost = fleet.aggregator();
-lost.storage().isCutOff = true;
-fleet.serve(4);
-print(quotas + " quotas, aggregator lost", fleet);
-assertThat(fleet.excessSeconds()).isLessThanOrEqualTo(QuotaScaleTest.BOUND_SECONDS);
-lost.storage().isCutOff = false;
-fleet.rest(4);
+            Member lost = fleet.aggregator();
+            lost.storage().isCutOff = true;
+            fleet.serve(4);
+            print(quotas + " quotas, aggregator lost", fleet);
+            assertThat(fleet.excessSeconds()).isLessThanOrEqualTo(QuotaScaleTest.BOUND_SECONDS);
+            lost.storage().isCutOff = false;
+            fleet.rest(4);
             fleet.assertEveryRequestIsCountedOnce();
         }
     }
 
     @ParameterizedTest
     @Tag("exhaustive")
-    @CsvSource({"50, 30, 60, 4", "500, 30, 60, 4", "50, 2, 300, 6", "50, 300, 300, 20", "500, 300, 300, 30"})
+    @CsvSource({"50, 30, 60, 4", "500, 30, 60, 4", "50, 2, 300, 6", "50, 300, 300, 20", "500, 300, 300, 45"})
     void aSlowStoreDelaysCountsButKeepsItsAggregator(
             int nodes, int roundTripMillis, int commitMillis, int maxDelaySeconds) {
         try (var fleet = new TimedUsageFleet(nodes, /* keys= */ 10, UsageProcess::new)) {

@@ -133,7 +133,8 @@ final class TimedUsageFleet implements AutoCloseable {
 
     /** Returns the writer of the last sum, or any node if there was none. */
     Member aggregator() {
-        return members().max(Comparator.comparingLong(member -> member.storage().lastSumNanos))
+        return members()
+                .max(Comparator.comparingLong(member -> member.storage().lastSumNanos))
                 .orElseThrow();
     }
 
