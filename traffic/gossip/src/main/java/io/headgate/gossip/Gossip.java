@@ -6,6 +6,7 @@ import io.headgate.gossip.Message.News;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Periodic probes also compare the versions of a few random nodes' findings (anti-entropy). That carries findings
  * around a broken link, and from nodes of releases that do not push. Its delay grows linearly with the fleet.
+ *
+ * <p>A peer that becomes present may have restarted. Its findings count only after the response to a probe, direct or
+ * relayed, has confirmed their generation.
  *
  * <h2>Replays</h2>
  *
@@ -72,6 +76,9 @@ public final class Gossip {
     /** By node, including this one. */
     private final Map<String, NodeObservations> observations = new HashMap<>();
 
+    /** The subjects that remain in {@link #own} only until its next generation. */
+    private final Set<String> withdrawn = new HashSet<>();
+
     /** The open requests by their numbers, oldest first. */
     private final SequencedMap<Long, Request> requests = new LinkedHashMap<>();
 
@@ -81,8 +88,12 @@ public final class Gossip {
     private record Request(String to, long tick, Purpose purpose) {}
 
     private sealed interface Purpose {
-        /** A probe of the addressee, or of another peer through it. */
-        record Probe(String peer) implements Purpose {}
+        /**
+         * A probe of the addressee, or of another peer through it.
+         *
+         * @param fetchesFindings whether it requests the addressee's own findings and no others
+         */
+        record Probe(String peer, boolean fetchesFindings) implements Purpose {}
 
         /** A probe on behalf of another node. */
         record Relay(String requester, long sequence) implements Purpose {}
@@ -150,15 +161,15 @@ public final class Gossip {
                 observations.keySet().removeIf(node -> !node.equals(self) && !names.contains(node));
             }
             case Input.Found(var subject, var isUp) -> {
-                if (!Objects.equals(own.of(subject), isUp) && GossipCodec.canCarry(subject)) {
+                boolean wasWithdrawn = withdrawn.remove(subject);
+                if ((wasWithdrawn || !Objects.equals(own.of(subject), isUp)) && GossipCodec.canCarry(subject)) {
                     own.add(subject, isUp);
                     step.effects.add(new Effect.Heard(Set.of(subject)));
                 }
             }
             case Input.Withdrawn(var subjects) -> {
-                if (subjects.stream().anyMatch(subject -> own.of(subject) != null)) {
-                    own.renumber(own.seen().generation() + 1, subjects);
-                }
+                subjects.stream().filter(subject -> own.of(subject) != null).forEach(withdrawn::add);
+                publishWithdrawals();
             }
         }
         Set<String> changed = tally.takeChanged();
@@ -168,9 +179,18 @@ public final class Gossip {
         return step.effects;
     }
 
+    /** A new generation restarts all transfers. It waits for them, or the newest findings might never arrive. */
+    private void publishWithdrawals() {
+        if (!withdrawn.isEmpty() && pushes.isGenerationDelivered()) {
+            own.renumber(own.seen().generation() + 1, withdrawn);
+            withdrawn.clear();
+            pushes.generationStarted(own.seen());
+        }
+    }
+
     /** Returns the present nodes' votes on a subject, in constant time. */
     public HealthVotes opinion(String subject) {
-        return opinion(subject, own.of(subject));
+        return opinion(subject, found(self, subject));
     }
 
     /** Returns the present peers' votes, together with a result that this node may not have published. */
@@ -188,7 +208,10 @@ public final class Gossip {
         return detector.present();
     }
 
-    /** Returns the peers that have failed to respond. A peer that has not been probed yet is not among them. */
+    /**
+     * Returns the peers that have failed to respond. A peer that has not been probed yet is not among them. A peer that
+     * is present again remains among them until its findings are confirmed.
+     */
     public SortedSet<String> dead() {
         return detector.dead();
     }
@@ -198,17 +221,20 @@ public final class Gossip {
         return detector.peerCount() + 1;
     }
 
-    /** Returns an immutable map of one node's known findings about the subjects with a prefix. */
+    /** Returns an immutable map of one node's published and confirmed findings about the subjects with a prefix. */
     public SortedMap<String, Boolean> findings(String node, String prefix) {
         NodeObservations copy = observations.get(node);
-        return copy == null ? Collections.emptySortedMap() : copy.withPrefix(prefix);
+        return copy == null || !(node.equals(self) || detector.isConfirmed(node))
+                ? Collections.emptySortedMap()
+                : copy.withPrefix(prefix);
     }
 
     /** Returns one node's known finding about a subject, or null. */
     @Nullable
     Boolean found(String node, String subject) {
         NodeObservations copy = observations.get(node);
-        return copy == null ? null : copy.of(subject);
+        boolean isWithdrawn = node.equals(self) && withdrawn.contains(subject);
+        return (copy == null || isWithdrawn) ? null : copy.of(subject);
     }
 
     private void merge(News news, ObservationVersion available, boolean isFresh) {
@@ -219,11 +245,27 @@ public final class Gossip {
         NodeObservations copy = observations.get(reporter);
         if (copy == null && isFresh) {
             copy = new NodeObservations();
-            copy.countIn(detector.isPresent(reporter) ? tally : null);
             observations.put(reporter, copy);
         }
         if (copy != null) {
             copy.merge(news, available);
+        }
+    }
+
+    /** Starts to count a probed peer's findings if the response shows that they are of its current generation. */
+    private void confirm(Purpose.Probe probe, Message response) {
+        NodeObservations copy = observations.get(probe.peer);
+        if (copy == null) {
+            return;
+        }
+        // Earlier releases may omit their version, but they do send the requested findings of a newer generation.
+        ObservationVersion version = response.known().get(probe.peer);
+        boolean isCurrent = version == null
+                ? probe.fetchesFindings
+                : version.generation() == copy.seen().generation();
+        if (isCurrent && detector.confirm(probe.peer)) {
+            copy.dropPrevious();
+            copy.countIn(tally);
         }
     }
 
@@ -252,6 +294,7 @@ public final class Gossip {
                 requests.pollFirstEntry();
             }
             detector.tick(tick, nowNanos, this, random);
+            publishWithdrawals();
             pushes.tick(tick, own.seen(), this);
         }
 
@@ -279,7 +322,11 @@ public final class Gossip {
                 }
                 case RELAY -> {
                     if (detector.isPeer(message.about())) {
-                        request(message.about(), new Purpose.Relay(from, message.sequence()), List.of(), List.of());
+                        request(
+                                message.about(),
+                                new Purpose.Relay(from, message.sequence()),
+                                List.of(),
+                                List.of(message.about()));
                     }
                 }
                 case NEWS -> {}
@@ -304,15 +351,18 @@ public final class Gossip {
         private void complete(Request request, Message response) {
             detector.responded(request.to, request.tick);
             switch (request.purpose) {
-                case Purpose.Probe(var peer) -> {
-                    detector.responded(peer, request.tick);
+                case Purpose.Probe probe -> {
+                    detector.responded(probe.peer, request.tick);
+                    confirm(probe, response);
                     Message missing = reply(Kind.NEWS, 0, response);
                     if (!missing.news().isEmpty()) {
                         send(request.to, missing);
                     }
                 }
                 case Purpose.Relay(var requester, var sequence) ->
-                    send(requester, message(Kind.ACK, sequence, requester, detector.stateOf(request.to), List.of()));
+                    send(
+                            requester,
+                            message(Kind.ACK, sequence, requester, detector.stateOf(request.to), List.of(request.to)));
                 // Earlier releases respond with the versions of random nodes. Anti-entropy repairs a wrong guess.
                 case Purpose.Push(var upTo) ->
                     pushes.acknowledged(request.to, response.known().getOrDefault(self, upTo), tick, own.seen(), this);
@@ -331,7 +381,8 @@ public final class Gossip {
             for (String node : nodes) {
                 NodeObservations copy = observations.get(node);
                 ObservationVersion known = received.known().get(node);
-                if (copy != null && known != null && known.isBehind(copy.seen())) {
+                // The receiver would take part of a generation for all of it, and discard the remaining votes.
+                if (copy != null && !copy.isBetweenGenerations() && known != null && known.isBehind(copy.seen())) {
                     for (News news : copy.after(node, known, GossipCodec.room(reply), /* maxParts= */ 1)) {
                         reply = reply.with(news);
                     }
@@ -347,20 +398,28 @@ public final class Gossip {
             sample.forEach(state -> nodes.add(state.name()));
             request(
                     peer,
-                    new Purpose.Probe(peer),
+                    new Purpose.Probe(peer, /* fetchesFindings= */ false),
                     GossipCodec.fitting(sample, GossipCodec::bytes, MEMBER_BYTES),
                     nodes);
         }
 
         @Override
         public void ping(String peer) {
-            request(peer, new Purpose.Probe(peer), List.of(), List.of());
+            boolean fetchesFindings = !detector.isConfirmed(peer);
+            request(
+                    peer,
+                    new Purpose.Probe(peer, fetchesFindings),
+                    List.of(),
+                    fetchesFindings ? List.of(peer) : List.of());
         }
 
         @Override
         public void pingThrough(String relay, String peer) {
-            long sequence = open(relay, new Purpose.Probe(peer));
-            send(relay, new Message(Kind.RELAY, self, sequence, peer, detector.statesFor(peer), Map.of(), List.of()));
+            long sequence = open(relay, new Purpose.Probe(peer, /* fetchesFindings= */ false));
+            List<MemberState> states = detector.statesFor(peer).stream()
+                    .filter(state -> !state.suspectsOtherThan(relay))
+                    .toList();
+            send(relay, new Message(Kind.RELAY, self, sequence, peer, states, Map.of(), List.of()));
         }
 
         @Override
@@ -370,14 +429,14 @@ public final class Gossip {
 
         @Override
         public void presenceChanged(String peer, boolean isPresent) {
-            NodeObservations copy = observations.get(peer);
-            if (copy != null) {
-                copy.countIn(isPresent ? tally : null);
-            }
             if (isPresent) {
                 pushes.add(peer, random);
             } else {
                 pushes.remove(peer);
+                NodeObservations copy = observations.get(peer);
+                if (copy != null) {
+                    copy.countIn(null);
+                }
             }
         }
 
@@ -420,6 +479,7 @@ public final class Gossip {
         private Message message(Kind kind, long sequence, String to, List<MemberState> states, List<String> compared) {
             List<MemberState> members = new ArrayList<>(detector.statesFor(to));
             members.addAll(states);
+            members.removeIf(state -> state.suspectsOtherThan(to));
             return new Message(kind, self, sequence, "", members, versions(compared), List.of());
         }
 

@@ -31,22 +31,22 @@ import java.util.function.ToIntFunction;
  *
  * <p>Nodes of different releases talk to one another. What a newer one adds stands at the end, where it is passed over;
  * a message of a kind that is not known here is heard as {@link Kind#NEWS}, and what it says of a node in a status that
- * is not known counts as not said. The first release does not pass over anything, so that it must have gone before any
- * of this is used.
+ * is not known counts as not said. The first release does not pass over anything, so only messages that it can do
+ * without may use any of this.
  */
 public final class GossipCodec {
-    /** The largest message. Encryption adds 28 bytes, and a datagram of 1,400 bytes is rarely fragmented. */
-    static final int MAX_BYTES = 1_372;
+    /** The largest message to send: the minimum MTU of IPv6, less the overhead of IPv6, UDP and encryption. */
+    static final int MAX_BYTES = 1_280 - 40 - 8 - 28;
 
-    /** The longest subject that fits into a push between nodes with the longest names. */
-    static final int MAX_SUBJECT_BYTES = 900;
+    /** The longest subject that fits into a push or its response between nodes with the longest names. */
+    static final int MAX_SUBJECT_BYTES = 720;
 
     private static final int VERSION = 1;
 
     /** By their numbers. */
     private static final List<Kind> KINDS = List.of(Kind.PING, Kind.ACK, Kind.RELAY, Kind.NEWS);
 
-    private static final List<Status> STATUSES = List.of(Status.ALIVE, Status.SUSPECT, Status.DEAD);
+    private static final List<Status> STATUSES = List.of(Status.ALIVE, Status.SUSPECT, Status.DEAD, Status.ACCUSED);
 
     private GossipCodec() {}
 

@@ -37,6 +37,11 @@ public record Message(
     /** How a node is, as far as somebody knows. */
     enum Status {
         ALIVE,
+        /**
+         * A suspect in an announcement. Releases that would adopt a suspicion without verifying it do not know this
+         * status. They skip it or drop the whole message, so requests and responses never contain it.
+         */
+        ACCUSED,
         /** It has not answered. It has some time to object. */
         SUSPECT,
         DEAD
@@ -46,6 +51,11 @@ public record Message(
     record MemberState(String name, long incarnation, Status status) {
         MemberState as(Status next) {
             return new MemberState(name, incarnation, next);
+        }
+
+        /** Returns whether this is a suspicion of a node other than the receiver. Only announcements may carry that. */
+        boolean suspectsOtherThan(String receiver) {
+            return status == Status.SUSPECT && !name.equals(receiver);
         }
 
         /** Neither dead nor one of whom nothing has been heard yet but its name. */

@@ -47,6 +47,11 @@ final class NodeObservations {
         return seen;
     }
 
+    /** Returns whether findings of an earlier generation still count. */
+    boolean isBetweenGenerations() {
+        return !previous.isEmpty();
+    }
+
     /** Counts the findings and their changes in a tally from now on, or in none. */
     void countIn(@Nullable VoteTally next) {
         if (tally != null) {
@@ -103,7 +108,8 @@ final class NodeObservations {
         seen = new ObservationVersion(generation, 0);
     }
 
-    private void dropPrevious() {
+    /** Discards the findings of earlier generations. */
+    void dropPrevious() {
         if (tally != null) {
             previous.values().forEach(tally::remove);
         }

@@ -58,7 +58,7 @@ final class PeerFailureDetector {
     private static final int FAN_OUT = 2;
 
     /** The room for changes in one message. The rest is for its header and the states of sender and receiver. */
-    private static final int CHANGE_BYTES = 1_100;
+    private static final int CHANGE_BYTES = GossipCodec.MAX_BYTES - 250;
 
     /** The detector's outputs. */
     interface Actions {
@@ -84,6 +84,9 @@ final class PeerFailureDetector {
 
         /** The start of the suspicion. Meaningful only for a suspect. */
         long suspectedNanos;
+
+        /** Whether the peer has been declared dead, and not been confirmed since. */
+        boolean hasFailed;
 
         Peer(String name) {
             this.name = name;
@@ -115,6 +118,9 @@ final class PeerFailureDetector {
 
     private final Map<Peer, Probe> probes = new LinkedHashMap<>();
     private final Set<Peer> suspects = new LinkedHashSet<>();
+
+    /** The peers that have become present, and are probed until the owner calls {@link #confirm}. */
+    private final Set<Peer> unconfirmed = new LinkedHashSet<>();
 
     /** The peers whose state is being announced, with the number of ticks left. */
     private final Map<Peer, Integer> announcements = new LinkedHashMap<>();
@@ -165,9 +171,24 @@ final class PeerFailureDetector {
         return peer != null && peer.state.isPresent();
     }
 
+    boolean isConfirmed(String name) {
+        return isPresent(name) && !unconfirmed.contains(peers.get(name));
+    }
+
+    /** Completes the arrival of a present peer, and returns whether that was still outstanding. */
+    boolean confirm(String name) {
+        Peer peer = peers.get(name);
+        if (peer == null || !unconfirmed.remove(peer)) {
+            return false;
+        }
+        peer.hasFailed = false;
+        dead = null;
+        return true;
+    }
+
     SortedSet<String> present() {
         if (present == null) {
-            SortedSet<String> names = names(MemberState::isPresent);
+            SortedSet<String> names = names(peer -> peer.state.isPresent());
             names.add(self);
             present = Collections.unmodifiableSortedSet(names);
         }
@@ -176,16 +197,13 @@ final class PeerFailureDetector {
 
     SortedSet<String> dead() {
         if (dead == null) {
-            dead = Collections.unmodifiableSortedSet(names(state -> state.status() == Status.DEAD));
+            dead = Collections.unmodifiableSortedSet(names(peer -> peer.hasFailed));
         }
         return dead;
     }
 
-    private SortedSet<String> names(Predicate<MemberState> condition) {
-        return ring.stream()
-                .filter(peer -> condition.test(peer.state))
-                .map(peer -> peer.name)
-                .collect(Collectors.toCollection(TreeSet::new));
+    private SortedSet<String> names(Predicate<Peer> condition) {
+        return ring.stream().filter(condition).map(peer -> peer.name).collect(Collectors.toCollection(TreeSet::new));
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -203,6 +221,7 @@ final class PeerFailureDetector {
         if (tick % PERIOD_TICKS == 0) {
             startPeriodicProbe(tick, actions, random);
         }
+        unconfirmed.forEach(peer -> verify(peer.name));
         startAdditionalProbes(tick, actions);
         announce(actions, random);
     }
@@ -318,7 +337,7 @@ final class PeerFailureDetector {
         } else if (isAlive) {
             change(peer, state, actions);
         } else if (peer.isResponsive()) {
-            peer.accusation = state;
+            peer.accusation = state.as(Status.SUSPECT);
             verify(peer.name);
         } else {
             peer.state = state.as(Status.SUSPECT);
@@ -342,13 +361,17 @@ final class PeerFailureDetector {
             // An epidemic takes a logarithmic number of rounds.
             announcements.put(peer, Integer.SIZE - Integer.numberOfLeadingZeros(peers.size()));
         }
-        if (before.status() == Status.DEAD || next.status() == Status.DEAD) {
+        if (next.status() == Status.DEAD) {
+            peer.hasFailed = true;
             dead = null;
         }
         if (before.isPresent() != next.isPresent()) {
             if (next.isPresent()) {
                 // A probe from before the peer's return must not make it a suspect.
                 probes.remove(peer);
+                unconfirmed.add(peer);
+            } else {
+                unconfirmed.remove(peer);
             }
             present = null;
             actions.presenceChanged(peer.name, next.isPresent());
@@ -356,8 +379,9 @@ final class PeerFailureDetector {
     }
 
     private void announce(Actions actions, RandomGenerator random) {
-        List<MemberState> left =
-                announcements.keySet().stream().map(peer -> peer.state).toList();
+        List<MemberState> left = announcements.keySet().stream()
+                .map(peer -> suspects.contains(peer) ? peer.state.as(Status.ACCUSED) : peer.state)
+                .toList();
         while (!left.isEmpty()) {
             List<MemberState> part = GossipCodec.fitting(left, GossipCodec::bytes, CHANGE_BYTES);
             pick(FAN_OUT, Peer::isResponsive, random).forEach(peer -> actions.announce(peer.name, part));

@@ -29,7 +29,7 @@ final class PushSchedule {
     private static final int SHARED_WINDOW = 128;
 
     private static final int MIN_WINDOW = 2;
-    private static final int MAX_WINDOW = 16;
+    private static final int MAX_WINDOW = 64;
 
     /** The schedule's outputs. */
     interface Actions {
@@ -49,6 +49,9 @@ final class PushSchedule {
         /** The version of the peer's copy. It falls when the peer restarts. */
         ObservationVersion acknowledged = ObservationVersion.NOTHING;
 
+        /** The version that the peer needs before another generation may start. */
+        ObservationVersion awaited = ObservationVersion.NOTHING;
+
         /** Whether the peer has responded since it became present or stalled. */
         boolean isConnected;
 
@@ -59,6 +62,10 @@ final class PushSchedule {
 
         Progress(String peer) {
             this.peer = peer;
+        }
+
+        boolean isStalled() {
+            return attempts > QUICK_ATTEMPTS;
         }
     }
 
@@ -77,6 +84,17 @@ final class PushSchedule {
         Progress progress = peers.remove(peer);
         ring.remove(progress);
         transfers.remove(progress);
+    }
+
+    /** Records the version at which a new generation is complete. */
+    void generationStarted(ObservationVersion complete) {
+        ring.forEach(progress -> progress.awaited = complete);
+    }
+
+    /** Returns whether the latest generation has reached the peers that were present at its start, unless stalled. */
+    boolean isGenerationDelivered() {
+        return ring.stream()
+                .allMatch(progress -> progress.isStalled() || !progress.acknowledged.isBehind(progress.awaited));
     }
 
     void tick(long tick, ObservationVersion latest, Actions actions) {
@@ -106,9 +124,8 @@ final class PushSchedule {
         } else {
             actions.exchangeVersions(progress.peer, progress.acknowledged);
         }
-        boolean isStalled = progress.attempts > QUICK_ATTEMPTS;
-        progress.isConnected &= !isStalled;
-        progress.retryTick = tick + (isStalled ? BACKOFF_TICKS : RETRY_TICKS);
+        progress.isConnected &= !progress.isStalled();
+        progress.retryTick = tick + (progress.isStalled() ? BACKOFF_TICKS : RETRY_TICKS);
     }
 
     /** Records the version of a peer's copy from its response, and continues the transfer if it has advanced. */
@@ -117,16 +134,13 @@ final class PushSchedule {
         if (progress == null) {
             return;
         }
-        // A peer without a copy rejects pushes until it has requested the first findings itself.
-        boolean canContinue = progress.isConnected
-                ? progress.acknowledged.isBehind(version)
-                : !version.equals(ObservationVersion.NOTHING);
+        boolean hasAdvanced = progress.acknowledged.isBehind(version);
         progress.isConnected = true;
         progress.acknowledged = version;
         if (!version.isBehind(latest)) {
             progress.attempts = 0;
             transfers.remove(progress);
-        } else if (canContinue && transfers.contains(progress)) {
+        } else if (hasAdvanced && transfers.contains(progress)) {
             progress.attempts = 0;
             attempt(progress, tick, actions);
         }

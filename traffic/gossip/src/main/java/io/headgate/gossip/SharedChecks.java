@@ -18,7 +18,8 @@ import java.util.SortedSet;
  * checkers.
  *
  * <p>A node that is starting or isolated is assigned nearly all subjects, and would send them to each peer that
- * appears. In a large fleet, it publishes nothing until it reaches enough nodes.
+ * appears. In a large fleet, it publishes nothing until it reaches enough nodes. The missing nodes may be gone for
+ * good, so a small group also publishes once its size is steady.
  */
 public final class SharedChecks {
     /** Checks are reassigned when the membership has been stable for this long, or after the maximum delay. */
@@ -34,6 +35,9 @@ public final class SharedChecks {
 
     /** A node also publishes while its checks multiplied by the nodes are at most this many: about 1 MB to send. */
     private static final int SMALL_FLEET_FINDINGS = 30_000;
+
+    /** A group is steady when its size has stayed within a factor of two for this long. */
+    private static final int STEADY_TICKS = 100;
 
     private final String self;
     private final Gossip gossip;
@@ -58,6 +62,10 @@ public final class SharedChecks {
     /** The present nodes at the last tick. */
     private SortedSet<String> lastPresent;
 
+    /** The number of present nodes when {@link #steadyTicks} was 0. */
+    private int groupSize;
+
+    private long steadyTicks;
     private long stableTicks;
     private long outdatedTicks;
     private long ticksSinceReassignment;
@@ -79,6 +87,7 @@ public final class SharedChecks {
         SortedSet<String> present = gossip.present();
         stableTicks = present.equals(lastPresent) ? stableTicks + 1 : 0;
         lastPresent = present;
+        followGroupSize(present.size());
         outdatedTicks = present.equals(nodes) ? 0 : outdatedTicks + 1;
         ticksSinceReassignment++;
         boolean needsReview = checksForOthers || abandonedCount != gossip.abandonedCount();
@@ -96,6 +105,15 @@ public final class SharedChecks {
         outdatedTicks = 0;
         ticksSinceReassignment = 0;
         return true;
+    }
+
+    private void followGroupSize(int size) {
+        if (size > 1 && size <= 2 * groupSize && groupSize <= 2 * size) {
+            steadyTicks++;
+        } else {
+            groupSize = size;
+            steadyTicks = 0;
+        }
     }
 
     /** Returns the nodes among which the checks are divided. */
@@ -156,7 +174,8 @@ public final class SharedChecks {
     }
 
     private boolean mayPublish() {
-        return nodes.size() * MAX_SHARE_FACTOR >= gossip.nodeCount()
+        return steadyTicks >= STEADY_TICKS
+                || nodes.size() * MAX_SHARE_FACTOR >= gossip.nodeCount()
                 || (long) checkCount * gossip.nodeCount() <= SMALL_FLEET_FINDINGS;
     }
 }

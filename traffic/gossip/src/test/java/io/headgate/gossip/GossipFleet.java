@@ -34,6 +34,11 @@ final class GossipFleet {
     /** Encryption, UDP and IPv4. */
     private static final int OVERHEAD_BYTES = 28 + 8 + 20;
 
+    private static final int IPV6_OVERHEAD_BYTES = OVERHEAD_BYTES + 20;
+
+    /** Larger IPv6 packets are dropped. */
+    private static final int MTU_BYTES = 1_280;
+
     private record Event(long nanos, long order, Runnable action) implements Comparable<Event> {
         @Override
         public int compareTo(Event other) {
@@ -47,10 +52,15 @@ final class GossipFleet {
     private final Set<String> registered = new HashSet<>();
     private final Map<String, Integer> endpoints = new LinkedHashMap<>();
     private final BitSet down = new BitSet();
+    private final BitSet removed = new BitSet();
     private IntPredicate isCutOff = _ -> false;
     private long nowNanos;
     private long eventCount;
 
+    /** The one-way delay between sites. */
+    int siteDelayMillis = 40;
+
+    long oversizedDatagrams;
     long sentBytes;
     long sentDatagrams;
 
@@ -97,6 +107,12 @@ final class GossipFleet {
         isCutOff = _ -> false;
     }
 
+    /** Removes a healthy endpoint from every node's configuration. */
+    void remove(int endpoint) {
+        removed.set(endpoint);
+        running.values().forEach(Member::reassign);
+    }
+
     /** Inverts the health of some endpoints. */
     void toggle(IntPredicate selected) {
         endpoints.forEach((subject, index) -> {
@@ -114,6 +130,13 @@ final class GossipFleet {
         return running.values().stream().allMatch(member -> member.decidedDown.equals(down));
     }
 
+    /** Returns whether a node lacks the current vote of a checker on an endpoint that has not been removed. */
+    boolean hasOutdatedVotes() {
+        return running.values().stream()
+                .flatMapToInt(member -> member.unsettled.stream())
+                .anyMatch(endpoint -> !removed.get(endpoint));
+    }
+
     /** Returns whether every node considers exactly the nodes present that it can reach. */
     boolean agreesOnMembership() {
         Map<Boolean, Set<String>> sides = running.values().stream()
@@ -129,7 +152,7 @@ final class GossipFleet {
         return running.values().stream()
                                 .mapToInt(member -> member.checked.cardinality())
                                 .sum()
-                        == CheckerAssignment.COUNT * endpoints.size()
+                        == CheckerAssignment.COUNT * (endpoints.size() - removed.cardinality())
                 && running.values().stream().allMatch(member -> member.unsettled.isEmpty())
                 && agreesOnHealth()
                 && agreesOnMembership();
@@ -199,7 +222,7 @@ final class GossipFleet {
             Set<String> subjects = new HashSet<>();
             Map<String, Integer> changed = new LinkedHashMap<>();
             endpoints.forEach((subject, endpoint) -> {
-                boolean isOwn = checks.checks(subject);
+                boolean isOwn = !removed.get(endpoint) && checks.checks(subject);
                 if (isOwn) {
                     subjects.add(subject);
                 }
@@ -231,7 +254,7 @@ final class GossipFleet {
             }
             int count = votes.othersUp() + votes.othersDown() + (votes.own() == null ? 0 : 1);
             int wrong = down.get(endpoint) ? votes.othersUp() : votes.othersDown();
-            unsettled.set(endpoint, count != CheckerAssignment.COUNT || wrong > 0);
+            unsettled.set(endpoint, count != (removed.get(endpoint) ? 0 : CheckerAssignment.COUNT) || wrong > 0);
         }
 
         void step(Input input) {
@@ -253,8 +276,12 @@ final class GossipFleet {
             sentDatagrams++;
             countFalseSuspicions(to, message);
             Member target = running.get(to);
-            if (target != null && reaches(target) && random.nextInt(100) > 0) {
-                schedule((index % 3 == target.index % 3 ? 1 : 40) * MILLISECOND, () -> target.receive(message));
+            if (bytes + IPV6_OVERHEAD_BYTES > MTU_BYTES) {
+                oversizedDatagrams++;
+            } else if (target != null && reaches(target) && random.nextInt(100) > 0) {
+                schedule(
+                        (index % 3 == target.index % 3 ? 1 : siteDelayMillis) * MILLISECOND,
+                        () -> target.receive(message));
             }
         }
 

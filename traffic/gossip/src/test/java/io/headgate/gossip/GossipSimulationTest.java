@@ -88,7 +88,7 @@ class GossipSimulationTest {
                     environment
                             .probes()
                             .always(
-                                    GossipCodec.encode(message).length <= 1_400,
+                                    GossipCodec.encode(message).length <= GossipCodec.MAX_BYTES,
                                     "a message fits into a datagram",
                                     message::toString);
                     var sent = new GossipWire.Gossiped(message);

@@ -19,11 +19,15 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GossipTest {
     private final Random random = new Random(1);
+    private Predicate<Effect.Send> isLost = _ -> false;
+    private Runnable afterDelivery = () -> {};
 
     /**
      * News come late, twice, in any order or never: what is known is what was so at some moment, and in the end what is
@@ -158,7 +162,7 @@ class GossipTest {
             for (Effect effect : gossip.step(new Input.Received(question), i, random)) {
                 if (effect instanceof Effect.Send(var to, var message)) {
                     byte[] bytes = GossipCodec.encode(message);
-                    assertThat(bytes.length).isLessThan(1_400);
+                    assertThat(bytes.length).isLessThanOrEqualTo(GossipCodec.MAX_BYTES);
                     assertThat(GossipCodec.decode(bytes)).isEqualTo(message);
                     assertThat(message.news()).isNotEmpty();
                 }
@@ -339,6 +343,128 @@ class GossipTest {
         assertThat(checks.report("2", true)).isEmpty();
     }
 
+    /** Returns five nodes at tick 100. Node "a" has published that it serves, and has since been cut off. */
+    private Map<String, Gossip> withDeadNode() {
+        Map<String, Gossip> nodes = connected("a", "b", "c", "d", "e");
+        Objects.requireNonNull(nodes.get("a")).step(new Input.Found("serving", true), 0, random);
+        tick(nodes, 10);
+        isLost = sent -> sent.to().equals("a") || sent.message().from().equals("a");
+        IntStream.range(11, 100).forEach(tick -> tick(nodes, tick));
+        assertThat(Objects.requireNonNull(nodes.get("b")).dead()).containsExactly("a");
+        isLost = _ -> false;
+        return nodes;
+    }
+
+    private void breakLink(Set<String> ends) {
+        isLost =
+                sent -> ends.contains(sent.to()) && ends.contains(sent.message().from());
+    }
+
+    @Test
+    void aDeadNodeThatRestartsReturnsWithoutItsEarlierFindings() {
+        for (Set<String> brokenLink : List.of(Set.<String>of(), Set.of("a", "b"))) {
+            Map<String, Gossip> nodes = withDeadNode();
+            // The peers reach the node before any of its pushes arrives.
+            breakLink(brokenLink);
+            isLost = isLost.or(sent -> sent.message().kind() != Message.Kind.ACK
+                    && !sent.message().news().isEmpty());
+            var restarted = new Gossip("a", 1_000);
+            restarted.step(new Input.Nodes(nodes.keySet()), 0, random);
+            restarted.step(new Input.Found("started", false), 0, random);
+            IntStream.range(0, 200).forEach(i -> restarted.step(new Input.Found("api/" + i, true), 0, random));
+            nodes.put("a", restarted);
+            afterDelivery = () -> nodes.values().forEach(node -> {
+                assertThat(node.opinion("serving").isUp()).isNull();
+                if (node.present().contains("a")) {
+                    assertThat(node.findings("a", "s"))
+                            .isEqualTo(node.dead().contains("a") ? Map.of() : Map.of("started", false));
+                }
+            });
+            IntStream.range(100, 130).forEach(tick -> tick(nodes, tick));
+            nodes.values()
+                    .forEach(node -> assertThat(node.opinion("started").isUp()).isFalse());
+            afterDelivery = () -> {};
+        }
+    }
+
+    @Test
+    void findingsCountAgainSoonAfterAPartitionEvenAroundABrokenLink() {
+        Map<String, Gossip> nodes = withDeadNode();
+        breakLink(Set.of("a", "b"));
+        IntStream.range(100, 140).forEach(tick -> tick(nodes, tick));
+        for (Gossip node : nodes.values()) {
+            assertThat(node.dead()).isEmpty();
+            assertThat(node.findings("a", "")).containsEntry("serving", true);
+        }
+    }
+
+    @Test
+    void aFewNodesShareTheirChecksDespiteManyStoppedOnes() {
+        var fleet = new GossipFleet(36, 1_500, /* seed= */ 0);
+        fleet.stop(node -> node >= 4);
+        assertThat(fleet.secondsUntil(fleet::isSettled)).isLessThan(20);
+    }
+
+    @Test
+    void packetsFitIntoTheMinimumMtuOfIpv6() {
+        var fleet = new GossipFleet(4, 300, /* seed= */ 0);
+        fleet.runSeconds(10);
+        assertThat(fleet.oversizedDatagrams).isZero();
+        assertThat(fleet.isSettled()).isTrue();
+    }
+
+    @Test
+    void pushesBackOffWhileOnlySmallDatagramsArrive() {
+        Map<String, Gossip> nodes = connected("a", "b");
+        String subject = "x".repeat(600);
+        Objects.requireNonNull(nodes.get("a")).step(new Input.Found(subject, true), 0, random);
+        isLost = sent -> !sent.message().news().isEmpty();
+        IntStream.range(10, 50).forEach(tick -> tick(nodes, tick));
+
+        long pushes = IntStream.range(50, 250)
+                .mapToObj(tick -> tick(nodes, tick))
+                .flatMap(List::stream)
+                .filter(isLost.and(sent -> sent.message().kind() == Message.Kind.PING))
+                .count();
+
+        assertThat(pushes).isBetween(1L, 10L);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void aHealthChangeArrivesWhileAnEndpointIsRemovedEverySecond() {
+        for (int nodes = 3; nodes <= 5; nodes++) {
+            var fleet = new GossipFleet(nodes, 10_000, /* seed= */ nodes);
+            fleet.siteDelayMillis = 75;
+            fleet.secondsUntil(fleet::isSettled);
+            for (int second = 0; second < 15; second++) {
+                fleet.remove(second);
+                if (second % 5 == 0) {
+                    fleet.toggle(endpoint -> endpoint >= 9_980);
+                }
+                fleet.runSeconds(1);
+                if (second % 5 == 4) {
+                    assertThat(fleet.hasOutdatedVotes())
+                            .as("%d nodes, second %d", nodes, second)
+                            .isFalse();
+                }
+            }
+            assertThat(fleet.secondsUntil(fleet::isSettled)).isLessThan(10);
+        }
+    }
+
+    @Test
+    void aFindingOutlivesItsOwnPostponedWithdrawal() {
+        Map<String, Gossip> nodes = connected("a", "b");
+        Gossip a = Objects.requireNonNull(nodes.get("a"));
+        List.of("x", "y", "z").forEach(subject -> a.step(new Input.Found(subject, true), 0, random));
+        List.of("x", "y", "z").forEach(subject -> a.step(new Input.Withdrawn(Set.of(subject)), 0, random));
+        assertThat(a.opinion("z").isUp()).isNull();
+        a.step(new Input.Found("z", true), 0, random);
+        IntStream.range(10, 15).forEach(tick -> tick(nodes, tick));
+        nodes.values().forEach(node -> assertThat(node.findings("a", "")).containsOnlyKeys("z"));
+    }
+
     /** One tick of each, and all that follows from it at once. Gives what was sent. */
     private List<Effect.Send> tick(Map<String, Gossip> nodes, int tick) {
         List<Effect.Send> sent = new ArrayList<>();
@@ -352,9 +478,10 @@ class GossipTest {
         List<Effect.Send> sent = new ArrayList<>(first);
         for (int i = 0; i < sent.size(); i++) {
             Gossip to = nodes.get(sent.get(i).to());
-            if (to != null) {
+            if (to != null && !isLost.test(sent.get(i))) {
                 var received = new Input.Received(sent.get(i).message());
                 sent.addAll(sends(to.step(received, tick * Gossip.TICK_NANOS, random)));
+                afterDelivery.run();
             }
         }
         return sent;

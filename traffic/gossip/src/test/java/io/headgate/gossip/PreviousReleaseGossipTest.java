@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +30,9 @@ class PreviousReleaseGossipTest {
     private final SortedSet<String> names =
             IntStream.range(10, 40).mapToObj(i -> "edge-" + i).collect(Collectors.toCollection(TreeSet::new));
     private long nowNanos;
+
+    /** The name of the node that receives nothing, or empty. */
+    private String deaf = "";
 
     private static URLClassLoader previous() throws IOException {
         Path classes = Path.of(System.getProperty("headgate.previous"), "traffic/gossip/target/classes");
@@ -68,6 +72,29 @@ class PreviousReleaseGossipTest {
             nodes.keySet().removeAll(names.tailSet("edge-30"));
             runUntil(this::agreeOnMembership, 100);
             everyNodeVotes(true);
+        }
+    }
+
+    @Test
+    void aNodeThatBrieflyReceivesNothingGetsNoPeerDeclaredDead() throws IOException {
+        IntStream.range(40, 70).forEach(i -> names.add("edge-" + i));
+        try (var previous = previous()) {
+            names.forEach(
+                    name -> start(name, nodes.size() % 20 == 0 ? getClass().getClassLoader() : previous));
+            runUntil(this::agreeOnMembership, 300);
+            List<String> healthy = names.stream().skip(1).toList();
+            for (int deafTicks : List.of(20, 25, 30)) {
+                for (int i = 0; i < 100; i++) {
+                    deaf = i < deafTicks ? names.first() : "";
+                    tick();
+                    for (ReflectedNode node : nodes.values()) {
+                        var present = (Set<?>) call(node.gossip, "present");
+                        assertThat(healthy)
+                                .as("tick %d, deaf for %d", i, deafTicks)
+                                .allMatch(present::contains);
+                    }
+                }
+            }
         }
     }
 
@@ -128,7 +155,7 @@ class PreviousReleaseGossipTest {
             for (Object effect : (List<?>) call(gossip, "step", input, nowNanos, random)) {
                 boolean isSend = type(release, "Gossip$Effect$Send").isInstance(effect);
                 ReflectedNode target = isSend ? nodes.get((String) call(effect, "to")) : null;
-                if (target != null && random.nextInt(100) > 0) {
+                if (target != null && !target.equals(nodes.get(deaf)) && random.nextInt(100) > 0) {
                     Object datagram = call(codec, "encode", call(effect, "message"));
                     target.step("Received", call(target.codec, "decode", datagram));
                 }

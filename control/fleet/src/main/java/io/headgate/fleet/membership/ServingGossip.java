@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * @param responding the nodes that respond
  * @param claims those of the responding nodes whose findings have arrived
- * @param dead the nodes that have failed to respond
+ * @param dead the nodes that have failed to respond, until they respond again with current findings
  */
 public record ServingGossip(Set<String> responding, Map<String, Claim> claims, Set<String> dead) {
     static final ServingGossip NONE = new ServingGossip(Set.of(), Map.of(), Set.of());
@@ -35,16 +35,15 @@ public record ServingGossip(Set<String> responding, Map<String, Claim> claims, S
         for (String node : gossip.present()) {
             SortedMap<String, Boolean> found = gossip.findings(node, PREFIX);
             Boolean isStarted = found.get(STARTED);
-            if (isStarted != null) {
+            Boolean isServing = found.get(SERVING);
+            if (isStarted != null && isServing != null) {
                 ServingState otherwise = isStarted ? ServingState.NOT_SERVING : ServingState.STARTING;
                 List<String> addresses = found.entrySet().stream()
                         .filter(finding ->
                                 finding.getValue() && finding.getKey().startsWith(ADDRESS))
                         .map(finding -> finding.getKey().substring(ADDRESS.length()))
                         .toList();
-                claims.put(
-                        node,
-                        new Claim(found.getOrDefault(SERVING, false) ? ServingState.SERVING : otherwise, addresses));
+                claims.put(node, new Claim(isServing ? ServingState.SERVING : otherwise, addresses));
             }
         }
         return new ServingGossip(gossip.present(), claims, gossip.dead());
