@@ -416,8 +416,9 @@ public final class Gossip {
         @Override
         public void pingThrough(String relay, String peer) {
             long sequence = open(relay, new Purpose.Probe(peer, /* fetchesFindings= */ false));
+            // Even an uncorroborated death is included: behind a broken link, the peer could not refute it otherwise.
             List<MemberState> states = detector.statesFor(peer).stream()
-                    .filter(state -> !state.suspectsOtherThan(relay))
+                    .filter(state -> state.status() != Message.Status.SUSPECT)
                     .toList();
             send(relay, new Message(Kind.RELAY, self, sequence, peer, states, Map.of(), List.of()));
         }
@@ -479,7 +480,7 @@ public final class Gossip {
         private Message message(Kind kind, long sequence, String to, List<MemberState> states, List<String> compared) {
             List<MemberState> members = new ArrayList<>(detector.statesFor(to));
             members.addAll(states);
-            members.removeIf(state -> state.suspectsOtherThan(to));
+            members.removeIf(state -> !detector.maySend(state, to));
             return new Message(kind, self, sequence, "", members, versions(compared), List.of());
         }
 

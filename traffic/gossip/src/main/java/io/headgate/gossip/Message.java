@@ -53,11 +53,6 @@ public record Message(
             return new MemberState(name, incarnation, next);
         }
 
-        /** Returns whether this is a suspicion of a node other than the receiver. Only announcements may carry that. */
-        boolean suspectsOtherThan(String receiver) {
-            return status == Status.SUSPECT && !name.equals(receiver);
-        }
-
         /** Neither dead nor one of whom nothing has been heard yet but its name. */
         boolean isPresent() {
             return status != Status.DEAD && incarnation > 0;

@@ -88,6 +88,9 @@ final class PeerFailureDetector {
         /** Whether the peer has been declared dead, and not been confirmed since. */
         boolean hasFailed;
 
+        /** Whether another node has reported the peer as suspect or dead since it was last known to be alive. */
+        boolean isFailureCorroborated;
+
         Peer(String name) {
             this.name = name;
             state = new MemberState(name, 0, Status.ALIVE);
@@ -214,6 +217,10 @@ final class PeerFailureDetector {
         for (Peer suspect : List.copyOf(suspects)) {
             if (nowNanos - suspect.suspectedNanos >= SUSPICION_NANOS) {
                 change(suspect, suspect.state.as(Status.DEAD), actions);
+                if (suspect.isFailureCorroborated) {
+                    // For earlier releases, which have skipped the accusation.
+                    startAnnouncing(suspect);
+                }
             } else if (tick % PERIOD_TICKS == 0) {
                 actions.ping(suspect.name);
             }
@@ -325,6 +332,9 @@ final class PeerFailureDetector {
             incarnation = state.incarnation() + 1;
         }
         Peer peer = peers.get(state.name());
+        if (peer != null && !isAlive && state.incarnation() >= peer.state.incarnation()) {
+            peer.isFailureCorroborated = true;
+        }
         if (peer == null || !state.overrules(peer.state)) {
             return;
         }
@@ -348,6 +358,7 @@ final class PeerFailureDetector {
         MemberState before = peer.state;
         peer.state = next;
         peer.accusation = null;
+        peer.isFailureCorroborated &= next.status() != Status.ALIVE;
         doubtful.remove(peer);
         if (next.status() == Status.SUSPECT) {
             suspects.add(peer);
@@ -355,11 +366,9 @@ final class PeerFailureDetector {
             suspects.remove(peer);
         }
         if (!next.isPresent()) {
-            // A death needs no announcement: each node's own suspicion expires.
             announcements.remove(peer);
         } else if (before.incarnation() > 0) {
-            // An epidemic takes a logarithmic number of rounds.
-            announcements.put(peer, Integer.SIZE - Integer.numberOfLeadingZeros(peers.size()));
+            startAnnouncing(peer);
         }
         if (next.status() == Status.DEAD) {
             peer.hasFailed = true;
@@ -376,6 +385,11 @@ final class PeerFailureDetector {
             present = null;
             actions.presenceChanged(peer.name, next.isPresent());
         }
+    }
+
+    private void startAnnouncing(Peer peer) {
+        // An epidemic takes a logarithmic number of rounds.
+        announcements.put(peer, Integer.SIZE - Integer.numberOfLeadingZeros(peers.size()));
     }
 
     private void announce(Actions actions, RandomGenerator random) {
@@ -397,6 +411,19 @@ final class PeerFailureDetector {
         Peer peer = peers.get(receiver);
         MemberState other = peer == null ? null : Objects.requireNonNullElse(peer.accusation, peer.state);
         return other == null || other.status() == Status.ALIVE ? List.of(own) : List.of(own, other);
+    }
+
+    /**
+     * Returns whether a state may be sent to a node. Earlier releases adopt it without verifying it, and a node that
+     * receives nothing soon suspects all its peers.
+     */
+    boolean maySend(MemberState state, String receiver) {
+        return switch (state.status()) {
+            case ALIVE, ACCUSED -> true;
+            case SUSPECT -> state.name().equals(receiver);
+            case DEAD ->
+                state.name().equals(receiver) || Objects.requireNonNull(peers.get(state.name())).isFailureCorroborated;
+        };
     }
 
     /** Returns the state of a peer, or nothing if it has been removed. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedSet;
@@ -83,11 +84,12 @@ class PreviousReleaseGossipTest {
                     name -> start(name, nodes.size() % 20 == 0 ? getClass().getClassLoader() : previous));
             runUntil(this::agreeOnMembership, 300);
             List<String> healthy = names.stream().skip(1).toList();
-            for (int deafTicks : List.of(20, 25, 30)) {
+            for (int deafTicks : List.of(20, 25, 30, 60)) {
                 for (int i = 0; i < 100; i++) {
                     deaf = i < deafTicks ? names.first() : "";
                     tick();
-                    for (ReflectedNode node : nodes.values()) {
+                    for (String name : healthy) {
+                        ReflectedNode node = Objects.requireNonNull(nodes.get(name));
                         var present = (Set<?>) call(node.gossip, "present");
                         assertThat(healthy)
                                 .as("tick %d, deaf for %d", i, deafTicks)
@@ -95,6 +97,18 @@ class PreviousReleaseGossipTest {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    void aFewNodesOfThePreviousReleaseLearnOfALostSiteInTime() throws IOException {
+        IntStream.range(100, 270).forEach(i -> names.add("node-" + i));
+        try (var previous = previous()) {
+            names.forEach(name ->
+                    start(name, nodes.size() % 20 == 0 ? previous : getClass().getClassLoader()));
+            runUntil(this::agreeOnMembership, 300);
+            nodes.keySet().removeAll(names.tailSet("node-204"));
+            runUntil(this::agreeOnMembership, 100);
         }
     }
 
