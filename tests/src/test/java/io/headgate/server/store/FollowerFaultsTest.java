@@ -230,11 +230,15 @@ class FollowerFaultsTest {
     @Test
     void anUnparsableRecord() throws Exception {
         try (Store direct = connect()) {
+            // The division continues beside an unparsable report, but not beside an unparsable grant.
+            direct.put(Bytes.of("/headgate/share/wanted/stray"), Bytes.of("nonsense"));
+            node.await("cannot parse the value of /headgate/share/wanted/stray");
+
             Map<Bytes, Optional<KeyValue>> originals = new LinkedHashMap<>();
             for (String name : List.of(
                     "certificates/data/entry/broken",
                     "limit/control/bans",
-                    "share/wanted/broken",
+                    "share/given/broken",
                     "usage/secret",
                     "config/head")) {
                 Bytes key = Bytes.of("/headgate/" + name);
@@ -243,7 +247,7 @@ class FollowerFaultsTest {
             }
 
             awaitFailure("configuration", "corrupt");
-            awaitFailure("limit-shares", "/headgate/share/wanted/broken");
+            awaitFailure("limit-shares", "/headgate/share/given/broken");
             awaitFailure("quota-usage", "could not synchronise");
             // These two skip the record, and continue with the others.
             node.await("entry/broken in the store is damaged");

@@ -83,10 +83,23 @@ public final class TokenAmounts {
 
     /** Applies a function to the two amounts of each key. */
     public TokenAmounts combine(TokenAmounts other, DoubleBinaryOperator function) {
-        return of(
-                function.applyAsDouble(others, other.others),
-                LongStream.concat(keys(), other.keys()),
-                key -> function.applyAsDouble(get(key), other.get(key)));
+        double usual = function.applyAsDouble(others, other.others);
+        var merged = new long[keys.length + other.keys.length];
+        var results = new double[merged.length];
+        int count = 0;
+        int mine = 0;
+        int theirs = 0;
+        while (mine < keys.length || theirs < other.keys.length) {
+            boolean isMine = theirs == other.keys.length || (mine < keys.length && keys[mine] <= other.keys[theirs]);
+            merged[count] = isMine ? keys[mine] : other.keys[theirs];
+            boolean isTheirs = theirs < other.keys.length && other.keys[theirs] == merged[count];
+            results[count] = function.applyAsDouble(
+                    isMine ? amounts[mine++] : others, isTheirs ? other.amounts[theirs++] : other.others);
+            if (results[count] != usual) {
+                count++;
+            }
+        }
+        return new TokenAmounts(usual, Arrays.copyOf(merged, count), Arrays.copyOf(results, count));
     }
 
     public TokenAmounts plus(TokenAmounts other) {

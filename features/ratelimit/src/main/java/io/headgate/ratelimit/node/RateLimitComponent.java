@@ -91,11 +91,7 @@ public final class RateLimitComponent implements NodeComponent {
                 context.tasks(),
                 store,
                 limits.share(),
-                other -> events.publish(
-                        NodeEvent.Kind.PROBLEM,
-                        "the clock of " + other
-                                + " or of this node drifts by more than 0.1%, so global rate limits may admit too many"
-                                + " requests. Check time synchronisation on both."));
+                problem -> events.publish(NodeEvent.Kind.PROBLEM, problem));
     }
 
     @Override

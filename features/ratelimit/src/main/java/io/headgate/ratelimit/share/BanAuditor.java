@@ -42,21 +42,11 @@ final class BanAuditor {
         if (policy == null) {
             return ids;
         }
+        Map<String, Map<String, KeyBans.Tally>> byKey = tallies(limit.name(), keys, nodes, nowNanos);
         for (String key : keys) {
             var audited = new LimitKey(limit.name(), key);
-            long id = startNanos.computeIfAbsent(audited, _ -> nowNanos);
-            // The two processes of a handover share one ledger, so only the greater tally counts.
-            Map<String, KeyBans.Tally> tallies = new TreeMap<>();
-            nodes.forEach((name, node) -> {
-                KeyBans.Tally tally =
-                        node.demand().activity(limit.name()).tallies().get(key);
-                if (tally != null && tally.audit() == id) {
-                    tallies.merge(
-                            DivisionRound.machine(name),
-                            tally,
-                            (one, other) -> one.used() > other.used() ? one : other);
-                }
-            });
+            long id = start(audited, nowNanos);
+            Map<String, KeyBans.Tally> tallies = byKey.getOrDefault(key, Map.of());
             if (isExceeded(limit.quotas().of(GlobalLimit.key(key)), policy, tallies.values(), nowNanos - id)) {
                 offenders.add(audited);
                 startNanos.put(audited, nowNanos);
@@ -64,6 +54,43 @@ final class BanAuditor {
             ids.put(key, startNanos.get(audited));
         }
         return ids;
+    }
+
+    private long start(LimitKey key, long nowNanos) {
+        return startNanos.computeIfAbsent(key, _ -> nowNanos);
+    }
+
+    /** Returns the contributions to the running audits, by key and node. */
+    private Map<String, Map<String, KeyBans.Tally>> tallies(
+            String limit, Set<String> keys, Map<String, Node> nodes, long nowNanos) {
+        Map<String, Map<String, KeyBans.Tally>> byKey = new HashMap<>();
+        nodes.forEach((name, node) -> node.demand().activity(limit).tallies().forEach((key, tally) -> {
+            if (keys.contains(key) && tally.audit() == start(new LimitKey(limit, key), nowNanos)) {
+                // The two processes of a handover share one ledger, so only the greater tally counts.
+                byKey.computeIfAbsent(key, _ -> new TreeMap<>())
+                        .merge(
+                                DivisionRound.machine(name),
+                                tally,
+                                (one, other) -> one.used() > other.used() ? one : other);
+            }
+        }));
+        return byKey;
+    }
+
+    /**
+     * Returns the audits that a node takes part in: those of the keys that it lists or, if these are many, of the keys
+     * that it wants. A missing tally can only prevent a ban.
+     */
+    static SortedMap<String, Long> select(SortedMap<String, Long> ids, LimitShare share, Set<String> wanted) {
+        SortedMap<String, Long> selected = new TreeMap<>();
+        for (String key :
+                share.keys().size() <= NegotiatedKeys.MIN_KEYS ? share.keys().keySet() : wanted) {
+            Long id = ids.get(key);
+            if (id != null) {
+                selected.put(key, id);
+            }
+        }
+        return selected;
     }
 
     private static boolean isExceeded(

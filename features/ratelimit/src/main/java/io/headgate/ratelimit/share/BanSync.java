@@ -10,6 +10,7 @@ import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.Store;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -44,7 +45,16 @@ final class BanSync {
     private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** @param untilMillis the wall-clock end of each ban, by limit and key */
-    private record Batch(SortedMap<String, SortedMap<String, Long>> untilMillis) {}
+    private record Batch(SortedMap<String, SortedMap<String, Long>> untilMillis) {
+        List<Ban> toBans() {
+            List<Ban> bans = new ArrayList<>();
+            untilMillis.forEach((limit, keys) ->
+                    keys.forEach((key, until) -> bans.add(new Ban(limit, GlobalLimit.key(key), until))));
+            return bans;
+        }
+    }
+
+    private record Ban(String limit, long key, long untilMillis) {}
 
     private final Store store;
     private final GlobalLimits limits;
@@ -125,20 +135,26 @@ final class BanSync {
         // Advanced first, so that an unparsable batch fails one read, and holds up neither later bans nor the divider.
         lastRead = Long.parseLong(number.group(1));
         long nowMillis = clock.millis();
-        parse(stored, value -> Json.read(value.toArray(), Batch.class).untilMillis)
-                .forEach((limit, keys) -> {
-                    KeyBans its = bans.get(limit);
-                    keys.forEach((key, untilMillis) -> {
-                        endMillis.merge(stored.key(), untilMillis, Math::max);
-                        if (its != null) {
-                            // A wrong wall clock must not make a ban longer than configured.
-                            long leftNanos = Math.min(
-                                    TimeUnit.MILLISECONDS.toNanos(untilMillis - nowMillis),
-                                    its.policy().nanos());
-                            its.adopt(GlobalLimit.key(key), leftNanos, nanoTime.getAsLong());
-                        }
-                    });
-                });
+        // Another release may be able to read the batch, so an unparsable one is kept for as long as a ban can last.
+        long longestNanos = bans.values().stream()
+                .mapToLong(its -> its.policy().nanos())
+                .max()
+                .orElse(0);
+        endMillis.put(stored.key(), nowMillis + TimeUnit.NANOSECONDS.toMillis(longestNanos));
+        List<Ban> parsed =
+                parse(stored, value -> Json.read(value.toArray(), Batch.class).toBans());
+        endMillis.put(
+                stored.key(), parsed.stream().mapToLong(Ban::untilMillis).max().orElse(0));
+        for (Ban ban : parsed) {
+            KeyBans its = bans.get(ban.limit);
+            if (its != null) {
+                // A wrong wall clock must not make a ban longer than configured.
+                long leftNanos = Math.min(
+                        TimeUnit.MILLISECONDS.toNanos(ban.untilMillis - nowMillis),
+                        its.policy().nanos());
+                its.adopt(ban.key, leftNanos, nanoTime.getAsLong());
+            }
+        }
     }
 
     private static Bytes key(long number) {

@@ -39,7 +39,7 @@ final class ClockDriftDetector {
         new TreeMap<>(all).forEach((name, node) -> {
             Seen before = nodes.get(name);
             long clockMillis = node.demand().clockMillis();
-            if (!node.isThere() || before == null || before.lease != node.lease()) {
+            if (!node.hasReport() || before == null || before.lease != node.lease()) {
                 nodes.put(name, new Seen(node.lease(), clockMillis, 0, 0));
             } else if (clockMillis != before.clockMillis && isSteady) {
                 long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);

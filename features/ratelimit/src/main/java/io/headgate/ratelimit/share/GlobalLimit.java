@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * the share that grows; see {@link TokenPool}. Tokens that cannot be released go to the {@link SavedTokens}.
  */
 public final class GlobalLimit {
-    /** The number of rejected keys whose demand is measured. */
+    /** The number of rejected keys whose demand is measured, in addition to the negotiated ones. */
     private static final int MAX_DEMANDS = 1_000;
 
     /** Tokens that the end of the lease would destroy are saved this long before it. Two renewals have failed then. */
@@ -167,7 +167,7 @@ public final class GlobalLimit {
             return;
         }
         KeyDemand demand = demands.get(key);
-        if (demand == null && (demands.size() < MAX_DEMANDS || isNegotiated(key))) {
+        if (demand == null && (demands.size() < MAX_DEMANDS + negotiated.length || isNegotiated(key))) {
             demand = demands.computeIfAbsent(
                     key, _ -> new KeyDemand(buckets.quotas().of(key), nowNanos));
         }
@@ -244,7 +244,7 @@ public final class GlobalLimit {
         TokenTransfer released = TokenTransfer.EMPTY;
         if (mayRelease && !isBorrowing(nowNanos)) {
             TokenAmounts taken = buckets.withdraw(toRelease(next, before, after, delivery, nowNanos), nowNanos);
-            released = TokenTransfer.of(taken.min(before.minus(after)));
+            released = TokenTransfer.of(taken.min(before.minus(after)), next);
             save(taken.minus(released.tokens()), nowNanos);
         } else {
             saveExcess(after, nowNanos);
@@ -357,10 +357,10 @@ public final class GlobalLimit {
                 perSecond * (1 - ShareHolder.DRIFT_PPM / 1e6), its.burst() * part.burst() / ShareFraction.WHOLE);
     }
 
-    /** Returns whether the node has been given its equal share, or at least some of it. */
+    /** Returns whether the node has been given its default part, or at least some of it. */
     boolean hasShare() {
         LimitShare now = share;
-        return now != null && now.rest().burst() > 0;
+        return now != null && !now.rest().equals(ShareFraction.NONE);
     }
 
     /** Returns all tokens that this node owns, as fractions of each key's burst. */

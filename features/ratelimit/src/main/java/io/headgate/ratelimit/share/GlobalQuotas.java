@@ -16,6 +16,10 @@ public record GlobalQuotas(RateShare whole, SortedMap<Long, RateShare> overrides
         return overrides.getOrDefault(key, whole);
     }
 
+    double largestBurst() {
+        return overrides.values().stream().mapToDouble(RateShare::burst).reduce(whole.burst(), Math::max);
+    }
+
     LongStream overriddenKeys() {
         return overrides.keySet().stream().mapToLong(Long::longValue);
     }

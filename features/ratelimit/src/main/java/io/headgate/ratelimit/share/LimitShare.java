@@ -39,10 +39,20 @@ public record LimitShare(ShareFraction floor, ShareFraction rest, SortedMap<Stri
         return new LimitShare(ShareFraction.NONE, rest, keys);
     }
 
+    /** Omits the parts that {@code next} covers. The maximum of the result and {@code next} still covers this share. */
+    LimitShare beyond(LimitShare next) {
+        if (!next.rest.covers(rest)) {
+            return this;
+        }
+        SortedMap<String, ShareFraction> larger = new TreeMap<>(most(next).keys);
+        larger.entrySet().removeIf(entry -> next.leased(entry.getKey()).covers(entry.getValue()));
+        return new LimitShare(floor, ShareFraction.NONE, larger);
+    }
+
     /** Returns the maximum of each part, which bounds a node that may be using either share. */
     LimitShare most(LimitShare other) {
-        SortedMap<String, ShareFraction> most = new TreeMap<>();
-        keys.forEach((key, part) -> most.put(key, part.most(other.leased(key))));
+        SortedMap<String, ShareFraction> most = new TreeMap<>(keys);
+        most.replaceAll((key, part) -> part.most(other.leased(key)));
         other.keys.forEach((key, part) -> most.put(key, part.most(leased(key))));
         return new LimitShare(floor.most(other.floor), rest.most(other.rest), most);
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.headgate.base.Json;
 import io.headgate.store.Bytes;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -15,7 +16,7 @@ import java.util.TreeMap;
  * @param confirmed the version of {@link ShareGrant} that the node has adopted; it uses no older one
  * @param clockMillis the node's monotonic clock at the time of the report, with an arbitrary origin
  * @param wanted the demand, admitted or not, in billionths of the limit's rate, by limit and key. Keys whose demand
- *     fits into the node's equal part are omitted.
+ *     fits into the node's default part are omitted.
  * @param activity has an entry for each of the node's global limits. Older releases write neither this nor the rest.
  * @param released the tokens that it gave up when it adopted the confirmed version, by limit
  * @param isStarting whether the process has not had a share yet
@@ -37,7 +38,25 @@ public record ShareDemand(
     }
 
     static ShareDemand of(Bytes value) {
-        return Json.read(value.toArray(), ShareDemand.class);
+        ShareDemand demand = Json.read(value.toArray(), ShareDemand.class);
+        demand.validate();
+        return demand;
+    }
+
+    /** Rejects well-formed JSON with values on which a division would fail. */
+    private void validate() {
+        wanted.values()
+                .forEach(keys -> keys.forEach((key, amount) -> {
+                    if (amount < 0 || !GlobalLimit.text(GlobalLimit.key(key)).equals(key)) {
+                        throw new IllegalArgumentException("invalid demand for key " + key);
+                    }
+                }));
+        for (ShareActivity each : activity.values()) {
+            Objects.requireNonNull(each.busy());
+            Objects.requireNonNull(each.quiet());
+            each.tallies().values().forEach(Objects::requireNonNull);
+        }
+        released.values().forEach(TokenTransfer::tokens);
     }
 
     Bytes value() {

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * the keys to ban. A node gets a new version only when it has confirmed the last, so that it skips no delivery.
  */
 public final class ShareDivider {
-    /** The minimum interval between two grants to one node. */
-    static final long PACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** The negotiated keys of all limits. Each takes up to 200 bytes of a record, and etcd accepts 1.5 MiB. */
+    static final int MAX_TOTAL_KEYS = 4_000;
 
     /** The time for which an absent node's floor stays reserved. It exceeds the time for which the node uses it. */
     static final long FORGET_NANOS = TimeUnit.HOURS.toNanos(25);
@@ -41,13 +41,11 @@ public final class ShareDivider {
     /** The part of the rate that is credited for a time without nodes. A node that is cut off may use its floor. */
     private static final double IDLE_CREDIT = 0.95;
 
-    /** The time of each node's last grant. */
-    private final Map<String, Long> writtenNanos = new HashMap<>();
-
     /** The time since which each node with a grant has been absent. */
     private final Map<String, Long> goneNanos = new HashMap<>();
 
-    private final Map<LimitKey, Long> wantedNanos = new HashMap<>();
+    private final Map<String, NegotiatedKeys> keysByLimit = new HashMap<>();
+    private final GrantPacer pacer = new GrantPacer();
     private final ClockDriftDetector drift = new ClockDriftDetector();
     private final BanAuditor audits = new BanAuditor();
     private final ReturningNodes returning = new ReturningNodes();
@@ -91,7 +89,7 @@ public final class ShareDivider {
      * A node's state in the store.
      *
      * @param lease 0 if the node is absent
-     * @param demand its report; {@link #SILENT} if it is absent
+     * @param demand its report; {@link #SILENT} if it is absent, or if its report is unparsable
      */
     public record Node(ShareGrant given, long lease, ShareDemand demand) {
         public static final ShareDemand SILENT = new ShareDemand(
@@ -99,6 +97,10 @@ public final class ShareDivider {
 
         boolean isThere() {
             return lease != 0;
+        }
+
+        boolean hasReport() {
+            return isThere() && !demand.equals(SILENT);
         }
 
         /** Returns whether its share is for its current lease. */
@@ -177,6 +179,8 @@ public final class ShareDivider {
         List<Draft> drafts = new ArrayList<>();
         known.forEach((name, node) -> drafts.add(new Draft(name, node, new TreeMap<>(), new TreeMap<>())));
         Set<LimitKey> offenders = new HashSet<>();
+        keysByLimit.keySet().retainAll(limits.stream().map(Limit::name).toList());
+        limits.forEach(limit -> keys(limit).update(limit.name, known, nowNanos));
         limits.forEach(limit -> divide(limit, known, drafts, offenders, nowNanos));
 
         List<Draft> ready = drafts.stream()
@@ -185,8 +189,8 @@ public final class ShareDivider {
                         || draft.node.lease() != draft.node.given().lease())
                 .toList();
         Set<String> due = ready.stream()
+                .filter(draft -> pacer.isDue(draft.name, draft.node, draft.shares.values(), nowNanos))
                 .map(Draft::name)
-                .filter(name -> isDue(name, nowNanos))
                 .collect(Collectors.toSet());
         limits.forEach(limit -> deliver(limit, drafts, due));
         SortedMap<String, ShareGrant> given = new TreeMap<>();
@@ -230,24 +234,31 @@ public final class ShareDivider {
 
     private void divide(
             Limit limit, SortedMap<String, Node> nodes, List<Draft> drafts, Set<LimitKey> offenders, long nowNanos) {
-        var round = new DivisionRound(limit, nodes, wantedNanos, returning, nowNanos);
-        List<LimitShare> shares = round.shares();
+        NegotiatedKeys keys = keys(limit);
+        int total =
+                keysByLimit.values().stream().mapToInt(NegotiatedKeys::count).sum();
+        var round = new DivisionRound(limit, keys, returning);
+        List<LimitShare> shares = round.shares(MAX_TOTAL_KEYS - total + keys.count());
+        boolean isLevelling = round.needsLevelling();
         Set<String> negotiated =
-                shares.isEmpty() ? Set.of() : shares.getFirst().keys().keySet();
-        var delivery = new ShareDelivery(
-                TokenTransfer.EMPTY,
-                round.needsLevelling(),
-                audits.step(limit, negotiated, nodes, offenders, nowNanos));
+                keys.negotiated().stream().map(NegotiatedKeys.Key::text).collect(Collectors.toSet());
+        SortedMap<String, Long> ids = audits.step(limit, negotiated, nodes, offenders, nowNanos);
         for (int i = 0; i < drafts.size(); i++) {
+            SortedMap<String, Long> own = BanAuditor.select(
+                    ids, shares.get(i), keys.nodes().get(i).wanted().keySet());
             drafts.get(i).shares.put(limit.name, shares.get(i));
-            drafts.get(i).deliveries.put(limit.name, delivery);
+            drafts.get(i).deliveries.put(limit.name, new ShareDelivery(TokenTransfer.EMPTY, isLevelling, own));
         }
+    }
+
+    private NegotiatedKeys keys(Limit limit) {
+        return keysByLimit.computeIfAbsent(limit.name, _ -> new NegotiatedKeys());
     }
 
     private void deliver(Limit limit, List<Draft> drafts, Set<String> due) {
         List<TokenTransfer> parcels = pool.distribute(
                 limit,
-                drafts.stream().map(draft -> draft.node.inUse(limit.name)).toList(),
+                keys(limit).nodes().stream().map(NodeShare::inUse).toList(),
                 drafts.stream()
                         .map(draft -> draft.shares.getOrDefault(limit.name, LimitShare.NOTHING))
                         .toList(),
@@ -263,23 +274,15 @@ public final class ShareDivider {
 
     private ShareGrant write(Draft draft, long nowNanos) {
         Node node = draft.node;
-        // A node's first version is empty while others hold its part, so the second one must not wait.
-        if (node.lease() == node.given().lease()) {
-            writtenNanos.put(draft.name, nowNanos);
-        }
+        pacer.granted(draft.name, node, draft.shares.values(), nowNanos);
         draft.deliveries.values().removeIf(ShareDelivery.NONE::equals);
         return node.given()
                 .followedBy(draft.shares, draft.deliveries, node.demand().confirmed(), node.lease());
     }
 
-    private boolean isDue(String node, long nowNanos) {
-        Long written = writtenNanos.get(node);
-        return written == null || nowNanos - written >= PACE_NANOS;
-    }
-
     private Set<String> forgotten(SortedMap<String, Node> nodes, long nowNanos) {
         goneNanos.keySet().retainAll(nodes.keySet());
-        writtenNanos.keySet().retainAll(nodes.keySet());
+        pacer.retain(nodes.keySet());
         Set<String> forgotten = new TreeSet<>();
         nodes.forEach((name, node) -> {
             if (node.isThere()) {

@@ -9,11 +9,9 @@ import io.headgate.fleet.store.UnparsableRecordException;
 import io.headgate.store.AbortedException;
 import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
-import io.headgate.store.WatchRequest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +26,7 @@ public final class ShareFollower implements AutoCloseable {
 
     private final String node;
     private final GlobalLimits limits;
-    private final Consumer<String> drifting;
+    private final Consumer<String> problems;
     private final StoreFollower follower;
 
     /** Confined to the follower's thread, except for its status row. */
@@ -38,14 +36,13 @@ public final class ShareFollower implements AutoCloseable {
 
     /**
      * @param node a name that no other running process has
-     * @param drifting receives, on the follower's thread, the nodes whose clocks drift so much that they may exceed
-     *     their shares
+     * @param problems receives messages for the operator, on the follower's thread
      */
     public ShareFollower(
-            String node, TaskSupervisor tasks, StoreAddress store, GlobalLimits limits, Consumer<String> drifting) {
+            String node, TaskSupervisor tasks, StoreAddress store, GlobalLimits limits, Consumer<String> problems) {
         this.node = node;
         this.limits = limits;
-        this.drifting = drifting;
+        this.problems = problems;
         follower = new StoreFollower("limit-shares", tasks, store, SCHEDULE, new Protocol());
         limits.onChange(this::wakeIfUsed);
         wakeIfUsed();
@@ -90,29 +87,28 @@ public final class ShareFollower implements AutoCloseable {
 
     private final class ShareSession implements FollowerProtocol.Session {
         private final ShareSync sync;
-        private final StoreWatches watches;
-        private final AtomicBoolean hasGrantOrBan = new AtomicBoolean();
-        private final AtomicBoolean hasDemand = new AtomicBoolean();
+        private final ShareScheduler scheduler;
 
         ShareSession(Store store, StoreWatches watches) {
-            this.watches = watches;
-            watches.watch(WatchRequest.of(ShareSync.given(node), 0), _ -> hasGrantOrBan.set(true));
-            watches.watch(WatchRequest.of(BanSync.COUNTER, 0), _ -> hasGrantOrBan.set(true));
             sync = new ShareSync(node, store, limits, memory, System::nanoTime, InstantSource.system());
+            scheduler = new ShareScheduler(node, sync, watches::watch, watches::cancel, System::nanoTime);
             sync.loadSecret(new SecureRandom());
             limits.cutOff(false);
         }
 
         @Override
         public void sync(boolean isPoll) {
-            sync.report();
-            if (hasGrantOrBan.getAndSet(false) || isPoll) {
-                sync.readGrantAndBans();
+            scheduler.run(isPoll);
+            for (String other : memory.drifting()) {
+                problems.accept(
+                        "the clock of " + other + " or of this node drifts by more than 0.1%, so global rate limits"
+                                + " may admit too many requests. Check time synchronisation on both.");
             }
-            if ((hasDemand.getAndSet(false) || isPoll || sync.hasDeferred()) && sync.divide()) {
-                watches.watch(WatchRequest.of(ShareSync.ALL_WANTED, 0), _ -> hasDemand.set(true));
+            for (String key : memory.unparsable()) {
+                problems.accept(
+                        "cannot parse the value of " + key + " in the store, so that node's shares of global rate"
+                                + " limits cannot change. Restart the node, or delete the key if the node is not running.");
             }
-            memory.drifting().forEach(drifting);
         }
 
         @Override

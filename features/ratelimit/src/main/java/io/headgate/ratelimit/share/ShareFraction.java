@@ -1,5 +1,8 @@
 package io.headgate.ratelimit.share;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * A fraction of a rate limit's rate and of its burst, in billionths.
  *
@@ -31,6 +34,40 @@ public record ShareFraction(long rate, long burst) {
 
     ShareFraction atMost(ShareFraction other) {
         return new ShareFraction(Math.min(rate, other.rate), Math.min(burst, other.burst));
+    }
+
+    boolean covers(ShareFraction other) {
+        return rate >= other.rate && burst >= other.burst;
+    }
+
+    /** Adds parts, up to the whole. */
+    static ShareFraction sum(List<ShareFraction> parts) {
+        long rate = 0;
+        long burst = 0;
+        for (ShareFraction part : parts) {
+            rate += part.rate;
+            burst += part.burst;
+        }
+        return new ShareFraction(Math.min(WHOLE, rate), Math.min(WHOLE, burst));
+    }
+
+    static List<ShareFraction> zip(long[] rates, long[] bursts) {
+        return IntStream.range(0, rates.length)
+                .mapToObj(i -> new ShareFraction(rates[i], bursts[i]))
+                .toList();
+    }
+
+    ShareFraction times(long factor) {
+        return new ShareFraction(rate * factor, burst * factor);
+    }
+
+    ShareFraction dividedBy(long divisor) {
+        return new ShareFraction(rate / divisor, burst / divisor);
+    }
+
+    /** Subtracts, down to 0. */
+    ShareFraction minus(ShareFraction other) {
+        return new ShareFraction(Math.max(0, rate - other.rate), Math.max(0, burst - other.burst));
     }
 
     ShareFraction plus(ShareFraction other) {

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * @param lease the node's lease for which {@code limits} are valid; under any other, only their floors are
  * @param limits the shares by limit name
  * @param before the maximum of the shares granted since the last confirmed version, which the node may use until it
- *     confirms this one. Limits whose new share is at least as large are omitted.
+ *     confirms this one. Limits and keys whose new share is at least as large are omitted.
  * @param deliveries by limit; older releases do not write them
  */
 public record ShareGrant(
@@ -77,7 +77,7 @@ public record ShareGrant(
             LimitShare used = inUse(name, confirmed, with);
             LimitShare given = next.getOrDefault(name, LimitShare.NOTHING);
             if (!given.most(used).equals(given)) {
-                still.put(name, used);
+                still.put(name, used.beyond(given));
             }
         }
         // A node ignores versions up to its own, which the store may have lost.

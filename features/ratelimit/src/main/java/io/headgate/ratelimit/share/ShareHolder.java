@@ -225,7 +225,8 @@ public final class ShareHolder {
         return keys.stream().anyMatch(key -> {
             long was = before.getOrDefault(key, 0L);
             long is = now.getOrDefault(key, 0L);
-            return is > was + was / 10 + NOISE || is < was - was / 5 - NOISE;
+            // However small a new demand is, the node may have no token for it.
+            return (was == 0 && is > 0) || is > was + was / 10 + NOISE || is < was - was / 5 - NOISE;
         });
     }
 }

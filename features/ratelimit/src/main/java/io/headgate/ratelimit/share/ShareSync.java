@@ -1,6 +1,10 @@
 package io.headgate.ratelimit.share;
 
 import static io.headgate.fleet.store.UnparsableRecordException.parse;
+import static io.headgate.ratelimit.share.ShareRecords.ALL_WANTED;
+import static io.headgate.ratelimit.share.ShareRecords.GIVEN_ROOT;
+import static io.headgate.ratelimit.share.ShareRecords.REGISTRY;
+import static io.headgate.ratelimit.share.ShareRecords.WANTED_ROOT;
 
 import io.headgate.fleet.leader.LeaderLease;
 import io.headgate.limit.SecretHash;
@@ -14,22 +18,15 @@ import io.headgate.store.KeyRange;
 import io.headgate.store.KeyValue;
 import io.headgate.store.LeaseHold;
 import io.headgate.store.Store;
-import io.headgate.store.Transaction;
 import io.headgate.store.Unavailable;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -48,22 +45,10 @@ public final class ShareSync implements AutoCloseable {
     /** The lease duration, after which a dead node's share is redistributed. */
     static final Duration TTL = Duration.ofSeconds(10);
 
-    private static final String GIVEN_ROOT = "/headgate/share/given/";
-    private static final String WANTED_ROOT = "/headgate/share/wanted/";
-    private static final KeyRange ALL_GIVEN = KeyRange.prefix(Bytes.of(GIVEN_ROOT));
     private static final Bytes SECRET = Bytes.of("/headgate/secret/limits");
-    private static final Bytes REGISTRY = Bytes.of("/headgate/share/limits");
+
     /** The name of the divider's {@link LeaderLease}. */
     private static final String LEADER_NAME = "shares";
-
-    /** The demand reports of all nodes, which the divider watches. */
-    public static final KeyRange ALL_WANTED = KeyRange.prefix(Bytes.of(WANTED_ROOT));
-
-    /** The maximum number of grants per transaction; etcd allows 128 operations. */
-    private static final int MAX_BATCH_WRITES = 50;
-
-    /** Their size, after which no further node is added: etcd accepts requests of 1.5 MiB. */
-    private static final int MAX_BATCH_BYTES = 512 << 10;
 
     private final String name;
     private final Store store;
@@ -72,6 +57,7 @@ public final class ShareSync implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final InstantSource clock;
     private final BanSync bans;
+    private final ShareRecords records;
     private @Nullable LeaseHold lease;
     private boolean hasDeferred;
 
@@ -80,6 +66,7 @@ public final class ShareSync implements AutoCloseable {
         private final ShareHolder node = new ShareHolder();
         private final ShareDivider divider = new ShareDivider();
         private final Set<String> drifting = new TreeSet<>();
+        private final Set<String> unparsable = new TreeSet<>();
 
         /** The expiry of the lease; null without one. Read by any thread, as is the next field. */
         private volatile @Nullable Long untilNanos;
@@ -90,6 +77,13 @@ public final class ShareSync implements AutoCloseable {
         public Set<String> drifting() {
             Set<String> found = Set.copyOf(drifting);
             drifting.clear();
+            return found;
+        }
+
+        /** Returns the keys of the unparsable reports that were found since the last call. */
+        List<String> unparsable() {
+            List<String> found = List.copyOf(unparsable);
+            unparsable.clear();
             return found;
         }
 
@@ -116,6 +110,7 @@ public final class ShareSync implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.clock = clock;
         bans = new BanSync(store, limits, nanoTime, clock);
+        records = new ShareRecords(store, key -> memory.unparsable.add(key.text()));
     }
 
     /** Returns the key of a node's grant, which that node watches. */
@@ -166,7 +161,18 @@ public final class ShareSync implements AutoCloseable {
 
     /** Adopts this node's shares and the bans of other nodes. */
     public void readGrantAndBans() {
-        store.get(Bytes.of(GIVEN_ROOT + name)).ifPresent(found -> step(new Input.Given(parse(found, ShareGrant::of))));
+        readGrant();
+        readBans();
+    }
+
+    /** Adopts this node's shares, and returns the size of their record in bytes. */
+    int readGrant() {
+        Optional<KeyValue> stored = store.get(Bytes.of(GIVEN_ROOT + name));
+        stored.ifPresent(found -> step(new Input.Given(parse(found, ShareGrant::of))));
+        return stored.map(found -> found.value().size()).orElse(0);
+    }
+
+    void readBans() {
         bans.read();
     }
 
@@ -201,6 +207,12 @@ public final class ShareSync implements AutoCloseable {
      * @return whether this node is the divider
      */
     public boolean divide() {
+        records.invalidate();
+        return divideChanges();
+    }
+
+    /** Like {@link #divide}, for a caller that passes the store's events to {@link #records}. */
+    boolean divideChanges() {
         hasDeferred = false;
         LeaseHold held = lease;
         LeaderLease leaderLease =
@@ -209,35 +221,20 @@ public final class ShareSync implements AutoCloseable {
             memory.divided = new ShareSyncRow(LeaderLease.holder(store, LEADER_NAME), 0, null, null);
             return false;
         }
-        // Confirmations are read before grants: they may be stale, but must not be newer than the grants.
-        List<KeyValue> wanted = store.range(ALL_WANTED, 0);
-        List<KeyValue> given = store.range(ALL_GIVEN, 0);
-        SortedMap<String, Node> nodes = nodes(wanted, given);
+        ShareDivider.View view = records.view(leaderLease.token(), clock.millis(), nanoTime.getAsLong());
+        SortedMap<String, Node> nodes = view.nodes();
         memory.divided = new ShareSyncRow(
                 name,
                 0,
                 nodes.values().stream().filter(Node::isThere).count(),
                 nodes.values().stream().filter(Node::isUnconfirmed).count());
-        Optional<KeyValue> stored = store.get(REGISTRY);
-        DividerRecord registry =
-                stored.map(its -> parse(its, DividerRecord::of)).orElse(DividerRecord.EMPTY);
-        var view = new ShareDivider.View(nodes, registry, leaderLease.token(), clock.millis());
         Decision decision = memory.divider.step(view, limits.toDivide(), nanoTime.getAsLong());
         memory.drifting.addAll(decision.drifting());
         limits.impose(decision.offenders(), nanoTime.getAsLong());
         hasDeferred = decision.hasDeferred();
 
-        Map<Bytes, Long> revisions = new HashMap<>();
-        given.forEach(each -> revisions.put(each.key(), each.modRevision()));
-        stored.ifPresent(each -> revisions.put(each.key(), each.modRevision()));
-        Deque<Write> writes = new ArrayDeque<>();
-        if (!decision.registry().equals(registry)) {
-            writes.add(new Write(REGISTRY, decision.registry().value()));
-        }
-        decision.given().forEach((node, its) -> writes.add(new Write(Bytes.of(GIVEN_ROOT + node), its.value())));
-        decision.forgotten().forEach(node -> writes.add(new Write(Bytes.of(GIVEN_ROOT + node), /* value= */ null)));
         try {
-            write(leaderLease, writes, revisions);
+            records.write(leaderLease, view, decision);
             return true;
         } catch (LeaderLease.LostException _) {
             return false;
@@ -249,60 +246,8 @@ public final class ShareSync implements AutoCloseable {
         return hasDeferred;
     }
 
-    /** @param value null deletes the record of a node that is gone */
-    private record Write(Bytes key, @Nullable Bytes value) {}
-
-    /** Writes in batches. Skips a node whose record has changed since it was read, and stops if the registry has. */
-    private void write(LeaderLease leaderLease, Deque<Write> writes, Map<Bytes, Long> revisions) {
-        boolean isCurrent = true;
-        while (isCurrent && !writes.isEmpty()) {
-            List<Write> batch = new ArrayList<>();
-            for (int bytes = 0; bytes < MAX_BATCH_BYTES && batch.size() < MAX_BATCH_WRITES && !writes.isEmpty(); ) {
-                Write next = writes.remove();
-                batch.add(next);
-                bytes += next.value == null ? 0 : next.value.size();
-            }
-            isCurrent = store.run(IsolationLevel.SERIALIZABLE, transaction -> {
-                leaderLease.check(transaction);
-                // The tokens of a new limit may be delivered only by the transaction that registers it.
-                if (batch.getFirst().key.equals(REGISTRY) && !isUnchanged(transaction, REGISTRY, revisions)) {
-                    return false;
-                }
-                batch.stream()
-                        .filter(write -> isUnchanged(transaction, write.key, revisions))
-                        .forEach(write -> write(transaction, write));
-                return true;
-            });
-        }
-    }
-
-    private static boolean isUnchanged(Transaction transaction, Bytes key, Map<Bytes, Long> revisions) {
-        long revision = transaction.get(key).map(KeyValue::modRevision).orElse(0L);
-        return revision == revisions.getOrDefault(key, 0L);
-    }
-
-    private static void write(Transaction transaction, Write write) {
-        if (write.value != null) {
-            transaction.put(write.key, write.value);
-        } else if (transaction
-                .get(Bytes.of(WANTED_ROOT + write.key.text().substring(GIVEN_ROOT.length())))
-                .isEmpty()) {
-            transaction.delete(write.key);
-        }
-    }
-
-    private static SortedMap<String, Node> nodes(List<KeyValue> wanted, List<KeyValue> given) {
-        SortedMap<String, Node> nodes = new TreeMap<>();
-        given.forEach(each -> nodes.put(node(each, GIVEN_ROOT), new Node(parse(each, ShareGrant::of), 0, Node.SILENT)));
-        wanted.forEach(each -> nodes.merge(
-                node(each, WANTED_ROOT),
-                new Node(ShareGrant.NOTHING, each.lease(), parse(each, ShareDemand::of)),
-                (one, other) -> new Node(one.given(), other.lease(), other.demand())));
-        return nodes;
-    }
-
-    private static String node(KeyValue of, String root) {
-        return of.key().text().substring(root.length());
+    ShareRecords records() {
+        return records;
     }
 
     /** Stops using all shares and deletes the grant, so that no floor stays reserved for a process that exits. */

@@ -5,13 +5,16 @@ import static java.util.Objects.requireNonNull;
 import io.headgate.limit.TokenAmounts;
 import io.headgate.ratelimit.share.ShareDivider.Node;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +26,13 @@ import org.jspecify.annotations.Nullable;
  * buckets and of the pool never exceed the burst. Losing the pool is safe: the tokens are then refilled by time.
  */
 final class TokenPool {
+    /** Keys whose negotiation has ended can leave remainders, which are dropped above this number of keys. */
+    private static final int MAX_KEYS = 5 * NegotiatedKeys.MAX_KEYS;
+
     private final Map<String, TokenAmounts> pools = new HashMap<>();
+
+    /** The limits whose pools have received tokens since the last distribution. */
+    private final Set<String> grown = new HashSet<>();
 
     /** The version whose release was last collected from each node; null before the first step. */
     private @Nullable Map<String, Receipt> collected;
@@ -35,7 +44,9 @@ final class TokenPool {
         Map<String, Receipt> before = collected;
         Map<String, Receipt> after = new HashMap<>();
         nodes.forEach((name, node) -> {
-            var receipt = new Receipt(node.lease(), node.demand().confirmed());
+            var receipt = new Receipt(
+                    node.lease(),
+                    node.hasReport() ? node.demand().confirmed() : node.given().version());
             Receipt last = before == null ? null : before.get(name);
             // A report that timed out may reach the store after a later one.
             boolean isNew = last == null || last.lease != receipt.lease || last.version < receipt.version;
@@ -43,6 +54,7 @@ final class TokenPool {
             boolean isCurrent = node.lease() == node.given().lease()
                     && receipt.version == node.given().version();
             if (before != null && isCurrent && isNew) {
+                grown.addAll(node.demand().released().keySet());
                 node.demand()
                         .released()
                         .forEach((limit, parcel) -> pools.merge(limit, parcel.tokens(), TokenAmounts::plus));
@@ -50,10 +62,12 @@ final class TokenPool {
         });
         collected = after;
         pools.keySet().retainAll(limits);
+        grown.retainAll(limits);
     }
 
     /** Raises the pool to tokens that no node has: those of a new limit, or of a time in which no node ran. */
     void raiseTo(String limit, TokenAmounts tokens) {
+        grown.add(limit);
         pools.merge(limit, tokens, (one, other) -> one.combine(other, Math::max));
     }
 
@@ -66,35 +80,52 @@ final class TokenPool {
      */
     List<TokenTransfer> distribute(
             ShareDivider.Limit limit, List<LimitShare> inUse, List<LimitShare> next, IntPredicate isWritten) {
-        TokenAmounts pool = pools.remove(limit.name());
+        int[] written = IntStream.range(0, next.size()).filter(isWritten).toArray();
+        List<TokenTransfer> parcels = new ArrayList<>(Collections.nCopies(next.size(), TokenTransfer.EMPTY));
+        boolean hasGrown = grown.remove(limit.name());
+        TokenAmounts pool = hasGrown || written.length > 0 ? pools.remove(limit.name()) : null;
         if (pool == null) {
-            return Collections.nCopies(next.size(), TokenTransfer.EMPTY);
+            return parcels;
         }
-        List<TokenAmounts> growths = new ArrayList<>();
-        TokenAmounts free = TokenAmounts.of(1);
-        for (int i = 0; i < next.size(); i++) {
-            TokenAmounts capacity = limit.quotas().capacity(inUse.get(i));
-            growths.add(limit.quotas().capacity(next.get(i)).minus(capacity));
-            free = free.minus(capacity);
-        }
+        List<TokenAmounts> capacities =
+                inUse.stream().map(limit.quotas()::capacity).toList();
+        List<TokenAmounts> growths = IntStream.range(0, next.size())
+                .mapToObj(i -> next.get(i).equals(inUse.get(i))
+                        ? TokenAmounts.NONE
+                        : limit.quotas().capacity(next.get(i)).minus(capacities.get(i)))
+                .toList();
+        TokenAmounts free = TokenAmounts.of(1).minus(sum(capacities));
         pool = pool.min(free);
-        TokenAmounts fill = pool.combine(
-                growths.stream().reduce(TokenAmounts.NONE, TokenAmounts::plus),
-                (tokens, growth) -> growth > tokens ? tokens / growth : 1);
-        List<TokenTransfer> parcels = new ArrayList<>();
-        for (int i = 0; i < next.size(); i++) {
-            TokenTransfer parcel = TokenTransfer.EMPTY;
-            if (isWritten.test(i)) {
-                parcel = TokenTransfer.of(growths.get(i).combine(fill, (growth, part) -> growth * part));
-                pool = pool.minus(parcel.tokens());
-                free = free.minus(growths.get(i));
-            }
-            parcels.add(parcel);
+        TokenAmounts fill = pool.combine(sum(growths), (tokens, growth) -> growth > tokens ? tokens / growth : 1);
+        for (int i : written) {
+            parcels.set(i, TokenTransfer.of(product(growths.get(i), fill), next.get(i)));
         }
-        pool = pool.min(free);
+        TokenAmounts delivered = sum(parcels.stream().map(TokenTransfer::tokens).toList());
+        pool = pool.minus(delivered);
+        pool = pool.min(
+                free.minus(sum(Arrays.stream(written).mapToObj(growths::get).toList())));
+        if (pool.size() > MAX_KEYS) {
+            pool = pool.min(TokenAmounts.of(pool.others())).limitedTo(TokenTransfer.MAX_KEYS);
+        }
         if (!pool.isEmpty()) {
             pools.put(limit.name(), pool);
         }
         return parcels;
+    }
+
+    /** Visits only the keys that grow, unless the default does. */
+    private static TokenAmounts product(TokenAmounts growth, TokenAmounts fill) {
+        return growth.others() > 0
+                ? growth.combine(fill, (amount, part) -> amount * part)
+                : TokenAmounts.of(0, growth.keys(), key -> growth.get(key) * fill.get(key));
+    }
+
+    /** Adds in pairs, because a running total would visit all keys for each node. */
+    private static TokenAmounts sum(List<TokenAmounts> amounts) {
+        if (amounts.size() <= 1) {
+            return amounts.isEmpty() ? TokenAmounts.NONE : amounts.getFirst();
+        }
+        int half = amounts.size() / 2;
+        return sum(amounts.subList(0, half)).plus(sum(amounts.subList(half, amounts.size())));
     }
 }

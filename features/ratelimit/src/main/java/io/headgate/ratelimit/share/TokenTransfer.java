@@ -20,7 +20,12 @@ public record TokenTransfer(double others, SortedMap<String, Double> keys) {
     public static final TokenTransfer EMPTY = of(TokenAmounts.NONE);
 
     static TokenTransfer of(TokenAmounts tokens) {
-        TokenAmounts limited = tokens.limitedTo(MAX_KEYS);
+        return of(tokens, LimitShare.NOTHING);
+    }
+
+    /** Also has room for the negotiated keys of the share with which the tokens move. */
+    static TokenTransfer of(TokenAmounts tokens, LimitShare share) {
+        TokenAmounts limited = tokens.limitedTo(MAX_KEYS + share.keys().size());
         SortedMap<String, Double> keys = new TreeMap<>();
         limited.keys().forEach(key -> keys.put(GlobalLimit.text(key), limited.get(key)));
         return new TokenTransfer(limited.others(), keys);

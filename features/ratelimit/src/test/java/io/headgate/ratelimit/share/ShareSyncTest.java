@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests nodes that synchronize quotas through a store, round by round. A round takes one second on the nodes' clock and
@@ -179,7 +180,7 @@ class ShareSyncTest {
     }
 
     @Test
-    void anUnparsableBatchOfBansIsReportedAndHoldsUpNoLaterOne() {
+    void anUnparsableBatchOfBansHoldsUpNoLaterOneAndIsDeletedAfterTheLongestBan() {
         store.put(Bytes.of("/headgate/share/bans"), Bytes.of("1"), 0);
         store.put(Bytes.of("/headgate/share/bans/0000000000000000001"), Bytes.of("{"), 0);
         store.put(Bytes.of("/headgate/share/bans/stray"), Bytes.of("{"), 0);
@@ -194,6 +195,40 @@ class ShareSyncTest {
         other.look();
         assertThat(requireNonNull(other.limit.bans()).leftNanos(CLIENT, nowNanos))
                 .isPositive();
+        Bytes unparsable = Bytes.of("/headgate/share/bans/0000000000000000001");
+        assertThat(store.get(unparsable)).isPresent();
+
+        nowNanos += 2 * policy.nanos();
+        requireNonNull(one.limit.bans()).impose(CLIENT + 1, nowNanos);
+        one.look();
+        assertThat(store.get(unparsable)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "nonsense",
+                "{\"confirmed\":9,\"clockMillis\":1,\"wanted\":{\"api\":{\"no hash\":900000000}}}",
+                "{\"confirmed\":9,\"clockMillis\":1,\"wanted\":{},\"activity\":{\"api\":null}}"
+            })
+    void aNodeWithAnUnparsableReportKeepsItsShareAndTheOthersDivideTheRest(String value) {
+        List<Node> nodes = List.of(new Node("one"), new Node("other"), new Node("damaged"));
+        for (int round = 0; round < 6; round++) {
+            nodes.forEach(Node::look);
+            pass();
+        }
+        store.put(Bytes.of("/headgate/share/wanted/damaged"), Bytes.of(value));
+        store.put(Bytes.of("/headgate/share/wanted/stray"), Bytes.of(value));
+
+        int admitted = 0;
+        for (int round = 0; round < 10; round++) {
+            nodes.forEach(Node::look);
+            admitted = nodes.getFirst().admitted(150);
+            pass();
+        }
+
+        assertThat(admitted).isBetween(62, 66);
+        assertThat(nodes.getLast().limit.part(nowNanos)).isBetween(0.32, 0.34);
     }
 
     @ParameterizedTest

@@ -26,7 +26,7 @@ class ShareMutantsTest {
 
     enum Change {
         OLDER_SHARES_DO_NOT_COUNT("ShareGrant", "confirmed >= version ? given :", "true ? given :"),
-        WHAT_IS_UNCONFIRMED_IS_FORGOTTEN("ShareGrant", "still.put(name, used);", ""),
+        WHAT_IS_UNCONFIRMED_IS_FORGOTTEN("ShareGrant", "still.put(name, used.beyond(given));", ""),
         SHARES_MOVE_BEFORE_LEASES_END("ShareGrant", "with != 0 && with == lease ? most :", "false ? most :"),
         SHARES_ARE_GIVEN_TWICE("ShareRebalancer", "whole - Arrays.stream(inUse).sum()", "whole"),
         FLOORS_ARE_NOT_KEPT_FREE("DivisionRound", "leftBy(reserved.most(sum(floorsInUse)))", "leftBy(floor)"),
@@ -50,7 +50,7 @@ class ShareMutantsTest {
         A_RELEASE_IS_COLLECTED_AGAIN("TokenPool", " && isNew", ""),
         A_NEW_DIVIDER_COLLECTS_OLD_RELEASES(
                 "TokenPool", "before = collected;", "before = collected == null ? Map.of() : collected;"),
-        DELIVERED_TOKENS_STAY_IN_THE_POOL("TokenPool", "pool = pool.minus(parcel.tokens());", ""),
+        DELIVERED_TOKENS_STAY_IN_THE_POOL("TokenPool", "pool = pool.minus(delivered);", ""),
         EVERY_DELIVERY_IS_FULL("TokenPool", "growth > tokens ? tokens / growth : 1", "1"),
         A_LIMIT_IS_ALWAYS_NEW("ShareDivider", "!view.registry.limits().contains(limit.name)", "true"),
         SAVINGS_DO_NOT_DECAY("SavedTokens", "Math.max(0, nowNanos - sinceNanos)", "0"),

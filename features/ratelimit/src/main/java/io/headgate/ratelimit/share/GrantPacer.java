@@ -1,0 +1,58 @@
+package io.headgate.ratelimit.share;
+
+import io.headgate.ratelimit.share.ShareDivider.Node;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how often the divider writes grants. A grant is always written whole, so the large ones also share a budget,
+ * which bounds the load on the store while keys come and go. Sans-I/O; confined to one thread.
+ */
+final class GrantPacer {
+    /** The minimum interval between two grants to one node. */
+    private static final long PACE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The cost of one listed key. The budget amounts to about 500 kB a second. */
+    private static final long NANOS_PER_PART = TimeUnit.SECONDS.toNanos(1) / 12_000;
+
+    /** The budget that may be spent in advance, so that an isolated change is not delayed. */
+    private static final long CREDIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Map<String, Long> grantedNanos = new HashMap<>();
+
+    /** The time at which the budget has paid for all grants; null before the first. */
+    private @Nullable Long paidNanos;
+
+    boolean isDue(String name, Node node, Collection<LimitShare> shares, long nowNanos) {
+        Long last = grantedNanos.get(name);
+        return (last == null || nowNanos - last >= PACE_NANOS)
+                && (!node.hasValidShare() || costNanos(shares) == 0 || debtNanos(nowNanos) <= CREDIT_NANOS);
+    }
+
+    void granted(String name, Node node, Collection<LimitShare> shares, long nowNanos) {
+        // A node's first version is empty while others hold its part, so the second one must not wait.
+        if (node.hasValidShare()) {
+            grantedNanos.put(name, nowNanos);
+            paidNanos = nowNanos + debtNanos(nowNanos) + costNanos(shares);
+        }
+    }
+
+    void retain(Set<String> names) {
+        grantedNanos.keySet().retainAll(names);
+    }
+
+    private long debtNanos(long nowNanos) {
+        return paidNanos == null ? 0 : Math.max(0, paidNanos - nowNanos);
+    }
+
+    private static long costNanos(Collection<LimitShare> shares) {
+        return NANOS_PER_PART
+                * shares.stream()
+                        .mapToLong(share -> Math.max(0, share.keys().size() - NegotiatedKeys.MIN_KEYS))
+                        .sum();
+    }
+}

@@ -1,0 +1,173 @@
+package io.headgate.ratelimit.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.limit.RateShare;
+import io.headgate.limit.TokenBuckets;
+import io.headgate.ratelimit.share.ShareTestbed.Client;
+import io.headgate.store.WatchRequest;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the share classes of the built checkout that {@code -Dheadgate.previous} names beside the current ones. */
+@Tag("exhaustive")
+@EnabledIfSystemProperty(named = "headgate.previous", matches = ".+")
+class PreviousReleaseSharesTest {
+    private static final String PACKAGE = "io.headgate.fleet.quota.";
+
+    @ParameterizedTest
+    @CsvSource({"5, 100", "16, 10", "66, 100"})
+    void theBoundHoldsAndKeysKeepTheirSharesWithEitherDivider(int nodes, int burst) throws IOException {
+        try (URLClassLoader classes = previousClasses();
+                var fleet = new ShareTestbed(new RateShare(10, burst), nodes)) {
+            ShareTestbed.Release previous = host -> new PreviousInstance(classes, fleet, host);
+            List<ShareTestbed.Release> releases = List.of(previous, fleet.currentRelease());
+            fleet.start(0, previous);
+            fleet.run(2);
+            IntStream.range(1, nodes).forEach(node -> fleet.start(node, releases.get(node % 2)));
+            fleet.run(6);
+            List<Client> clients = fleet.addClients(100, nodes);
+            fleet.runChecked(10);
+            assertThat(clients.stream().filter(Client::hasShare).count())
+                    .as("the previous release negotiates 64 keys")
+                    .isBetween(60L, 64L);
+
+            for (ShareTestbed.Release divider : List.of(fleet.currentRelease(), previous, fleet.currentRelease())) {
+                fleet.start(0, divider);
+                clients.subList(0, 20).forEach(client -> client.nodes = fleet.threeOf(0, nodes));
+                fleet.runChecked(15);
+                assertThat(fleet.divider()).isZero();
+                assertThat(clients).allMatch(Client::hasShare);
+            }
+            fleet.injectFaults(40, releases);
+        }
+    }
+
+    /** The store's API and the token buckets come from the current release, because the testbed uses them too. */
+    private static URLClassLoader previousClasses() throws IOException {
+        List<URL> jars = new ArrayList<>();
+        Path lib = Path.of(System.getProperty("headgate.previous"), "server/target/headgate/lib");
+        try (var files = Files.newDirectoryStream(lib, "headgate-*.jar")) {
+            for (Path jar : files) {
+                jars.add(jar.toUri().toURL());
+            }
+        }
+        var shared = new ClassLoader(PreviousReleaseSharesTest.class.getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                if (name.matches("io\\.headgate\\.(?!store\\.|limit\\.).*")) {
+                    throw new ClassNotFoundException(name);
+                }
+                return super.loadClass(name, resolve);
+            }
+        };
+        return new URLClassLoader(jars.toArray(URL[]::new), shared);
+    }
+
+    private static final class PreviousInstance implements ShareTestbed.Instance {
+        private final Map<String, Method> methods = new HashMap<>();
+        private final LongSupplier nanoTime;
+        private final Object limit;
+        private final Object limits;
+        private final Object sync;
+        private boolean hasGrant;
+        private boolean isDivider;
+
+        PreviousInstance(ClassLoader classes, ShareTestbed fleet, ShareTestbed.Host host) {
+            nanoTime = fleet.threads::nowNanos;
+            try {
+                Object hold = classes.loadClass(PACKAGE + "GlobalLimit$Away")
+                        .getField("HOLD")
+                        .get(null);
+                limit = create(
+                        classes,
+                        "GlobalLimit",
+                        fleet.settings.whole(),
+                        hold,
+                        fleet.settings.keys(),
+                        nanoTime.getAsLong());
+                limits = create(classes, "GlobalLimits");
+                sync = create(
+                        classes,
+                        "QuotaSync",
+                        host.name,
+                        host.connection,
+                        limits,
+                        create(classes, "QuotaSync$Memory"),
+                        nanoTime,
+                        fleet.clock());
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(e);
+            }
+            call(limits, "set", Map.of("api", limit), nanoTime.getAsLong());
+            host.watch(WatchRequest.of(ShareSync.given(host.name), 0), _ -> hasGrant = true);
+        }
+
+        private static Object create(ClassLoader classes, String name, Object... arguments)
+                throws ReflectiveOperationException {
+            return Stream.of(classes.loadClass(PACKAGE + name).getConstructors())
+                    .filter(each -> each.getParameterCount() == arguments.length)
+                    .findFirst()
+                    .orElseThrow()
+                    .newInstance(arguments);
+        }
+
+        private Object call(Object target, String name, Object... arguments) {
+            Method method = methods.computeIfAbsent(
+                    name,
+                    _ -> Stream.of(target.getClass().getMethods())
+                            .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length)
+                            .findFirst()
+                            .orElseThrow());
+            try {
+                return method.invoke(target, arguments);
+            } catch (ReflectiveOperationException e) {
+                throw e.getCause() instanceof RuntimeException cause
+                        ? cause
+                        : new IllegalStateException(name + ": " + e.getCause(), e);
+            }
+        }
+
+        @Override
+        public void sync(boolean isPoll) {
+            call(sync, "tell");
+            if (isPoll || hasGrant) {
+                hasGrant = false;
+                call(sync, "hear");
+            }
+            if (isPoll || isDivider) {
+                isDivider = (boolean) call(sync, "divide");
+            }
+        }
+
+        @Override
+        public void tick() {
+            call(limits, "tick", nanoTime.getAsLong());
+        }
+
+        @Override
+        public TokenBuckets buckets(long key) {
+            return (TokenBuckets) call(limit, "buckets", key);
+        }
+
+        @Override
+        public void count(long key, long requests, boolean isAdmitted) {
+            call(limit, "count", key, requests, isAdmitted, nanoTime.getAsLong());
+        }
+    }
+}
