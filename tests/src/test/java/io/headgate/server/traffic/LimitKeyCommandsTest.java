@@ -5,11 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.model.AdminConfig;
+import io.headgate.etcd.EtcdStore;
 import io.headgate.server.Main;
 import io.headgate.server.testing.LiveCommand;
 import io.headgate.server.testing.NodeProcess;
 import io.headgate.server.testing.RunningStore;
 import io.headgate.server.testing.RunningStore.Run;
+import io.headgate.store.Bytes;
+import io.headgate.store.Store;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.ByteArrayInputStream;
@@ -343,6 +346,34 @@ final class LimitKeyCommandsTest {
 
     private Node member(String name, RunningStore store) throws IOException {
         return new Node(name, "node: { name: %s }\nstore: { endpoints: [\"%s\"] }\n".formatted(name, store.endpoint));
+    }
+
+    @Test
+    @Tag("system-limits")
+    void commandsWorkBesideUnparsableNodeReports() throws Exception {
+        RunningStore store = configuredStore();
+        Node one = member("one", store).start();
+        try (Store direct =
+                EtcdStore.connect(List.of(URI.create("http://" + store.endpoint)), /* tls= */ null, Await.LIMIT)) {
+            direct.put(Bytes.of("/headgate/node/stray"), Bytes.of("nonsense"));
+            direct.put(
+                    Bytes.of("/headgate/node/damaged"),
+                    Bytes.of("nonsense"),
+                    direct.lease(Await.LIMIT).id());
+
+            Run ban = one.run("ban plain " + KEY + " --for 1h");
+            assertThat(one.get("plain", KEY)).as(ban.toString()).isEqualTo(429);
+
+            Run usage = one.run("usage plain " + KEY);
+            assertThat(usage.out()).containsPattern("one +.default.");
+            assertThat(usage.out() + usage.err())
+                    .as("the nodes that did not reply")
+                    .contains("damaged")
+                    .doesNotContain("stray");
+
+            Run unban = one.run("unban plain " + KEY);
+            assertThat(one.get("plain", KEY)).as(unban.toString()).isEqualTo(200);
+        }
     }
 
     @Test

@@ -153,12 +153,16 @@ public final class DivisionRound {
         String text = key.text();
         List<NodeShare> involved = at(positions);
         var targets = new KeyTargets(text, layout, involved, positions);
+        boolean involvesAll = layout.involvesAllNodes(text);
+        // The bases of absent nodes stay free, or each would have to list every key when it returns.
+        ShareFraction outside = defaultsInUseOutside(involved)
+                .most(layout.base().times(involvesAll ? 0 : nodes.size() - involved.size()));
         List<ShareFraction> parts = stepLeased(
                 involved,
-                layout.leased(text).minus(defaultsInUseOutside(involved)),
+                layout.leased(text).minus(outside),
                 share -> share.leased(text),
                 key.hasCooledDown() ? targets.defaults() : targets.byDemand());
-        boolean involvesAll = layout.involvesAllNodes(text);
+
         boolean isSettled = true;
         for (int i = 0; i < positions.length; i++) {
             NodeShare node = involved.get(i);

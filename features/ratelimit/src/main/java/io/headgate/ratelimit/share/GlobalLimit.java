@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -206,7 +207,7 @@ public final class GlobalLimit {
 
     /** Parses {@link #text}. */
     static long key(String text) {
-        return Long.parseUnsignedLong(text, 16);
+        return HexFormat.fromHexDigitsToLong(text);
     }
 
     /**
@@ -355,6 +356,13 @@ public final class GlobalLimit {
         double perSecond = its.perSecond() * part.rate() / ShareFraction.WHOLE;
         return new RateShare(
                 perSecond * (1 - ShareHolder.DRIFT_PPM / 1e6), its.burst() * part.burst() / ShareFraction.WHOLE);
+    }
+
+    /** Returns whether applying the same share again could move tokens between the buckets and the savings. */
+    boolean hasTokensToMove(long nowNanos) {
+        return share == null
+                || leaseEndNanos - nowNanos <= SAVE_AHEAD_NANOS
+                || !savings.at(buckets.quotas(), nowNanos).isEmpty();
     }
 
     /** Returns whether the node has been given its default part, or at least some of it. */

@@ -119,7 +119,9 @@ public final class GlobalLimits {
 
     /** Saves tokens before a lease ends. To be called about once a second, by a thread that the store cannot block. */
     public synchronized void tick(long nowNanos) {
-        use(use, nowNanos);
+        if (limits.values().stream().anyMatch(limit -> limit.hasTokensToMove(nowNanos))) {
+            use(use, nowNanos);
+        }
     }
 
     synchronized void cutOff(boolean isNow) {

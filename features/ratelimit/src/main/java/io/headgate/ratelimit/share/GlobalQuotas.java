@@ -2,6 +2,8 @@ package io.headgate.ratelimit.share;
 
 import io.headgate.limit.RateShare;
 import io.headgate.limit.TokenAmounts;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.LongStream;
 
@@ -34,16 +36,23 @@ public record GlobalQuotas(RateShare whole, SortedMap<Long, RateShare> overrides
 
     /** Returns a node's part of a key, including its floor. */
     ShareFraction part(LimitShare share, long key) {
-        ShareFraction leased = share.leased(GlobalLimit.text(key));
+        return withFloor(share, key, share.leased(GlobalLimit.text(key)));
+    }
+
+    private ShareFraction withFloor(LimitShare share, long key, ShareFraction leased) {
         return hasFloor(key) ? share.floor().plus(leased) : leased;
     }
 
     /** Returns the size of a node's buckets, as fractions of each key's burst. */
     TokenAmounts capacity(LimitShare share) {
+        Map<Long, ShareFraction> parts = HashMap.newHashMap(share.keys().size());
+        share.keys().forEach((key, part) -> parts.put(GlobalLimit.key(key), part));
         return TokenAmounts.of(
                 (double) share.floor().plus(share.rest()).burst() / ShareFraction.WHOLE,
-                LongStream.concat(share.negotiatedKeys(), overriddenKeys()),
-                key -> (double) part(share, key).burst() / ShareFraction.WHOLE);
+                LongStream.concat(parts.keySet().stream().mapToLong(Long::longValue), overriddenKeys()),
+                key -> (double) withFloor(share, key, parts.getOrDefault(key, share.rest()))
+                                .burst()
+                        / ShareFraction.WHOLE);
     }
 
     /** Returns the fraction of each key's burst that its whole rate refills in a time. */

@@ -78,11 +78,18 @@ final class ShareBuckets {
     /** Gives separate buckets to these keys and to those with an override, and to no others. */
     void separate(LongStream negotiated, long nowNanos) {
         Separate before = separate;
+        long[] keys = LongStream.concat(negotiated, quotas.overriddenKeys())
+                .sorted()
+                .distinct()
+                .toArray();
+        if (Arrays.equals(keys, before.keys)) {
+            return;
+        }
         SortedMap<Long, TokenBuckets> after = new TreeMap<>();
-        LongStream.concat(negotiated, quotas.overriddenKeys()).distinct().forEach(key -> {
+        for (long key : keys) {
             TokenBuckets own = before.of(key);
             after.put(key, own == null ? split(key, nowNanos) : own);
-        });
+        }
         var shared = new BucketBalances(common, nowNanos);
         for (int i = 0; i < before.keys.length; i++) {
             long key = before.keys[i];

@@ -19,7 +19,8 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -79,7 +80,7 @@ final class ShareRecords {
     private final Consumer<Bytes> unparsable;
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
     private final Map<String, Report> reports = new HashMap<>();
-    private final Map<String, Grant> grants = new HashMap<>();
+    private final NavigableMap<Bytes, Grant> grants = new TreeMap<>();
     private @Nullable KeyValue registry;
 
     /** The term for which the copy is valid; 0 for none. */
@@ -142,11 +143,11 @@ final class ShareRecords {
         List<KeyValue> wanted = snapshot.range(ALL_WANTED);
         List<KeyValue> given = snapshot.range(ALL_GIVEN);
         reports.keySet().retainAll(wanted.stream().map(each -> node(each.key())).collect(Collectors.toSet()));
-        grants.keySet().retainAll(given.stream().map(each -> node(each.key())).collect(Collectors.toSet()));
+        grants.keySet().retainAll(given.stream().map(KeyValue::key).collect(Collectors.toSet()));
         wanted.forEach(this::putReport);
         for (KeyValue each : given) {
             grants.compute(
-                    node(each.key()),
+                    each.key(),
                     (_, known) -> known != null && known.value.equals(each.value())
                             ? known
                             : new Grant(each.value(), parse(each, ShareGrant::of)));
@@ -164,7 +165,8 @@ final class ShareRecords {
         Bytes key = event.current().key();
         switch (event) {
             case Event.Put put -> putReport(put.current());
-            case Event.Delete _ -> (ALL_WANTED.contains(key) ? reports : grants).remove(node(key));
+            case Event.Delete _ when ALL_WANTED.contains(key) -> reports.remove(node(key));
+            case Event.Delete _ -> grants.remove(key);
         }
     }
 
@@ -183,13 +185,15 @@ final class ShareRecords {
     private SortedMap<String, Node> nodes() {
         SortedMap<String, Node> nodes = new TreeMap<>();
         // A node whose report is unparsable may still use its grant, and counts as one that has confirmed nothing.
-        grants.forEach((name, grant) -> nodes.put(
-                name, new Node(grant.parsed, reports.containsKey(name) ? grant.parsed.lease() : 0, Node.SILENT)));
+        grants.forEach((key, grant) -> nodes.put(
+                node(key),
+                new Node(grant.parsed, reports.containsKey(node(key)) ? grant.parsed.lease() : 0, Node.SILENT)));
         reports.forEach((name, report) -> {
             if (report.demand != null && report.lease != 0) {
-                Grant grant = grants.get(name);
-                nodes.put(
-                        name, new Node(grant == null ? ShareGrant.NOTHING : grant.parsed, report.lease, report.demand));
+                nodes.compute(
+                        name,
+                        (_, known) -> new Node(
+                                known == null ? ShareGrant.NOTHING : known.given(), report.lease, report.demand));
             }
         });
         return nodes;
@@ -228,9 +232,9 @@ final class ShareRecords {
     }
 
     private Change replace(String node, @Nullable Grant next) {
-        Grant before = next == null ? grants.remove(node) : grants.put(node, next);
-        return new Change(
-                Bytes.of(GIVEN_ROOT + node), before == null ? null : before.value, next == null ? null : next.value);
+        Bytes key = Bytes.of(GIVEN_ROOT + node);
+        Grant before = next == null ? grants.remove(key) : grants.put(key, next);
+        return new Change(key, before == null ? null : before.value, next == null ? null : next.value);
     }
 
     private static List<Change> takeBatch(Deque<Change> changes) {
@@ -246,10 +250,11 @@ final class ShareRecords {
     }
 
     /** Returns the number of changes whose conditions held. */
-    private static int writeBatch(Transaction transaction, List<Change> batch) {
+    private int writeBatch(Transaction transaction, List<Change> batch) {
+        Map<Bytes, Bytes> stored = read(transaction, batch);
         int written = 0;
         for (Change change : batch) {
-            if (tryWrite(transaction, change)) {
+            if (Objects.equals(stored.get(change.key), change.expected) && tryWrite(transaction, change)) {
                 written++;
             } else if (change.key.equals(REGISTRY)) {
                 // The tokens of a new limit may be delivered only by the divider that registers it.
@@ -259,10 +264,24 @@ final class ShareRecords {
         return written;
     }
 
-    private static boolean tryWrite(Transaction transaction, Change change) {
-        if (!transaction.get(change.key).map(KeyValue::value).equals(Optional.ofNullable(change.expected))) {
-            return false;
+    /** Reads adjacent grants with one request. On etcd, that costs one comparison more for each range. */
+    private Map<Bytes, Bytes> read(Transaction transaction, List<Change> batch) {
+        Map<Bytes, Bytes> stored = new HashMap<>();
+        int first = 0;
+        for (int i = 0; i < batch.size(); i++) {
+            Bytes key = batch.get(i).key;
+            if (i + 1 == batch.size() || !batch.get(i + 1).key.equals(grants.higherKey(key))) {
+                transaction
+                        .range(new KeyRange(
+                                batch.get(first).key, KeyRange.of(key).to()))
+                        .forEach(each -> stored.put(each.key(), each.value()));
+                first = i + 1;
+            }
         }
+        return stored;
+    }
+
+    private static boolean tryWrite(Transaction transaction, Change change) {
         if (change.value != null) {
             transaction.put(change.key, change.value);
             return true;

@@ -9,7 +9,10 @@
  *   <li>{@code ShareHolder} is the node's state machine. It reports a {@code ShareDemand} and adopts a
  *       {@code ShareGrant}.
  *   <li>{@code ShareDivider} runs on the node with the leader lease and computes the grants, by {@code MaxMinFairness}.
- *   <li>{@code ShareSync} and {@code BanSync} do the store I/O, on the thread of {@code ShareFollower}.
+ *       {@code ShareLayout} keeps the grants of a large fleet small, and {@code NegotiatedKeys} selects the keys whose
+ *       parts may have to change.
+ *   <li>{@code ShareSync} and {@code BanSync} do the store I/O, on the thread of {@code ShareFollower}. The divider
+ *       follows all reports by a watch, in {@code ShareRecords}.
  * </ul>
  *
  * <p>A node's share is a <i>floor</i>, which it keeps without a lease, and a leased part on top. A leased part moves in

@@ -7,6 +7,8 @@ import io.headgate.limit.TokenBuckets;
 import io.headgate.ratelimit.share.ShareTestbed.Client;
 import io.headgate.store.WatchRequest;
 import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -52,7 +54,8 @@ class PreviousReleaseSharesTest {
                 clients.subList(0, 20).forEach(client -> client.nodes = fleet.threeOf(0, nodes));
                 fleet.runChecked(15);
                 assertThat(fleet.divider()).isZero();
-                assertThat(clients).allMatch(Client::hasShare);
+                assertThat(fleet.secondsUntil(() -> clients.stream().allMatch(Client::hasShare)))
+                        .isLessThan(10);
             }
             fleet.injectFaults(40, releases);
         }
@@ -80,7 +83,7 @@ class PreviousReleaseSharesTest {
     }
 
     private static final class PreviousInstance implements ShareTestbed.Instance {
-        private final Map<String, Method> methods = new HashMap<>();
+        private final Map<String, MethodHandle> methods = new HashMap<>();
         private final LongSupplier nanoTime;
         private final Object limit;
         private final Object limits;
@@ -128,18 +131,24 @@ class PreviousReleaseSharesTest {
         }
 
         private Object call(Object target, String name, Object... arguments) {
-            Method method = methods.computeIfAbsent(
-                    name,
-                    _ -> Stream.of(target.getClass().getMethods())
+            try {
+                MethodHandle handle = methods.get(name);
+                if (handle == null) {
+                    Method method = Stream.of(target.getClass().getMethods())
                             .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length)
                             .findFirst()
-                            .orElseThrow());
-            try {
-                return method.invoke(target, arguments);
-            } catch (ReflectiveOperationException e) {
-                throw e.getCause() instanceof RuntimeException cause
-                        ? cause
-                        : new IllegalStateException(name + ": " + e.getCause(), e);
+                            .orElseThrow();
+                    handle = MethodHandles.publicLookup()
+                            .unreflect(method)
+                            .bindTo(target)
+                            .asSpreader(Object[].class, arguments.length);
+                    methods.put(name, handle);
+                }
+                return handle.invoke(arguments);
+            } catch (RuntimeException | Error e) {
+                throw e;
+            } catch (Throwable e) {
+                throw new IllegalStateException(e);
             }
         }
 

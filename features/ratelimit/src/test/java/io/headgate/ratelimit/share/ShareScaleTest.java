@@ -16,8 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 /** Measures a global limit with 1,000 busy keys on 5, 50 and 500 nodes of a {@link ShareTestbed}. */
 @Tag("exhaustive")
@@ -27,9 +26,22 @@ class ShareScaleTest {
 
     private final Map<String, String> rows = new LinkedHashMap<>();
 
-    @ParameterizedTest
-    @CsvSource({"100, 100", "10, 10", "10, 600"})
-    void keysOnThreeNodesGetNinetyPercentWithinTheBound(int perSecond, int burst) {
+    @Test
+    void aLimitPerSecond() {
+        measure(100, 100);
+    }
+
+    @Test
+    void aLimitPerMinuteWithItsDefaultBurst() {
+        measure(10, 10);
+    }
+
+    @Test
+    void aLimitPerMinuteWithATokenForEveryNode() {
+        measure(10, 600);
+    }
+
+    private void measure(int perSecond, int burst) {
         List<Traffic> idle = new ArrayList<>();
         try {
             for (int nodes : new int[] {5, 50, 500}) {
@@ -88,15 +100,23 @@ class ShareScaleTest {
         return measureTraffic(fleet, "No load", () -> fleet.run(WINDOW_SECONDS));
     }
 
+    /** The clients begin with a burst, because a key is negotiated only once it has been rejected. */
+    private static List<Client> addBusyClients(ShareTestbed fleet, int count) {
+        List<Client> clients = fleet.addClients(count, fleet.hosts.size() - 1);
+        int requests = (int) fleet.settings.whole().burst() / 3;
+        clients.forEach(client -> Arrays.stream(client.nodes).forEach(node -> client.request(node, requests)));
+        return clients;
+    }
+
     private void measureNewKey(ShareTestbed fleet, String name) {
-        Client client = fleet.addClients(1, fleet.hosts.size() - 1).getFirst();
+        Client client = addBusyClients(fleet, 1).getFirst();
         double first = row(name + ": first request, s", fleet.secondsUntil(() -> client.admitted > 0));
         assertThat(row(name + ": 90% share, s", first + fleet.secondsUntil(client::hasShare)))
                 .isLessThan(10);
     }
 
     private List<Client> measureLoad(ShareTestbed fleet) {
-        List<Client> clients = fleet.addClients(KEYS, fleet.hosts.size() - 1);
+        List<Client> clients = addBusyClients(fleet, KEYS);
         row("1,000 new keys: 90% share for all, s", awaitShares(fleet, clients));
         fleet.run(WINDOW_SECONDS);
         measureTraffic(
@@ -153,17 +173,24 @@ class ShareScaleTest {
                     .toArray();
             client.load = 2.0 * client.nodes.length / 3;
         }
-        fleet.run(WINDOW_SECONDS);
-        row("A third and the divider lost: 90% share for all, s", WINDOW_SECONDS + awaitShares(fleet, clients));
+        // Until their leases end, the lost nodes still serve their shares.
+        fleet.run(11);
+        row("A third and the divider lost: 90% share for all, s", 11 + awaitShares(fleet, clients));
         fleet.hosts.forEach(host -> host.connection.cut(false));
         for (int second = 0; second < WINDOW_SECONDS; second++) {
             fleet.run(1);
             clients.subList(0, 50).forEach(Client::assertSharesFit);
         }
-        awaitShares(fleet, clients);
+        assertThat(row("After their return: worst key, % of rate", 100 * fleet.worstUse(clients, 2 * WINDOW_SECONDS)))
+                .isGreaterThanOrEqualTo(90);
     }
 
     private static double awaitShares(ShareTestbed fleet, List<Client> clients) {
-        return fleet.secondsUntil(() -> clients.stream().allMatch(Client::hasShare));
+        // Shares keep following the random load, so at any moment a few of 1,000 keys have a part in transit.
+        List<Client> waiting = new ArrayList<>(clients);
+        return fleet.secondsUntil(() -> {
+            waiting.removeIf(Client::hasShare);
+            return waiting.isEmpty();
+        });
     }
 }

@@ -102,8 +102,11 @@ final class SimulatedShareStore {
     }
 
     private CommitOutcome apply(Command.Commit commit) {
-        // The etcd client adds a marker to each transaction.
-        assertThat(Math.max(commit.reads().size(), commit.writes().size())).isLessThan(Limits.MAX_TXN_OPERATIONS);
+        // The etcd client compares each range and each key in it, and adds a marker.
+        int comparisons = commit.reads().stream()
+                .mapToInt(read -> read.isPoint() ? 1 : 1 + versions(read).size())
+                .sum();
+        assertThat(Math.max(comparisons, commit.writes().size())).isLessThan(Limits.MAX_TXN_OPERATIONS);
         for (KeyRange read : commit.reads()) {
             if (versions(read).stream().anyMatch(versions -> versions.lastKey() > commit.startedAt())) {
                 return new CommitOutcome.Conflict(read.from(), revision, commit.startedAt());

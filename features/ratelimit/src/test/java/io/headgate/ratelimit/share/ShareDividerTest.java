@@ -1,0 +1,92 @@
+package io.headgate.ratelimit.share;
+
+import static io.headgate.ratelimit.share.ShareFraction.WHOLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.headgate.limit.RateShare;
+import io.headgate.ratelimit.share.ShareDivider.Limit;
+import io.headgate.ratelimit.share.ShareDivider.Node;
+import io.headgate.store.Limits;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the bounds on the divider's work and on the size of its records. */
+class ShareDividerTest {
+    private static Limit limit(String name) {
+        return new Limit(
+                name,
+                new GlobalQuotas(new RateShare(100, 100), new TreeMap<>()),
+                /* ban= */ null,
+                GlobalLimit.Away.HOLD);
+    }
+
+    private static SortedMap<String, Long> demands(int keys) {
+        SortedMap<String, Long> demands = new TreeMap<>();
+        IntStream.rangeClosed(1, keys).forEach(key -> demands.put(GlobalLimit.text(-key), 2 * WHOLE));
+        return demands;
+    }
+
+    private static SortedMap<String, Node> oneNode(ShareGrant given, Map<String, SortedMap<String, Long>> wanted) {
+        var demand =
+                new ShareDemand(given.version(), 1, new TreeMap<>(wanted), new TreeMap<>(), new TreeMap<>(), false);
+        return new TreeMap<>(Map.of("edge", new Node(given, /* lease= */ 1, demand)));
+    }
+
+    private static ShareGrant firstGrant(Map<String, SortedMap<String, Long>> wanted) {
+        var view = new ShareDivider.View(oneNode(ShareGrant.NOTHING, wanted), DividerRecord.EMPTY, 1, 0);
+        return new ShareDivider()
+                .step(
+                        view,
+                        wanted.keySet().stream().map(ShareDividerTest::limit).toList(),
+                        0)
+                .given()
+                .firstEntry()
+                .getValue();
+    }
+
+    @Test
+    void onlyAKeyWhoseDemandHasChangedIsDividedAgain() {
+        SortedMap<String, Long> demands = demands(100);
+        ShareGrant grant = firstGrant(Map.of("api", demands));
+        var keys = new NegotiatedKeys();
+        keys.update("api", oneNode(grant, Map.of("api", demands)), 0);
+        new DivisionRound(limit("api"), keys, new ReturningNodes()).shares(/* room= */ 100);
+
+        demands.put(demands.firstKey(), WHOLE / 2);
+        keys.update("api", oneNode(grant, Map.of("api", demands)), 1);
+
+        assertThat(keys.unsettled()).map(NegotiatedKeys.Key::text).containsExactly(demands.firstKey());
+    }
+
+    @Test
+    void theLimitsTogetherNegotiateNoMoreKeysThanFitIntoARecord() {
+        SortedMap<String, Long> demands = demands(2_100);
+
+        ShareGrant grant = firstGrant(Map.of("a", demands, "b", demands, "c", demands));
+
+        assertThat(grant.limits().values())
+                .map(share -> share.keys().size())
+                .containsExactlyInAnyOrder(2_000, 2_000, 64);
+        assertThat(grant.value().size()).isLessThan(Limits.MAX_REQUEST_BYTES / 3);
+    }
+
+    @Test
+    void largeGrantsWaitForTheBudgetAndSmallOnesDoNot() {
+        ShareGrant grant = firstGrant(Map.of("api", demands(1_000)));
+        var node = new Node(grant, grant.lease(), Node.SILENT);
+        Collection<LimitShare> large = grant.limits().values();
+        var pacer = new GrantPacer();
+        IntStream.range(0, 150).forEach(i -> pacer.granted("n" + i, node, large, 0));
+
+        assertThat(pacer.isDue("edge", node, large, 0)).isFalse();
+        assertThat(pacer.isDue("edge", node, List.of(LimitShare.NOTHING), 0)).isTrue();
+        assertThat(pacer.isDue("edge", node, large, TimeUnit.SECONDS.toNanos(2)))
+                .isTrue();
+    }
+}
