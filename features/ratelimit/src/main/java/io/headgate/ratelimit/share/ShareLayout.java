@@ -49,8 +49,8 @@ record ShareLayout(
     /** Up to this many nodes can all list 1,000 keys. */
     private static final int MEDIUM_FLEET = 64;
 
-    /** The sum of all bases. Together with the floors, it leaves 93% of the rate to negotiate. */
-    private static final long BASES = WHOLE * 3 / 100;
+    /** The sum of all bases. Together with the floors, it leaves 95% of the rate to negotiate. */
+    private static final long BASES = WHOLE / 100;
 
     /** The largest part of the burst that is spent on one token for each node. */
     private static final long MAX_BASE_TOKENS = WHOLE / 8 * 7;
