@@ -107,7 +107,7 @@ public final class ShareFollower implements AutoCloseable {
             for (String key : memory.unparsable()) {
                 problems.accept(
                         "cannot parse the value of " + key + " in the store, so that node's shares of global rate"
-                                + " limits cannot change. Restart the node, or delete the key if the node is not running.");
+                                + " limits cannot change. Restart the node, or delete the key if the node is gone.");
             }
         }
 
