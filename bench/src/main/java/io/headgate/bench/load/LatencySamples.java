@@ -27,7 +27,9 @@ public final class LatencySamples {
 
     /** Of a load that has worked for so long, and completed what is here. */
     public LoadResult result(long errors, long loadedNanos) {
-        return new LoadResult(count, errors, count / (loadedNanos / 1e9), quantileMicros(0.50), quantileMicros(0.99));
+        double maxMicros = Arrays.stream(nanos, 0, count).asDoubleStream().max().orElse(Double.NaN) / 1e3;
+        return new LoadResult(
+                count, errors, count / (loadedNanos / 1e9), quantileMicros(0.50), quantileMicros(0.99), maxMicros);
     }
 
     /** The latency, in microseconds, that {@code share} of all do not exceed; NaN when there are none. */

@@ -8,5 +8,11 @@ package io.headgate.bench.load;
  * @param requestsPerSecond completed over the generator's own time
  * @param p50Micros median latency of a request
  * @param p99Micros latency that 1% of the requests exceeded
+ * @param maxMicros the highest latency; NaN if it was not recorded
  */
-public record LoadResult(long completed, long errors, double requestsPerSecond, double p50Micros, double p99Micros) {}
+public record LoadResult(
+        long completed, long errors, double requestsPerSecond, double p50Micros, double p99Micros, double maxMicros) {
+    public LoadResult(long completed, long errors, double requestsPerSecond, double p50Micros, double p99Micros) {
+        this(completed, errors, requestsPerSecond, p50Micros, p99Micros, Double.NaN);
+    }
+}

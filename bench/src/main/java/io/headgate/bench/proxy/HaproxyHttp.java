@@ -4,16 +4,25 @@ import io.headgate.bench.process.ExternalCommand;
 import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Optional;
 
 /**
- * Starts HAProxy as an HTTP proxy under test, with one process and one thread. Strict limits are off: HAProxy budgets
+ * Starts HAProxy as an HTTP proxy under test, in one process. Strict limits are off: HAProxy budgets
  * two descriptors per client and would not start where the limit only suffices for idle clients, which need one.
  */
-public record HaproxyHttp() implements ProxySubject {
+public record HaproxyHttp(int threads) implements ProxySubject {
+    public HaproxyHttp() {
+        this(/* threads= */ 1);
+    }
+
+    @Override
+    public Optional<ProxySubject> withWorkers(int count) {
+        return Optional.of(new HaproxyHttp(count));
+    }
 
     @Override
     public String name() {
-        return "haproxy";
+        return threads == 1 ? "haproxy" : "haproxy-" + threads;
     }
 
     @Override
@@ -26,7 +35,7 @@ public record HaproxyHttp() implements ProxySubject {
         var file = site.folder().resolve("haproxy.cfg");
         Files.writeString(file, """
                 global
-                  nbthread 1
+                  nbthread %d
                   maxconn %d
                   no strict-limits
                   ssl-default-bind-options ssl-min-ver TLSv1.3
@@ -50,15 +59,20 @@ public record HaproxyHttp() implements ProxySubject {
                   http-request track-sc0 src if limited
                   http-request deny deny_status 429 if limited { sc_http_req_rate(0) gt 1000000 }
                   use_backend back2 if { path %s }
+                  use_backend queued if { path %s }
                   default_backend back
                 %s
                 backend back
                   http-reuse always
                   server one 127.0.0.1:%d
+                backend queued
+                  http-reuse always
+                  server one 127.0.0.1:%d maxconn 4
                 backend back2
                   http-reuse always
                   server one 127.0.0.1:%d proto h2
                 """.formatted(
+                        threads,
                         site.connections(),
                         site.httpPort(),
                         site.tlsPort(),
@@ -66,7 +80,9 @@ public record HaproxyHttp() implements ProxySubject {
                         mutualTlsListener(site),
                         NginxBackend.Body.LIMITED.path(),
                         NginxBackend.Body.BY_HTTP2.path(),
+                        NginxBackend.Body.QUEUED.path(),
                         jwtBackend(site),
+                        site.backendPort(),
                         site.backendPort(),
                         site.backendHttp2Port()));
         return ServerLaunch.of("haproxy", "-db", "-f", file.toString());

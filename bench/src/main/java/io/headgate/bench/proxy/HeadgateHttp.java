@@ -4,20 +4,31 @@ import io.headgate.bench.harness.HeadgateBuild;
 import io.headgate.bench.process.ServerLaunch;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Starts Headgate as an HTTP proxy under test.
  *
  * @param isPlain whether to omit the routes for limits, ties and files, so that all versions get one configuration
  */
-public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements ProxySubject {
+public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers) implements ProxySubject {
+    public HeadgateHttp(HeadgateBuild headgate, boolean isPlain) {
+        this(headgate, isPlain, /* workers= */ 1);
+    }
+
     public HeadgateHttp(HeadgateBuild headgate) {
         this(headgate, /* isPlain= */ false);
     }
 
     @Override
+    public Optional<ProxySubject> withWorkers(int count) {
+        return Optional.of(new HeadgateHttp(headgate, isPlain, count));
+    }
+
+    @Override
     public String name() {
-        return headgate.name();
+        return workers == 1 ? headgate.name() : headgate.name() + "-" + workers;
     }
 
     @Override
@@ -55,13 +66,15 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements P
                                         site.certificate().key(),
                                         mutualTlsListener(site)
                                                 + routes()
+                                                + queuedRoute()
                                                 + tiedRoute()
                                                 + fileRoutes(site)
                                                 + protectedHost(site),
                                         site.backendPort(),
                                         site.backendHttp2Port())
+                        + queuedPool(site)
                         + tiedPool(site));
-        return headgate.launch(file);
+        return headgate.launch(List.of(file.toString(), "--workers", Integer.toString(workers)));
     }
 
     private String mutualTlsListener(ProxyEnvironment site) {
@@ -97,6 +110,20 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain) implements P
                         NginxBackend.Body.LIMITED.path(),
                         knowsLimits() ? ", limits: [clients]" : "",
                         NginxBackend.Body.BY_HTTP2.path());
+    }
+
+    private String queuedRoute() {
+        return isPlain
+                ? ""
+                : "\n      - { match: { path: { exact: %s } }, pool: queued }"
+                        .formatted(NginxBackend.Body.QUEUED.path());
+    }
+
+    private String queuedPool(ProxyEnvironment site) {
+        return isPlain
+                ? ""
+                : "  queued: { policy: round-robin, limits: { connections: 4 }, endpoints: ['127.0.0.1:%d'] }\n"
+                        .formatted(site.backendPort());
     }
 
     private String tiedRoute() {

@@ -112,6 +112,8 @@ public record NginxBackend(ServerProcess server, int port, int http2Port) implem
         LIMITED(128, "limited"),
         /** As small, where Headgate follows the writer of a data store. */
         TIED(128, "tied"),
+        /** As small, where a subject has a limit of four connections to the backend. */
+        QUEUED(128, "queued"),
         /** As small, where a subject asks the backend by HTTP/2. */
         BY_HTTP2(128, "by-http2");
 

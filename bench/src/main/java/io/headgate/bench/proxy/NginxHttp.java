@@ -105,7 +105,9 @@ public record NginxHttp() implements ProxySubject {
 
     @Override
     public boolean serves(ProxyScenario row) {
-        return row.body() != NginxBackend.Body.BY_HTTP2 && row.body() != ProtectedBody.JWT;
+        return row.body() != NginxBackend.Body.BY_HTTP2
+                && row.body() != NginxBackend.Body.QUEUED
+                && row.body() != ProtectedBody.JWT;
     }
 
     @Override

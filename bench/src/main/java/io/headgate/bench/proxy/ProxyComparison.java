@@ -4,6 +4,7 @@ import io.headgate.bench.harness.BenchArguments;
 import io.headgate.bench.harness.BenchOutput;
 import io.headgate.bench.harness.BenchProgress;
 import io.headgate.bench.harness.BenchSubject;
+import io.headgate.bench.harness.BenchUsageException;
 import io.headgate.bench.harness.Benchmark;
 import io.headgate.bench.harness.ComparisonReport;
 import io.headgate.bench.harness.Prerequisites;
@@ -30,8 +31,8 @@ import java.util.function.BiFunction;
  * alternating {@link TimeSlices}.
  */
 final class ProxyComparison {
-    private static final Set<String> OPTIONS =
-            Set.of("rounds", "seconds", "warmup", "cores", "rows", "subjects", "headgate-args", "variant", "out");
+    private static final Set<String> OPTIONS = Set.of(
+            "rounds", "seconds", "warmup", "cores", "workers", "rows", "subjects", "headgate-args", "variant", "out");
     private static final int CLIENT_CONNECTIONS = 8192;
 
     private final String command;
@@ -40,6 +41,7 @@ final class ProxyComparison {
     private final int cores;
     private final List<ProxyScenario> rows;
     private final List<ProxySubject> subjects;
+    private final ContentionReport contention = new ContentionReport();
 
     private ProxyComparison(
             String command, BenchArguments arguments, List<ProxyScenario> rows, List<ProxySubject> subjects) {
@@ -48,7 +50,18 @@ final class ProxyComparison {
         this.rounds = RoundRunner.of(arguments);
         this.cores = arguments.number("cores", /* minimum= */ 1, 1);
         this.rows = arguments.rows(rows, ProxyScenario::title);
-        this.subjects = subjects;
+        this.subjects = arguments.flag("workers")
+                ? withCopies(subjects, arguments.number("workers", /* minimum= */ 2, 2))
+                : subjects;
+    }
+
+    private static List<ProxySubject> withCopies(List<ProxySubject> subjects, int workers) {
+        var all = new ArrayList<>(subjects);
+        subjects.forEach(subject -> subject.withWorkers(workers).ifPresent(all::add));
+        if (all.size() == subjects.size()) {
+            throw new BenchUsageException("--workers applies only to Headgate and HAProxy in bench/l7.");
+        }
+        return all;
     }
 
     /** Runs a command that compares proxies to its exit code. */
@@ -72,6 +85,9 @@ final class ProxyComparison {
         var report = new ComparisonReport(
                 "request", rows.stream().map(ProxyScenario::title).toList(), subjects, measurements);
         var tables = new ArrayList<>(List.of(report.table()));
+        if (arguments.flag("workers")) {
+            tables.add(contention.table());
+        }
         VariantRatios.of(measurements).table(arguments).ifPresent(tables::add);
         BenchOutput.print(command, arguments, versions, tables, report.problems());
         var csv = new ArrayList<>(List.of(RoundMeasurement.CSV_HEADER));
@@ -109,7 +125,7 @@ final class ProxyComparison {
                 var clock = CpuClock.ofThisMachine();
                 for (var row : rows) {
                     RealtimePriority.set(row.load() instanceof FixedRateRequests);
-                    measurements.addAll(measure(new Trial(bench, clock, row), running));
+                    measurements.addAll(measure(new Trial(bench, clock, row, contention), running));
                 }
                 return measurements;
             } finally {
@@ -131,17 +147,17 @@ final class ProxyComparison {
     }
 
     /** One row on a workbench. */
-    private record Trial(ProxyTestbed bench, CpuClock clock, ProxyScenario row) {
+    private record Trial(ProxyTestbed bench, CpuClock clock, ProxyScenario row, ContentionReport contention) {
         /** @param most requests a second that each subject can take */
         Trial at(Collection<Double> most) {
-            return most.isEmpty() ? this : new Trial(bench, clock, row.at(Collections.min(most)));
+            return most.isEmpty() ? this : new Trial(bench, clock, row.at(Collections.min(most)), contention);
         }
 
         List<RoundMeasurement> round(List<ProxyTestbed.Running> serving, int number, int seconds)
                 throws IOException, InterruptedException {
             return row.load()
                     .turns(seconds)
-                    .measure(serving, each -> new ProxyRound(bench, clock, each, row, number), number);
+                    .measure(serving, each -> new ProxyRound(bench, clock, each, row, number, contention), number);
         }
     }
 

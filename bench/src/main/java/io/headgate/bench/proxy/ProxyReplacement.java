@@ -27,7 +27,7 @@ final class ProxyReplacement implements AutoCloseable {
         output = running.site().folder().resolve("replacement.log");
         String pid = before.getFirst().toString();
         isHandover = running.subject() instanceof HeadgateHttp;
-        List<String> words = running.subject() instanceof HeadgateHttp(var headgate, var _)
+        List<String> words = running.subject() instanceof HeadgateHttp(var headgate, var _, var _)
                 ? List.of(headgate.launcher().toString(), "handover", pid)
                 : List.of("sh", "-c", "kill -HUP " + pid);
         command = new ProcessBuilder(words)

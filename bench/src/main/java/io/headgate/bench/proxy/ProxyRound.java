@@ -24,18 +24,26 @@ final class ProxyRound implements TimeSlices.Taker {
     private final ProxyScenario row;
     private final int number;
     private final TimedLoad load;
+    private final ContentionReport contention;
 
     // What others have counted during its turns.
     private long backendRequests;
     private long backendConnections;
     private long accepted;
 
-    ProxyRound(ProxyTestbed bench, CpuClock clock, ProxyTestbed.Running running, ProxyScenario row, int number)
+    ProxyRound(
+            ProxyTestbed bench,
+            CpuClock clock,
+            ProxyTestbed.Running running,
+            ProxyScenario row,
+            int number,
+            ContentionReport contention)
             throws IOException {
         this.bench = bench;
         this.subject = running.subject();
         this.row = row;
         this.number = number;
+        this.contention = contention;
         var clients = row.load().open(row.url(running.site()), bench, /* seed= */ number);
         load = new TimedLoad(clients, running.server().pids(), clock);
     }
@@ -54,6 +62,7 @@ final class ProxyRound implements TimeSlices.Taker {
     @Override
     public RoundMeasurement measurement() throws IOException {
         var measured = load.measurement(row.title(), subject.name(), number);
+        contention.add(measured, backendConnections);
         return measured.isFigure() && row.transport() != ProxyScenario.Transport.DATAGRAMS
                 ? measured.with(differences(measured.load().completed()))
                 : measured;

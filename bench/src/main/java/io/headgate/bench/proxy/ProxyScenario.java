@@ -28,6 +28,8 @@ public record ProxyScenario(String title, RequestedBody body, Transport transpor
             new ProxyScenario(
                     "http1-128-limited", NginxBackend.Body.LIMITED, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario("http1-128-tied", NginxBackend.Body.TIED, Transport.PLAIN, new ClosedLoopRequests(64)),
+            new ProxyScenario(
+                    "http1-128-queued", NginxBackend.Body.QUEUED, Transport.PLAIN, new ClosedLoopRequests(64)),
             new ProxyScenario("http1-128-serial", NginxBackend.Body.SMALL, Transport.PLAIN, new ClosedLoopRequests(1)),
             new ProxyScenario("tls-handshake", NginxBackend.Body.SMALL, Transport.TLS, new TlsHandshakeLoad(200)),
             serialHandshakes("tls-x25519", Transport.TLS, "X25519"),

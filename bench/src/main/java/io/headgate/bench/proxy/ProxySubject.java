@@ -8,11 +8,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * A proxy under test, with one worker and no access log. HTTP proxies have a few routes and keep-alive connections to
- * one backend, and add {@code X-Forwarded-For}, {@code X-Forwarded-Proto} and {@code X-Request-ID}.
+ * A proxy under test, with one worker by default and no access log. HTTP proxies have a few routes and keep-alive
+ * connections to one backend, and add {@code X-Forwarded-For}, {@code X-Forwarded-Proto} and {@code X-Request-ID}.
  */
 public sealed interface ProxySubject extends BenchSubject
         permits HeadgateHttp,
@@ -47,6 +48,11 @@ public sealed interface ProxySubject extends BenchSubject
     /** Whether it can do a row's job at all. */
     default boolean serves(ProxyScenario row) {
         return true;
+    }
+
+    /** Returns this subject with that many workers and a name of its own, if it supports that. */
+    default Optional<ProxySubject> withWorkers(int count) {
+        return Optional.empty();
     }
 
     /** Writes the configuration into the site's folder and says how to start it in the foreground. */

@@ -43,7 +43,7 @@ public final class StartupBenchmark {
     private static boolean run(BenchArguments arguments) throws IOException, InterruptedException {
         int runs = arguments.number("runs", /* minimum= */ 2, 11);
         List<ProxySubject> subjects = ProxySubject.select(arguments, BenchOutput.root()).stream()
-                .map(subject -> subject instanceof HeadgateHttp(var build, var _)
+                .map(subject -> subject instanceof HeadgateHttp(var build, var _, var _)
                         ? new HeadgateHttp(build, /* isPlain= */ true)
                         : subject)
                 .toList();
