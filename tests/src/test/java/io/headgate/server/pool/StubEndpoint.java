@@ -74,7 +74,7 @@ final class StubEndpoint implements AutoCloseable {
     }
 
     static StubEndpoint tcp(Script script) throws IOException {
-        return on(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), script);
+        return on(new ServerSocket(0, 128, InetAddress.getLoopbackAddress()), script);
     }
 
     /** Starts a TLS server whose certificate no client trusts. */
