@@ -33,20 +33,7 @@ record TestSelection(Set<Project> projects, String tags) {
 
     /** Selects the modules that the options name, or all of them. */
     static TestSelection of(VerifyOptions options, MavenReactor reactor, SystemTestSubjects subjects) {
-        List<Project> named = options.projects().stream()
-                .filter(name -> !name.startsWith("!"))
-                .map(reactor::named)
-                .toList();
-        Set<Project> projects = new HashSet<>(named.isEmpty() ? reactor.projects() : named);
-        if (options.hasMavenOption("-am", "--also-make")) {
-            projects.addAll(reactor.withDependencies(named));
-        }
-        if (options.hasMavenOption("-amd", "--also-make-dependents")) {
-            projects.addAll(reactor.withDependents(named));
-        }
-        options.projects().stream()
-                .filter(name -> name.startsWith("!"))
-                .forEach(name -> projects.remove(reactor.named(name.substring(1))));
+        Set<Project> projects = namedProjects(options, reactor);
         List<String> conditions = new ArrayList<>();
         if (!options.isAll()) {
             conditions.add(options.runsOnlyQuickTests() ? "none()" : "!exhaustive");
@@ -62,6 +49,25 @@ record TestSelection(Set<Project> projects, String tags) {
             throw new UsageException("The options select no module. Check -pl and --subject.");
         }
         return new TestSelection(projects, String.join(" & ", conditions));
+    }
+
+    /** Returns the modules that {@code -pl} selects, or all of them. */
+    static Set<Project> namedProjects(VerifyOptions options, MavenReactor reactor) {
+        List<Project> named = options.projects().stream()
+                .filter(name -> !name.startsWith("!"))
+                .map(reactor::named)
+                .toList();
+        Set<Project> projects = new HashSet<>(named.isEmpty() ? reactor.projects() : named);
+        if (options.hasMavenOption("-am", "--also-make")) {
+            projects.addAll(reactor.withDependencies(named));
+        }
+        if (options.hasMavenOption("-amd", "--also-make-dependents")) {
+            projects.addAll(reactor.withDependents(named));
+        }
+        options.projects().stream()
+                .filter(name -> name.startsWith("!"))
+                .forEach(name -> projects.remove(reactor.named(name.substring(1))));
+        return projects;
     }
 
     /** Returns the tag expression for the tests that have one of the wanted subjects, or no subject. */

@@ -103,7 +103,13 @@ final class Verify {
             output.deleteResults();
             lastRun.write(seed, arguments);
         }
-        if (checkout.run(mavenCommand(selection, passed, programs), environment(seed, missing)) != 0) {
+        List<String> properties = new ArrayList<>();
+        if (!isEveryModule(selection) || !passed.isEmpty()) {
+            properties.add("-Dsurefire.includesFile=" + listTestClasses(selection, passed));
+        }
+        Map<String, String> environment = environment(seed, missing);
+        if (checkout.run(mavenCommand(selection, properties, programs), environment) != 0
+                || !runWorkerMatrix(passed, programs, environment)) {
             return summarize(seed, missing, "the build failed; see the lines with [ERROR] above");
         }
         if (reactor.withDependencies(selection.projects()).contains(reactor.named("server"))) {
@@ -113,6 +119,28 @@ final class Verify {
             return summarize(seed, missing, "JaCoCo could not write the coverage report");
         }
         return summarize(seed, missing, /* buildProblem= */ "");
+    }
+
+    /** Returns whether the builds succeeded. The results of the tests are in their reports. */
+    private boolean runWorkerMatrix(Set<String> passed, TestPrograms programs, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        var matrix = WorkerMatrix.of(options, reactor);
+        for (int workers : WorkerMatrix.WORKERS) {
+            List<String> classes = matrix.remaining(workers, passed);
+            if (classes.isEmpty()) {
+                continue;
+            }
+            String setting = "-Dheadgate.test.workers=" + workers;
+            say("repeating " + classes.size() + " test classes with " + setting);
+            List<String> properties = List.of(
+                    setting,
+                    "-Dsurefire.reportNameSuffix=" + WorkerMatrix.reportSuffix(workers),
+                    "-Dsurefire.includesFile=" + Files.write(target.resolve("worker-tests.txt"), classes));
+            if (checkout.run(mavenCommand(matrix.selection(), properties, programs), environment) != 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isEveryModule(TestSelection selection) {
@@ -146,8 +174,7 @@ final class Verify {
         return reactor.root().relativize(classPath);
     }
 
-    private List<String> mavenCommand(TestSelection selection, Set<String> passed, TestPrograms programs)
-            throws IOException {
+    private List<String> mavenCommand(TestSelection selection, List<String> properties, TestPrograms programs) {
         List<String> command =
                 new ArrayList<>(List.of(reactor.root().resolve("mvnw").toString(), "-B", "--fail-at-end"));
         command.add("-P" + options.profile().id() + (options.isAll() ? ",coverage" : ""));
@@ -161,9 +188,7 @@ final class Verify {
         if (!isEveryModule(selection)) {
             command.addAll(List.of("-pl", String.join(",", selection.directories()), "-am"));
         }
-        if (!isEveryModule(selection) || !passed.isEmpty()) {
-            command.add("-Dsurefire.includesFile=" + listTestClasses(selection, passed));
-        }
+        command.addAll(properties);
         command.addAll(options.mavenArguments());
         // Maven uses the first of two equal options, so the user's --threads wins.
         command.addAll(List.of("--threads", "2", "verify"));

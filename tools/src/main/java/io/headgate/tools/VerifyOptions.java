@@ -35,6 +35,7 @@ record VerifyOptions(
                                 tools/subjects lists for the changed modules (default: uncommitted work and the last
                                 commit).
               --all             Every test at full size, against Debian unstable's etcd, with a coverage report.
+                                Repeats the proxy's tests with 1 and with 32 workers.
 
             Options:
               --install         Install missing system packages with apt-get; needs root. CI=true implies it.
@@ -187,7 +188,7 @@ record VerifyOptions(
         return level instanceof Level.Quick && !namesTests();
     }
 
-    private boolean namesTests() {
+    boolean namesTests() {
         return mavenArguments.stream().anyMatch(argument -> argument.startsWith("-Dtest="));
     }
 

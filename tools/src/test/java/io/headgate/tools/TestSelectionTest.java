@@ -33,6 +33,29 @@ class TestSelectionTest {
         return TestSelection.of(VerifyOptionsTest.parse(arguments), reactor, subjects);
     }
 
+    private WorkerMatrix matrix(String... arguments) throws IOException {
+        return WorkerMatrix.of(VerifyOptionsTest.parse(arguments), reactor);
+    }
+
+    @Test
+    void theWorkerMatrixHasTheTestsOfProxyFixturesInEveryModule() throws IOException {
+        WorkerMatrix matrix = matrix("--all", "--subject", "proxy");
+
+        assertThat(matrix.selection().directories())
+                .contains("traffic/proxy", "control/configuration", "features/auth", "features/ratelimit")
+                .doesNotContain("traffic/dns", "tools");
+        assertThat(matrix.classes())
+                .contains("io/headgate/proxy/ProxyTest.java", "io/headgate/proxy/exchange/RetryTest.java")
+                .doesNotContain("io/headgate/proxy/resolve/AddressSelectorTest.java")
+                .allMatch(name -> name.endsWith("Test.java"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--full", "--all --subject dns", "--all -pl traffic/dns", "--all -Dtest=RetryTest"})
+    void otherRunsHaveNoWorkerMatrix(String arguments) throws IOException {
+        assertThat(matrix(arguments.split(" ", -1)).classes()).isEmpty();
+    }
+
     @Test
     void aChangeSelectsItsModuleItsDependentsAndOnlyItsOwnSubjects() throws IOException {
         TestSelection selection = afterChanging("traffic/dns/src/main/java/io/headgate/dns/zone/Zone.java");

@@ -164,6 +164,20 @@ class VerifyTest {
     }
 
     @Test
+    void allRepeatsProxyTestsWithEachNumberOfWorkersAndResumesTheFailedOne() throws Exception {
+        write("a/src/test/java/a/ATest.java", "%s.orElse(1)".formatted("TestWorkers"));
+        String maven = "case \"$*\" in *workers=1*Suffix=workers-1*)\n%s;; *workers=32*Suffix=workers-32*)\n%s;; esac"
+                .formatted(
+                        PASSES.replace("ATest", "ATest-workers-1"),
+                        REPORT.formatted("<failure/>").replace("ATest", "ATest-workers-32"));
+
+        assertThat(verify(maven, "--all").text()).contains("failed: a.ATest-workers-32", "1 passed, 1 failed");
+        assertThat(verify(maven, "--all", "--resume").text())
+                .contains("workers=32")
+                .doesNotContain("workers=1");
+    }
+
+    @Test
     void terminatingTheRunTerminatesMavensChildren() throws Exception {
         Process verify = start("tail -f /dev/null >/dev/null 2>&1 & echo \"child $!\"; wait");
         BufferedReader output = verify.inputReader();

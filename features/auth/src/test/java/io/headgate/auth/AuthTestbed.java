@@ -16,6 +16,7 @@ import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.telemetry.EventLog;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -47,7 +48,7 @@ public final class AuthTestbed implements AutoCloseable {
     private final HttpClient client;
     private final Authenticators authenticators;
     private final SnapshotCompiler compiler;
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.NIO, _ -> {});
     private final int port = FreePorts.next();
     private final int plainPort = FreePorts.next();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

@@ -14,6 +14,7 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.StubBackend;
 import io.headgate.testkit.StubBackend.Reply;
+import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
 import java.io.IOException;
 import java.net.URI;
@@ -55,7 +56,7 @@ final class RateLimitedProxy implements AutoCloseable {
 
     private final Semaphore done = new Semaphore(0);
     private final AtomicInteger received = new AtomicInteger();
-    private final Proxy proxy = new Proxy(2, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(2), IoTransport.NIO, _ -> {});
     private final RateLimits limits;
     private final SnapshotCompiler compiler;
     private final HttpClient client;

@@ -12,13 +12,14 @@ import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.server.testing.RunningNode;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Objects;
 
-/** A proxy with one worker, one listener {@code front} and one pool {@code app}, which is configured in YAML. */
+/** A proxy with one listener {@code front} and one pool {@code app}, which is configured in YAML. */
 final class ConfiguredProxy implements AutoCloseable {
     /** The schedule of a check that changes an endpoint's status with each result. */
     static final String QUICK = "interval: 100ms, unhealthy: 1, healthy: 1";
@@ -35,7 +36,7 @@ final class ConfiguredProxy implements AutoCloseable {
     }
 
     ConfiguredProxy(IoTransport transport) {
-        proxy = new Proxy(/* workers= */ 1, transport, _ -> {});
+        proxy = new Proxy(TestWorkers.orElse(1), transport, _ -> {});
     }
 
     /** Serves a pool, written as the content of a flow mapping, behind a listener of that protocol. */
@@ -59,7 +60,7 @@ final class ConfiguredProxy implements AutoCloseable {
         proxy.swap(compiler.compile(RunningNode.read(yaml), ++revision));
     }
 
-    /** Waits until the worker has these statuses for the pool's endpoints, in the configured order. */
+    /** Waits until the proxy has these statuses for the pool's endpoints, in the configured order. */
     void awaitHealth(EndpointHealth... expected) throws Exception {
         Await.until(() -> List.of(expected) + ", not " + health(), () -> health().equals(List.of(expected)));
     }

@@ -14,6 +14,7 @@ import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.telemetry.EventLog;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 
 /** A proxy that serves a configuration file as {@code headgate run} does. */
 public final class RunningProxy implements AutoCloseable {
-    private final Proxy proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, _ -> {});
     private final TaskSupervisor tasks = new TaskSupervisor();
     private final DnsNode dns = new DnsNode(1, "", proxy.health(), new EventLog(InstantSource.system()), tasks);
     private final List<String> log = new ArrayList<>();

@@ -53,10 +53,10 @@ class ProxyHandoverTest {
     Path folder;
 
     @AutoClose
-    private final RunningProxy old = new RunningProxy(4);
+    private final RunningProxy old = RunningProxy.withExactly(4);
 
     @AutoClose
-    private final RunningProxy next = new RunningProxy(3);
+    private final RunningProxy next = RunningProxy.withExactly(3);
 
     private InheritedSockets passed() throws IOException {
         Path path = folder.resolve("door");

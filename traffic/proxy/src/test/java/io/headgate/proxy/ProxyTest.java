@@ -29,6 +29,7 @@ import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.VirtualHost;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -64,7 +65,7 @@ class ProxyTest {
             false);
 
     private final List<HttpServer> servers = new ArrayList<>();
-    private final Proxy proxy = new Proxy(2, IoTransport.AUTO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(2), IoTransport.AUTO, _ -> {});
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

@@ -86,7 +86,7 @@ final class WriterChangeTest {
 
     @Test
     void allOf32WorkersFollowOnceTheCallReturns() throws Exception {
-        try (var large = new RunningProxy(32)) {
+        try (var large = RunningProxy.withExactly(32)) {
             large.proxy().followWriters(Map.of(STORE, "west"));
             large.proxy().swap(tied(SnapshotBuilder.to(east, west).build(), FORWARD));
             assertThat(large.get("/").body()).isEqualTo("west");

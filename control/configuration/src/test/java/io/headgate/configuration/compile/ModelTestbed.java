@@ -25,6 +25,7 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -56,7 +57,7 @@ final class ModelTestbed implements AutoCloseable {
     private static final RouteConfig ROUTE =
             DEFAULTS.hosts().getFirst().routes().getFirst();
 
-    private final Proxy proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, _ -> {});
     private final SnapshotCompiler compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<HttpServer> servers = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.tls.ManagedCertificates;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -39,7 +40,7 @@ final class TlsTestbed implements AutoCloseable {
 
     private final Path directory;
     private final Queue<ProxyEvent> events = new ConcurrentLinkedQueue<>();
-    private final Proxy proxy = new Proxy(2, IoTransport.AUTO, events::add);
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(2), IoTransport.AUTO, events::add);
     private final SnapshotCompiler compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
     private final int httpPort = FreePorts.next();
     private final int httpsPort = FreePorts.next();

@@ -8,6 +8,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,7 +25,7 @@ final class TunnelTimeoutTest {
     void anIdleTunnelIsClosedOnBothSides() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         int port = FreePorts.next();
-        try (var proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+        try (var proxy = new Proxy(TestWorkers.orElse(1), IoTransport.NIO, _ -> {});
                 var listening = new ServerSocket(0, 1, loopback)) {
             Configuration configuration = TestConfigurations.valid("""
                     listeners: { web: { bind: "127.0.0.1:%d" } }

@@ -11,6 +11,7 @@ import io.headgate.handover.UnixListenSocket;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.Counterparts;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -41,7 +42,7 @@ final class UnixListenerTest {
 
     private final Path directory;
     private final Path socket;
-    private final Proxy proxy = new Proxy(2, IoTransport.EPOLL, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(2), IoTransport.EPOLL, _ -> {});
     private long revision;
 
     UnixListenerTest(@TempDir Path directory) {

@@ -15,6 +15,7 @@ import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,7 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy with one event loop between curl and a scripted endpoint, for tests of filters. */
+/** A proxy between curl and a scripted endpoint, for tests of filters. */
 public final class CurlFilterFixture implements AutoCloseable {
     /** The HTTP version that curl uses. */
     public enum ClientProtocol {
@@ -62,8 +63,8 @@ public final class CurlFilterFixture implements AutoCloseable {
         }
     }
 
-    private final Proxy proxy =
-            new Proxy(1, IoTransport.NIO, _ -> {}, new SharedResources(SharedResources.BASE_HEAP_BYTES));
+    private final Proxy proxy = new Proxy(
+            TestWorkers.orElse(1), IoTransport.NIO, _ -> {}, new SharedResources(SharedResources.BASE_HEAP_BYTES));
     private final int port = FreePorts.next();
     private final ServerSocket endpoint = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private volatile EndpointScript script = _ -> {};

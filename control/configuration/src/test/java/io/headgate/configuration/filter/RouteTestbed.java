@@ -14,6 +14,7 @@ import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.StubBackend;
 import io.headgate.testkit.StubBackend.Reply;
 import io.headgate.testkit.StubBackend.Request;
+import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
@@ -37,8 +38,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 public final class RouteTestbed implements AutoCloseable {
     private final Version version;
     private final HttpClient client;
-    private final Proxy proxy =
-            new Proxy(1, IoTransport.NIO, _ -> {}, new SharedResources(SharedResources.BASE_HEAP_BYTES));
+    private final Proxy proxy = new Proxy(
+            TestWorkers.orElse(1), IoTransport.NIO, _ -> {}, new SharedResources(SharedResources.BASE_HEAP_BYTES));
     private final int port = FreePorts.next();
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> mirrored = new LinkedBlockingQueue<>();

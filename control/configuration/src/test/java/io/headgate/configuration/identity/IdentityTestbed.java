@@ -16,6 +16,7 @@ import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.ProcessTree;
+import io.headgate.testkit.TestWorkers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -49,7 +50,7 @@ final class IdentityTestbed implements AutoCloseable {
     final BlockingQueue<String> mirrored = new LinkedBlockingQueue<>();
 
     final BlockingQueue<ProxyEvent> events = new LinkedBlockingQueue<>();
-    final Proxy proxy = new Proxy(1, IoTransport.AUTO, events::add);
+    final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, events::add);
 
     private final Path directory;
     private final SnapshotCompiler compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));

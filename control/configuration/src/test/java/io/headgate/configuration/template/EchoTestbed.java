@@ -13,6 +13,7 @@ import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.StubBackend;
 import io.headgate.testkit.StubBackend.Reply;
 import io.headgate.testkit.StubBackend.Request;
+import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +41,7 @@ public final class EchoTestbed implements AutoCloseable {
         }
     }
 
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.NIO, _ -> {});
     private final int plainPort = FreePorts.next();
     private final int securePort = FreePorts.next();
     private final StubBackend app;

@@ -11,6 +11,7 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.telemetry.EventLog;
 import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -45,7 +46,7 @@ class HealthGossipNodeTest {
         var ofB = new PresenceFollower("b", "west", data, events);
         List.of(ofA, ofB).forEach(each -> each.update(nodes -> nodes.reported(reports, 0)));
         var answer = new CompletableFuture<List<String>>();
-        try (var proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
+        try (var proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, _ -> {});
                 var a = new HealthGossipNode("a", east, secrets(), proxy, ofA, writers, events, new TaskSupervisor())) {
             ofA.listen(nodes -> {
                 if (nodes.deserted().contains("west")) {

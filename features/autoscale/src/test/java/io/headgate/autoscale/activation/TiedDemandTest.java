@@ -15,6 +15,7 @@ import io.headgate.configuration.model.PoolConfig;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -40,7 +41,7 @@ final class TiedDemandTest {
             new SnapshotCompiler("east", PersistenceSecretSource.lasting(new byte[32]), List.of(queues));
 
     @AutoClose
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.NIO, _ -> {});
 
     @AutoClose
     private final ServerSocket east = endpoint();

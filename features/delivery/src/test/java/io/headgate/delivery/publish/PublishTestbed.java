@@ -23,6 +23,7 @@ import io.headgate.events.machine.MemoryEventStore;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,7 +52,7 @@ final class PublishTestbed implements AutoCloseable {
 
     private final MemoryEventStore store = new MemoryEventStore(() -> 1_000);
     private final Map<String, CompletableFuture<TopicLog>> logs = new ConcurrentHashMap<>();
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.NIO, _ -> {});
     private final SnapshotCompiler compiler = new SnapshotCompiler(
             "", PersistenceSecretSource.lasting(new byte[32]), List.of(new PublishProvider(this::log)));
     private final ReferencedFiles files =

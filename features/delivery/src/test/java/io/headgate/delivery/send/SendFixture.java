@@ -20,6 +20,7 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.resolve.LookupResult;
 import io.headgate.store.Bytes;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.TestWorkers;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.URI;
@@ -38,7 +39,7 @@ final class SendFixture implements AutoCloseable {
     static final EventId ID = new EventId(3, new EventPosition(0, 1207), 1_800_000_000_000L);
     static final int MAX_CONNECTIONS = 64;
 
-    final Proxy proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
+    final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, _ -> {});
     final Map<String, CompletableFuture<LookupResult>> names = new ConcurrentHashMap<>();
     final HttpSubscriberClient client = new HttpSubscriberClient(
             proxy, new ConnectionRules(config(null, "127.0.0.0/8"), Set.of()), this::find, MAX_CONNECTIONS);

@@ -22,6 +22,7 @@ import io.headgate.pki.CertifiedKey;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -68,7 +69,7 @@ public final class TranslationTestbed implements AutoCloseable {
 
     private final ClusterTranslator translator;
     private final ClusterState cluster = new ClusterState();
-    private final Proxy proxy = new Proxy(1, IoTransport.AUTO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, _ -> {});
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<EchoBackend> backends = new ArrayList<>();
     private final Map<String, InetSocketAddress> addresses = new HashMap<>();

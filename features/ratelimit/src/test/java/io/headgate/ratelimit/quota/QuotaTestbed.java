@@ -19,6 +19,7 @@ import io.headgate.ratelimit.RateLimits;
 import io.headgate.ratelimit.quota.QuotaAdmin.PeriodChoice;
 import io.headgate.ratelimit.usage.UsageSyncLoop;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +52,7 @@ final class QuotaTestbed implements AutoCloseable {
 
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private final RateLimits limits = new RateLimits(() -> new byte[16], System::nanoTime, new TaskSupervisor());
-    private final Proxy proxy = new Proxy(2, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(2), IoTransport.NIO, _ -> {});
     private final int port = FreePorts.next();
     private final int plainPort = FreePorts.next();
     private final HttpServer slow = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -4,6 +4,7 @@ import static io.headgate.proxy.testing.ScriptedEndpoint.ok;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.EndpointLimits;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.FilterResult;
@@ -95,6 +96,11 @@ final class SubrequestTest {
         proxy.serve(pool.filters(asking(SnapshotBuilder.POOL, "/check", LONG)));
     }
 
+    /** Below the connection limit, a client on another worker would get a new connection. */
+    private void serveOverOneConnection(ScriptedEndpoint service) throws IOException {
+        serve(SnapshotBuilder.to(service).endpointLimits(new EndpointLimits(/* connections= */ 1, 1000, 1000)));
+    }
+
     private String result() throws IOException {
         return proxy.get("/").body();
     }
@@ -107,7 +113,7 @@ final class SubrequestTest {
     @EnumSource(TestClient.Version.class)
     void subrequestsShareAKeptConnection(TestClient.Version version) throws IOException {
         try (var service = ScriptedEndpoint.saying("yes")) {
-            serve(SnapshotBuilder.to(service));
+            serveOverOneConnection(service);
             for (int i = 0; i < 3; i++) {
                 try (TestClient client = connect(version)) {
                     assertThat(client.post("").answer().body()).isEqualTo("200 yes");
@@ -152,7 +158,7 @@ final class SubrequestTest {
                 self.receive(wire);
             }
         })) {
-            serve(SnapshotBuilder.to(service));
+            serveOverOneConnection(service);
             assertThat(result()).isEqualTo("200 yes");
             assertThat(result()).isEqualTo("200 yes");
             assertThat(result()).isEqualTo("reset");

@@ -57,7 +57,7 @@ final class FileTransferTest {
     @TempDir
     private Path directory;
 
-    private final RunningProxy proxy = new RunningProxy(1);
+    private final RunningProxy proxy = RunningProxy.withExactly(1);
     private ObservedFileOpener disk = new ObservedFileOpener(FileOpener.system());
     private HttpClient client;
     private String origin = "";

@@ -29,6 +29,7 @@ import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.tls.ServerTls;
 import io.headgate.proxy.upstream.Pool;
 import io.headgate.proxy.upstream.UpstreamTls;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,14 +42,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Headgate in this process, with one worker, one listener and one pool; each setting has a default until {@link
+ * A Headgate in this process, with one listener and one pool; each setting has a default until {@link
  * #serve}.
  */
 public final class Http2ProxyFixture implements AutoCloseable {
     /** All since the beginning. */
     public final List<ProxyEvent> events = new CopyOnWriteArrayList<>();
 
-    private final Proxy proxy = new Proxy(1, IoTransport.AUTO, events::add);
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, events::add);
 
     public Pool.Protocol protocol = Pool.Protocol.HTTP2;
 

@@ -8,6 +8,7 @@ import io.headgate.proxy.io.IoTransport;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -24,15 +25,20 @@ public final class RunningProxy implements AutoCloseable {
     private final List<HealthUpdate> verdicts = new CopyOnWriteArrayList<>();
     private final Proxy proxy;
 
-    /** @param workers event loops; 1 where a test counts what one loop does */
+    /** Starts that many workers, unless {@link TestWorkers} has another number. */
     public RunningProxy(int workers) {
-        this(workers, IoTransport.AUTO);
+        this(TestWorkers.orElse(workers), IoTransport.AUTO);
     }
 
-    /** With {@link IoTransport#NIO}, successive connections go to successive workers. */
+    /** Starts exactly that many workers. With {@link IoTransport#NIO}, they get connections in rotation. */
     public RunningProxy(int workers, IoTransport transport) {
         proxy = new Proxy(workers, transport, events::add, new SharedResources(SharedResources.BASE_HEAP_BYTES));
         proxy.health().subscribe(Runnable::run, verdicts::addAll);
+    }
+
+    /** Returns a proxy for a test that depends on the number of workers. */
+    public static RunningProxy withExactly(int workers) {
+        return new RunningProxy(workers, IoTransport.AUTO);
     }
 
     public Proxy proxy() {

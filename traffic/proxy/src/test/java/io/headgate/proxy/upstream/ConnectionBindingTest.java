@@ -133,7 +133,8 @@ class ConnectionBindingTest {
     @ParameterizedTest
     @ValueSource(strings = {"Authorization: Basic x", "Proxy-Authorization: NTLM alice"})
     void otherCredentialsLeaveTheConnectionShared(String header) throws Exception {
-        proxy.serve(SnapshotBuilder.to(endpoint));
+        // Below the connection limit, a client on another worker would get a new connection.
+        proxy.serve(limitedTo(1));
         try (TestClient client = connect()) {
             assertThat(user(client, header)).isEqualTo(ANONYMOUS);
             assertThat(proxy.get("/").body()).isEqualTo(ANONYMOUS);

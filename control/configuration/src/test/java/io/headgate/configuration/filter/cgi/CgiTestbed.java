@@ -17,6 +17,7 @@ import io.headgate.testkit.Await;
 import io.headgate.testkit.Counterparts;
 import io.headgate.testkit.FreePorts;
 import io.headgate.testkit.ProcessTree;
+import io.headgate.testkit.TestWorkers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class CgiTestbed implements AutoCloseable {
     private final Path directory;
     private final Queue<ProxyEvent> events = new ConcurrentLinkedQueue<>();
-    private final Proxy proxy = new Proxy(1, IoTransport.AUTO, events::add);
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.AUTO, events::add);
     private final int port = FreePorts.next();
     private final List<Process> servers = new ArrayList<>();
     private @Nullable Configuration configuration;

@@ -12,6 +12,7 @@ import io.headgate.configuration.model.Configuration;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import io.headgate.testkit.TrustingTls;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -46,7 +47,7 @@ final class CorsFilterTest {
 
     private final Version version;
     private final HttpClient client;
-    private final Proxy proxy = new Proxy(2, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(2), IoTransport.NIO, _ -> {});
     private final int port = FreePorts.next();
     private final int endpointPort = FreePorts.next();
     private long revision;

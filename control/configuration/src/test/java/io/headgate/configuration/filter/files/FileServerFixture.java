@@ -12,6 +12,7 @@ import io.headgate.proxy.Proxy;
 import io.headgate.proxy.files.FileCounter;
 import io.headgate.proxy.io.IoTransport;
 import io.headgate.testkit.FreePorts;
+import io.headgate.testkit.TestWorkers;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.URI;
@@ -27,7 +28,7 @@ import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy with one event loop that serves a directory, and a client for it. */
+/** A proxy that serves a directory, and a client for it. */
 final class FileServerFixture implements AutoCloseable {
     static final String MODIFIED = "Sun, 06 Nov 1994 08:49:37 GMT";
     static final String EARLIER = "Sun, 06 Nov 1994 08:49:36 GMT";
@@ -38,7 +39,7 @@ final class FileServerFixture implements AutoCloseable {
     final int tlsPort = FreePorts.next();
 
     private final int endpointPort = FreePorts.next();
-    private final Proxy proxy = new Proxy(1, IoTransport.NIO, _ -> {});
+    private final Proxy proxy = new Proxy(TestWorkers.orElse(1), IoTransport.NIO, _ -> {});
     private final Path root;
     private final HttpClient client;
     private @Nullable Configuration configuration;
