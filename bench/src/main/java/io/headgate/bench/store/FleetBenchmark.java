@@ -123,6 +123,7 @@ public final class FleetBenchmark {
                     trial.rollOut();
                 }
                 trial.loseAThird();
+                trial.enforceLimits(seconds);
             }
         }
     }

@@ -88,6 +88,16 @@ final class FleetTrial {
         }
     }
 
+    /** Replaces the killed clients, and runs a global limit and then a quota on all of them. */
+    void enforceLimits(int seconds) throws IOException {
+        survivors.execute("start", clients);
+        survivors.execute("await-nodes", clients);
+        results.accept(
+                "global limit: worst of 1,000 keys, % of the rate",
+                (double) survivors.execute("global-limit", seconds));
+        results.accept("quota: all have the exact total, s", survivors.execute("quota", seconds) / 1e3);
+    }
+
     private void executeOnAll(String command, int number) throws IOException {
         survivors.execute(command, number);
         victims.execute(command, number);

@@ -35,8 +35,8 @@ public final class WriterGossip {
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int FAN_OUT = 3;
 
-    /** With one more record and the encryption, a datagram still fits into 1,400 bytes. */
-    private static final int FULL_BYTES = 800;
+    /** With one more record and the encryption, a datagram still fits into an MTU of 1,280 bytes. */
+    private static final int FULL_BYTES = 600;
 
     private Map<String, WriterRecord> sent = Map.of();
     private long sentNanos;

@@ -91,6 +91,8 @@ final class LightweightFleet {
                 await(command, node -> node.nodes().stream().allMatch(report -> report.revision() == number));
             case "await-lost" -> awaitLost(number);
             case "lost-leases" -> lostLeases();
+            case "global-limit" -> LightweightLimits.worstPercentOfGlobalLimit(nodes, number);
+            case "quota" -> LightweightLimits.quotaDelayMillis(nodes, directory, number);
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };
     }

@@ -64,6 +64,10 @@ final class LightweightNode implements AutoCloseable {
                 """.formatted(text);
     }
 
+    StoreAddress store() {
+        return client::open;
+    }
+
     List<NodeReport> nodes() {
         return source.nodes();
     }
