@@ -24,8 +24,9 @@ import java.util.stream.IntStream;
  * ShareLayout}. A negotiated part replaces the default part for keys of which some node wants more. So a client that
  * uses one node of 50 gets its whole limit there, and not a fiftieth.
  *
- * <p>A key is divided among the nodes that it involves. The default parts of all other nodes count as in use, and do
- * not grow: a node whose default part grows is involved in every key.
+ * <p>A key is divided among the nodes that it involves. The parts of all other nodes count as in use, and do not
+ * grow: a node whose default part grows, or whose {@link YieldedKeys} change, is involved in every key that it is not
+ * going to yield.
  */
 public final class DivisionRound {
     /** The fraction of the rate reserved for all floors together. */
@@ -41,11 +42,19 @@ public final class DivisionRound {
     private final List<ShareFraction> floorsInUse;
     private final ShareFraction reserved;
     private final ShareLayout layout;
-    private final long defaultRatesInUse;
-    private final long defaultBurstsInUse;
+
+    /** The sums of the default parts in use, by the keys to which they do not apply. Most nodes have the same set. */
+    private final Map<YieldedKeys, Total> defaultsInUse = new HashMap<>();
 
     /** The next negotiated parts of the nodes for which they change, by position. */
     private final Map<Integer, SortedMap<String, ShareFraction>> changed = new HashMap<>();
+
+    /** A sum of parts, which is not capped at the whole. */
+    private record Total(long rate, long burst) {
+        Total plus(Total other) {
+            return new Total(rate + other.rate, burst + other.burst);
+        }
+    }
 
     DivisionRound(Limit limit, NegotiatedKeys keys, ReturningNodes returning) {
         this.limit = limit;
@@ -53,10 +62,10 @@ public final class DivisionRound {
         this.returning = returning;
         nodes = keys.nodes();
         floorsInUse = nodes.stream().map(node -> node.inUse().floor()).toList();
-        defaultRatesInUse =
-                nodes.stream().mapToLong(node -> node.inUse().rest().rate()).sum();
-        defaultBurstsInUse =
-                nodes.stream().mapToLong(node -> node.inUse().rest().burst()).sum();
+        for (NodeShare node : nodes) {
+            ShareFraction rest = node.inUse().rest();
+            defaultsInUse.merge(node.inUse().yielded(), new Total(rest.rate(), rest.burst()), Total::plus);
+        }
         long slots = slots(nodes.size());
         ShareFraction floor = limit.token() * slots <= FLOOR_BURST
                 ? new ShareFraction(FLOOR_RATE / slots, limit.token())
@@ -88,29 +97,39 @@ public final class DivisionRound {
     }
 
     /** @param room the number of negotiated keys that the other limits leave for this one */
-    List<LimitShare> shares(int room) {
-        keys.admit(layout.holders(), room);
+    List<LimitShare> shares(int room, long nowNanos) {
+        keys.admit(layout, room, nowNanos);
         List<ShareFraction> floors = floors();
         List<ShareFraction> rest = stepLeased(nodes, layout.leased(), LimitShare::rest, layout.defaults());
-        var present = new BitSet();
-        var alwaysInvolved = new BitSet();
+        var involvedIfYielded = new BitSet();
+        var involvedOtherwise = new BitSet();
         for (int i = 0; i < nodes.size(); i++) {
-            boolean isGrowing = !nodes.get(i).inUse().rest().covers(rest.get(i));
-            present.set(i, nodes.get(i).node().isThere());
-            alwaysInvolved.set(i, layout.holders().get(i) || isGrowing);
+            LimitShare used = nodes.get(i).inUse();
+            boolean mayGrow = !used.rest().covers(rest.get(i))
+                    || (!used.yielded().isEmpty() && !used.yielded().equals(yielded(i)));
+            involvedIfYielded.set(i, nodes.get(i).ignoresYieldedKeys());
+            involvedOtherwise.set(i, layout.holders().get(i) || mayGrow);
         }
         for (NegotiatedKeys.Key key : keys.unsettled()) {
-            divide(key, key.nodesWith(layout.involvesAllNodes(key.text()) ? present : alwaysInvolved), rest);
+            boolean isYielded = keys.yielded().contains(key.text());
+            divide(key, key.nodesWith(isYielded ? involvedIfYielded : involvedOtherwise), rest);
         }
         return IntStream.range(0, nodes.size())
                 .mapToObj(i -> share(i, floors.get(i), rest.get(i)))
                 .toList();
     }
 
+    private YieldedKeys yielded(int position) {
+        return nodes.get(position).node().demand().knowsYieldedKeys() ? keys.yielded() : YieldedKeys.NONE;
+    }
+
     private LimitShare share(int position, ShareFraction floor, ShareFraction rest) {
         LimitShare current = nodes.get(position).current();
-        return changed.containsKey(position) || !floor.equals(current.floor()) || !rest.equals(current.rest())
-                ? new LimitShare(floor, rest, changed.getOrDefault(position, current.keys()))
+        return changed.containsKey(position)
+                        || !floor.equals(current.floor())
+                        || !rest.equals(current.rest())
+                        || !yielded(position).equals(current.yielded())
+                ? new LimitShare(floor, rest, changed.getOrDefault(position, current.keys()), yielded(position))
                 : current;
     }
 
@@ -126,25 +145,33 @@ public final class DivisionRound {
 
     /** Returns the largest total of leased parts in use, over all keys that have floors. */
     private ShareFraction leasedInUse() {
-        ShareFraction most = defaultsInUseOutside(List.of());
+        ShareFraction most = sum(nodes.stream().map(node -> node.inUse().rest()).toList());
         for (NegotiatedKeys.Key key : keys.negotiated()) {
             if (limit.hasFloor(key.text())) {
                 List<NodeShare> involved = at(key.nodesWith(new BitSet()));
                 ShareFraction inside = sum(involved.stream()
                         .map(node -> node.inUse().leased(key.text()))
                         .toList());
-                most = most.most(sum(List.of(inside, defaultsInUseOutside(involved))));
+                most = most.most(sum(List.of(inside, inUseOutside(key.text(), involved))));
             }
         }
         return most;
     }
 
-    private ShareFraction defaultsInUseOutside(List<NodeShare> involved) {
-        long rate = defaultRatesInUse;
-        long burst = defaultBurstsInUse;
+    /** Returns the part of a key that all other nodes may be using. None of them lists it. */
+    private ShareFraction inUseOutside(String key, List<NodeShare> involved) {
+        long rate = 0;
+        long burst = 0;
+        for (var group : defaultsInUse.entrySet()) {
+            if (!group.getKey().contains(key)) {
+                rate += group.getValue().rate;
+                burst += group.getValue().burst;
+            }
+        }
         for (NodeShare node : involved) {
-            rate -= node.inUse().rest().rate();
-            burst -= node.inUse().rest().burst();
+            ShareFraction counted = node.inUse().unlisted(key);
+            rate -= counted.rate();
+            burst -= counted.burst();
         }
         return new ShareFraction(Math.min(WHOLE, rate), Math.min(WHOLE, burst));
     }
@@ -152,11 +179,11 @@ public final class DivisionRound {
     private void divide(NegotiatedKeys.Key key, int[] positions, List<ShareFraction> rest) {
         String text = key.text();
         List<NodeShare> involved = at(positions);
-        var targets = new KeyTargets(text, layout, involved, positions);
-        boolean involvesAll = layout.involvesAllNodes(text);
+        boolean involvesAll = !layout.isConcentrated() && !keys.yielded().contains(text);
+        var targets = new KeyTargets(text, layout, involved, positions, involvesAll);
         // The bases of absent nodes stay free, or each would have to list every key when it returns.
-        ShareFraction outside = defaultsInUseOutside(involved)
-                .most(layout.base().times(involvesAll ? 0 : nodes.size() - involved.size()));
+        ShareFraction outside =
+                inUseOutside(key.text(), involved).most(layout.base().times(nodes.size() - involved.size()));
         List<ShareFraction> parts = stepLeased(
                 involved,
                 layout.leased(text).minus(outside),
@@ -170,7 +197,8 @@ public final class DivisionRound {
             // A node measures the admitted requests only of the keys that it lists.
             boolean isMeasured = !key.hasCooledDown()
                     && (involvesAll || (before != null && node.wanted().containsKey(text)));
-            ShareFraction after = isMeasured || !parts.get(i).equals(rest.get(positions[i])) ? parts.get(i) : null;
+            ShareFraction unlisted = yielded(positions[i]).contains(text) ? ShareFraction.NONE : rest.get(positions[i]);
+            ShareFraction after = isMeasured || !parts.get(i).equals(unlisted) ? parts.get(i) : null;
             if (!Objects.equals(before, after)) {
                 changed.computeIfAbsent(
                                 positions[i], _ -> new TreeMap<>(node.current().keys()))

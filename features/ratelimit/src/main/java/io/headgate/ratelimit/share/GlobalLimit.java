@@ -443,14 +443,13 @@ public final class GlobalLimit {
     ShareActivity activity() {
         SortedSet<String> busy = new TreeSet<>();
         SortedSet<String> quiet = new TreeSet<>();
-        for (long key : negotiated) {
-            KeyDemand demand = demands.get(key);
-            if (demand != null && demand.isBusy()) {
+        demands.forEach((key, demand) -> {
+            if (demand.isBusy()) {
                 busy.add(text(key));
-            } else if (demand != null && demand.isQuiet() && lastWanted.containsKey(text(key))) {
+            } else if (demand.isQuiet() && isNegotiated(key) && lastWanted.containsKey(text(key))) {
                 quiet.add(text(key));
             }
-        }
+        });
         SortedMap<String, KeyBans.Tally> tallies = new TreeMap<>();
         KeyBans its = bans;
         if (its != null) {

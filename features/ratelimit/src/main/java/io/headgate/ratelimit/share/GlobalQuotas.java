@@ -47,12 +47,18 @@ public record GlobalQuotas(RateShare whole, SortedMap<Long, RateShare> overrides
     TokenAmounts capacity(LimitShare share) {
         Map<Long, ShareFraction> parts = HashMap.newHashMap(share.keys().size());
         share.keys().forEach((key, part) -> parts.put(GlobalLimit.key(key), part));
-        return TokenAmounts.of(
-                (double) share.floor().plus(share.rest()).burst() / ShareFraction.WHOLE,
-                LongStream.concat(parts.keySet().stream().mapToLong(Long::longValue), overriddenKeys()),
-                key -> (double) withFloor(share, key, parts.getOrDefault(key, share.rest()))
-                                .burst()
-                        / ShareFraction.WHOLE);
+        overriddenKeys().forEach(key -> parts.put(key, share.leased(GlobalLimit.text(key))));
+        TokenAmounts listed = TokenAmounts.of(
+                -1,
+                parts.keySet().stream().mapToLong(Long::longValue),
+                key -> burst(withFloor(share, key, parts.getOrDefault(key, share.rest()))));
+        TokenAmounts unlisted = TokenAmounts.of(
+                burst(share.floor().plus(share.rest())), share.yielded().keys(), _ -> burst(share.floor()));
+        return listed.combine(unlisted, (own, usual) -> own < 0 ? usual : own);
+    }
+
+    private static double burst(ShareFraction part) {
+        return (double) part.burst() / ShareFraction.WHOLE;
     }
 
     /** Returns the fraction of each key's burst that its whole rate refills in a time. */

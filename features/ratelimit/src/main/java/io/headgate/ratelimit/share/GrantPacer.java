@@ -19,6 +19,9 @@ final class GrantPacer {
     /** The cost of one listed key. The budget amounts to about 500 kB a second. */
     private static final long NANOS_PER_PART = TimeUnit.SECONDS.toNanos(1) / 12_000;
 
+    /** The cost of one yielded key. For these, the budget amounts to about 2 MB a second. */
+    private static final long NANOS_PER_YIELDED_KEY = NANOS_PER_PART / 16;
+
     /** The budget that may be spent in advance, so that an isolated change is not delayed. */
     private static final long CREDIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -49,10 +52,15 @@ final class GrantPacer {
         return paidNanos == null ? 0 : Math.max(0, paidNanos - nowNanos);
     }
 
+    /** Returns the time until a set may change again. That rewrites all grants, and may take half of the budget. */
+    static long batchNanos(YieldedKeys yielded, int nodes) {
+        return Math.max(PACE_NANOS, 2 * NANOS_PER_YIELDED_KEY * yielded.size() * nodes);
+    }
+
     private static long costNanos(Collection<LimitShare> shares) {
-        return NANOS_PER_PART
-                * shares.stream()
-                        .mapToLong(share -> Math.max(0, share.keys().size() - NegotiatedKeys.MIN_KEYS))
-                        .sum();
+        return shares.stream()
+                .mapToLong(share -> NANOS_PER_PART * Math.max(0, share.keys().size() - NegotiatedKeys.MIN_KEYS)
+                        + NANOS_PER_YIELDED_KEY * share.yielded().size())
+                .sum();
     }
 }

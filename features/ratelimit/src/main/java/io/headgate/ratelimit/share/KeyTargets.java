@@ -24,13 +24,15 @@ final class KeyTargets {
     private final List<NodeShare> nodes;
     private final int[] positions;
     private final long token;
+    private final boolean involvesAllNodes;
 
     /** @param positions the position of each of these nodes in the layout */
-    KeyTargets(String key, ShareLayout layout, List<NodeShare> nodes, int[] positions) {
+    KeyTargets(String key, ShareLayout layout, List<NodeShare> nodes, int[] positions, boolean involvesAllNodes) {
         this.key = key;
         this.layout = layout;
         this.nodes = nodes;
         this.positions = positions;
+        this.involvesAllNodes = involvesAllNodes;
         token = layout.limit().token(key);
     }
 
@@ -41,7 +43,7 @@ final class KeyTargets {
     List<ShareFraction> byDemand() {
         List<ShareFraction> current =
                 nodes.stream().map(node -> node.current().leased(key)).toList();
-        return layout.involvesAllNodes(key)
+        return involvesAllNodes
                 ? divide(layout.leased(key), layout.floor(key), demands(), current)
                 : divideReserve(
                         current.stream().map(part -> part.minus(layout.base())).toList());
@@ -116,7 +118,6 @@ final class KeyTargets {
     /** Returns whether the parts leave room for the floor of a new node, and leave little of a reserve unassigned. */
     private boolean fits(List<ShareFraction> parts, ShareFraction whole) {
         ShareFraction sum = ShareFraction.sum(parts);
-        return whole.covers(sum)
-                && (layout.involvesAllNodes(key) || whole.dividedBy(50).covers(whole.minus(sum)));
+        return whole.covers(sum) && (involvesAllNodes || whole.dividedBy(50).covers(whole.minus(sum)));
     }
 }

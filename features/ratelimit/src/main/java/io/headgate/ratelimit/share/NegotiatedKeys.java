@@ -4,8 +4,8 @@ import io.headgate.ratelimit.share.ShareDivider.Limit;
 import io.headgate.ratelimit.share.ShareDivider.Node;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,8 +15,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The divider's index of one limit's keys: which are negotiated, which nodes each involves, and which have to be
- * divided again. A new divider rebuilds it from the store. Sans-I/O; confined to one thread.
+ * The divider's index of one limit's keys: which are negotiated, which of those are yielded, which nodes each involves,
+ * and which have to be divided again. A new divider rebuilds it from the store. Sans-I/O; confined to one thread.
+ *
+ * <p>With equal parts, all nodes list a negotiated key. A large fleet can afford that for {@link #MIN_KEYS} keys. If
+ * there are more, those that are hot at a minority of the nodes become {@link YieldedKeys}. No other key does, because
+ * equal parts serve a client better that spreads its requests.
  */
 final class NegotiatedKeys {
     /** The number of keys that every limit may negotiate, whatever they cost. */
@@ -28,6 +32,9 @@ final class NegotiatedKeys {
     /** No key is added while all grants together list this many parts of the limit, at about 50 bytes each. */
     private static final int MAX_PARTS = 65_536;
 
+    /** Up to this many nodes can all list 1,000 keys. */
+    private static final int MEDIUM_FLEET = 64;
+
     /** A key stays negotiated for this long after the last node wanted more than its default part. */
     private static final long COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -37,10 +44,14 @@ final class NegotiatedKeys {
         private final BitSet involved = new BitSet();
         private final BitSet listing = new BitSet();
         private final BitSet needingMore = new BitSet();
+        private final BitSet hot = new BitSet();
         private long neededNanos;
         private boolean isNegotiated;
         private boolean hasCooledDown;
         private boolean isSettled;
+
+        /** Stays set after the key has left the yielded keys, until no node lists it. */
+        private boolean isYielded;
 
         private Key(String text, long nowNanos) {
             this.text = text;
@@ -73,9 +84,17 @@ final class NegotiatedKeys {
     private final List<NodeShare> nodes = new ArrayList<>();
     private @Nullable ShareLayout layout;
     private int count;
+    private YieldedKeys yielded = YieldedKeys.NONE;
+
+    /** The earliest time at which {@link #yielded} may change. */
+    private long nextBatchNanos;
 
     /** Indexes the records that have changed since the last call. */
     void update(String limit, SortedMap<String, Node> byName, long nowNanos) {
+        if (nodes.isEmpty()) {
+            yielded = storedYieldedKeys(limit, byName.values());
+            nextBatchNanos = nowNanos;
+        }
         if (!nodes.stream().map(NodeShare::name).toList().equals(List.copyOf(byName.keySet()))) {
             reset(limit, byName.keySet());
         }
@@ -97,15 +116,32 @@ final class NegotiatedKeys {
         }
         keys.values().removeIf(key -> key.involved.isEmpty());
         for (Key key : keys.values()) {
-            if (!key.needingMore.isEmpty()) {
+            boolean isInSet = yielded.contains(key.text);
+            boolean isLeaving = key.isYielded && !isInSet;
+            key.isYielded = isInSet || (isLeaving && !key.listing.isEmpty());
+            if (key.isYielded ? isLocal(key) : !key.needingMore.isEmpty()) {
                 key.neededNanos = nowNanos;
             }
-            boolean hasCooledDown = nowNanos - key.neededNanos >= COOLDOWN_NANOS;
+            boolean hasCooledDown = isLeaving || nowNanos - key.neededNanos >= COOLDOWN_NANOS;
             key.isSettled = key.isSettled && !haveDefaultsChanged && hasCooledDown == key.hasCooledDown;
             key.hasCooledDown = hasCooledDown;
-            key.isNegotiated = !key.listing.isEmpty() || (key.isNegotiated && !hasCooledDown);
+            key.isNegotiated = isInSet || !key.listing.isEmpty() || (key.isNegotiated && !hasCooledDown);
         }
         count = negotiated().size();
+    }
+
+    /** The grants of absent nodes may be hours old, so they count only after an outage. */
+    private static YieldedKeys storedYieldedKeys(String limit, Collection<Node> all) {
+        boolean isOutage = all.stream().noneMatch(Node::hasValidShare);
+        return YieldedKeys.of(all.stream()
+                .filter(node -> isOutage || node.hasValidShare())
+                .map(node -> node.given().limit(limit).yielded())
+                .distinct()
+                .flatMapToLong(YieldedKeys::keys));
+    }
+
+    private boolean isLocal(Key key) {
+        return !key.hot.isEmpty() && key.needingMore.cardinality() <= nodes.size() / 2;
     }
 
     private void reset(String limit, Set<String> names) {
@@ -115,6 +151,7 @@ final class NegotiatedKeys {
             key.involved.clear();
             key.listing.clear();
             key.needingMore.clear();
+            key.hot.clear();
         }
     }
 
@@ -126,6 +163,7 @@ final class NegotiatedKeys {
             key.listing.set(position, isListed);
             key.involved.set(position, isListed || node.wanted().containsKey(text));
             key.needingMore.set(position, node.needsMoreThanDefault(text));
+            key.hot.set(position, node.isHot(text));
             key.isSettled = false;
         }
     }
@@ -135,9 +173,9 @@ final class NegotiatedKeys {
         return nodes;
     }
 
-    /** Chooses the layout for the current nodes and keys. */
+    /** Chooses the layout for the current nodes. */
     ShareLayout layOut(Limit limit, ShareFraction floor, ShareFraction leased, boolean isRecovering) {
-        ShareLayout next = ShareLayout.of(limit, nodes, floor, leased, keys.size(), isRecovering, layout);
+        ShareLayout next = ShareLayout.of(limit, nodes, floor, leased, isRecovering);
         if (!next.equals(layout)) {
             keys.values().forEach(key -> key.isSettled = false);
         }
@@ -146,36 +184,81 @@ final class NegotiatedKeys {
     }
 
     /**
-     * Starts to negotiate more keys, highest demand first.
+     * Starts to negotiate more keys, and updates the yielded keys if that is due.
      *
-     * @param holders the nodes that will list every key
      * @param room the number of keys that the other limits leave for this one
      */
-    void admit(BitSet holders, int room) {
-        Map<Key, Long> candidates = new LinkedHashMap<>();
-
+    void admit(ShareLayout layout, int room, long nowNanos) {
+        int holders = layout.holders().cardinality();
+        boolean mayYield = holders > MEDIUM_FLEET
+                && keys.size() > MIN_KEYS
+                && nodes.stream().noneMatch(NodeShare::ignoresYieldedKeys);
+        boolean isBatchDue = nowNanos - nextBatchNanos >= 0 && !layout.isRecovering();
         int parts = 0;
-        for (Key key : keys.values()) {
-            if (key.isNegotiated) {
-                parts += Math.max(holders.cardinality(), key.involved.cardinality());
-            } else if (!key.needingMore.isEmpty()) {
-                candidates.put(
-                        key,
-                        key.needingMore.stream()
-                                .mapToLong(i -> nodes.get(i).wanted().getOrDefault(key.text, 0L))
-                                .sum());
-            }
+        int unyielded = 0;
+        for (Key key : negotiated()) {
+            parts += Math.max(key.isYielded ? 0 : holders, key.involved.cardinality());
+            unyielded += key.isYielded ? 0 : 1;
         }
-        var ranked = new ArrayList<>(candidates.entrySet());
-        ranked.sort(Map.Entry.comparingByValue(Comparator.reverseOrder()));
-        for (var candidate : ranked) {
+        for (Key key : candidates()) {
             if (count >= MIN_KEYS && (count >= Math.min(room, MAX_KEYS) || parts >= MAX_PARTS)) {
-                return;
+                break;
             }
-            candidate.getKey().isNegotiated = true;
-            count++;
-            parts += candidate.getKey().nodesWith(holders).length;
+            boolean willYield = mayYield && isLocal(key);
+            if (willYield ? isBatchDue : (!mayYield || unyielded < MIN_KEYS)) {
+                key.isNegotiated = true;
+                key.isSettled = false;
+                count++;
+                parts += willYield ? key.involved.cardinality() : key.nodesWith(layout.holders()).length;
+                unyielded += willYield ? 0 : 1;
+            }
         }
+        if (isBatchDue) {
+            setYielded(
+                    negotiated().stream()
+                            .filter(key -> (mayYield && isLocal(key)) || staysYielded(key))
+                            .toList(),
+                    nowNanos);
+        }
+    }
+
+    /** Returns the keys that wait for negotiation, highest demand first. */
+    private List<Key> candidates() {
+        return keys.values().stream()
+                .filter(key -> !key.isNegotiated && !key.needingMore.isEmpty())
+                .map(key -> Map.entry(key, unmetDemand(key)))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private long unmetDemand(Key key) {
+        return key.needingMore.stream()
+                .mapToLong(i -> nodes.get(i).wanted().getOrDefault(key.text, 0L))
+                .sum();
+    }
+
+    /** A key stays until the default parts are free again. Otherwise all nodes would have to list smaller ones. */
+    private boolean staysYielded(Key key) {
+        return yielded.contains(key.text)
+                && (!key.hasCooledDown
+                        || key.listing.stream()
+                                .mapToObj(i -> nodes.get(i).inUse())
+                                .anyMatch(share -> !share.rest().covers(share.leased(key.text))));
+    }
+
+    private void setYielded(List<Key> members, long nowNanos) {
+        YieldedKeys next = YieldedKeys.of(members.stream().mapToLong(key -> GlobalLimit.key(key.text)));
+        if (!next.equals(yielded)) {
+            yielded = next;
+            nextBatchNanos = nowNanos + GrantPacer.batchNanos(next, nodes.size());
+            keys.values().forEach(key -> key.isSettled = false);
+        }
+    }
+
+    /** Returns the keys that the next grants yield. */
+    YieldedKeys yielded() {
+        return yielded;
     }
 
     /** Returns the number of negotiated keys. */

@@ -21,6 +21,9 @@ record NodeShare(
         LimitShare inUse,
         SortedMap<String, Long> wanted,
         ShareActivity activity) {
+    /** A key is hot at a node that is asked for this many times its default part. */
+    private static final int HOT_FACTOR = 4;
+
     static NodeShare of(String name, Node node, String limit) {
         return new NodeShare(
                 name,
@@ -45,11 +48,26 @@ record NodeShare(
                 > inUse.floor().rate() + inUse.rest().rate();
     }
 
+    /** A run of requests is required, because a single one can exceed the default part of a slow limit many times. */
+    boolean isHot(String key) {
+        return activity.busy().contains(key)
+                && wanted.getOrDefault(key, 0L)
+                        > HOT_FACTOR * (inUse.floor().rate() + inUse.rest().rate());
+    }
+
+    /** Returns whether the node runs an older release, and so has to list the keys that the others yield. */
+    boolean ignoresYieldedKeys() {
+        return node.isThere() && !node.demand().knowsYieldedKeys();
+    }
+
     /** Returns whether both views have the same effect on a key that neither lists or wants. */
     boolean hasSameDefaults(NodeShare other) {
         return node.lease() == other.node.lease()
                 && node.hasValidShare() == other.node.hasValidShare()
                 && last.rest().equals(other.last.rest())
+                && ignoresYieldedKeys() == other.ignoresYieldedKeys()
+                && last.yielded().equals(other.last.yielded())
+                && inUse.yielded().equals(other.inUse.yielded())
                 && inUse.rest().equals(other.inUse.rest())
                 && inUse.floor().equals(other.inUse.floor());
     }

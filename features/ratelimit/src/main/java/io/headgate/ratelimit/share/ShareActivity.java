@@ -9,7 +9,7 @@ import java.util.SortedSet;
  * A node's report on one global rate limit, in addition to its demand: busy and quiet keys, saved tokens and tallies
  * for bans.
  *
- * @param busy the keys that are sending a run of requests to this node now
+ * @param busy the keys that are sending a run of requests to this node now; if not negotiated, of rejected ones
  * @param quiet the keys that have stopped sending, although their mean rate has not fallen yet
  * @param hasSavings whether the node has saved tokens with which to fill a larger share
  * @param tallies its contributions to audits, by key

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param activity has an entry for each of the node's global limits. Older releases write neither this nor the rest.
  * @param released the tokens that it gave up when it adopted the confirmed version, by limit
  * @param isStarting whether the process has not had a share yet
+ * @param knowsYieldedKeys whether the process obeys {@link LimitShare#yielded}
  */
 public record ShareDemand(
         long confirmed,
@@ -27,11 +28,13 @@ public record ShareDemand(
         SortedMap<String, SortedMap<String, Long>> wanted,
         SortedMap<String, ShareActivity> activity,
         SortedMap<String, TokenTransfer> released,
-        Boolean isStarting) {
+        Boolean isStarting,
+        Boolean knowsYieldedKeys) {
     public ShareDemand {
         activity = requireNonNullElse(activity, Collections.emptySortedMap());
         released = requireNonNullElse(released, Collections.emptySortedMap());
         isStarting = requireNonNullElse(isStarting, false);
+        knowsYieldedKeys = requireNonNullElse(knowsYieldedKeys, false);
         SortedMap<String, SortedMap<String, Long>> copy = new TreeMap<>();
         wanted.forEach((limit, keys) -> copy.put(limit, Collections.unmodifiableSortedMap(new TreeMap<>(keys))));
         wanted = Collections.unmodifiableSortedMap(copy);

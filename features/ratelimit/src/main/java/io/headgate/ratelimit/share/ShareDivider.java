@@ -93,7 +93,13 @@ public final class ShareDivider {
      */
     public record Node(ShareGrant given, long lease, ShareDemand demand) {
         public static final ShareDemand SILENT = new ShareDemand(
-                0, 0, Collections.emptySortedMap(), Collections.emptySortedMap(), Collections.emptySortedMap(), false);
+                0,
+                0,
+                Collections.emptySortedMap(),
+                Collections.emptySortedMap(),
+                Collections.emptySortedMap(),
+                false,
+                false);
 
         boolean isThere() {
             return lease != 0;
@@ -207,6 +213,8 @@ public final class ShareDivider {
             // Another divider may have given away the parts that the tokens belonged to.
             pool = new TokenPool();
             poolTerm = view.term;
+            // It may also have yielded other keys.
+            keysByLimit.clear();
         }
         TreeSet<String> names = limits.stream().map(Limit::name).collect(Collectors.toCollection(TreeSet::new));
         pool.collect(view.nodes, names);
@@ -238,7 +246,7 @@ public final class ShareDivider {
         int total =
                 keysByLimit.values().stream().mapToInt(NegotiatedKeys::count).sum();
         var round = new DivisionRound(limit, keys, returning);
-        List<LimitShare> shares = round.shares(MAX_TOTAL_KEYS - total + keys.count());
+        List<LimitShare> shares = round.shares(MAX_TOTAL_KEYS - total + keys.count(), nowNanos);
         boolean isLevelling = round.needsLevelling();
         Set<String> negotiated =
                 keys.negotiated().stream().map(NegotiatedKeys.Key::text).collect(Collectors.toSet());

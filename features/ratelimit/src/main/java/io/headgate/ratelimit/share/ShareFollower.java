@@ -99,6 +99,7 @@ public final class ShareFollower implements AutoCloseable {
         @Override
         public void sync(boolean isPoll) {
             scheduler.run(isPoll);
+            memory.smallBursts().forEach(problems);
             for (String other : memory.drifting()) {
                 problems.accept(
                         "the clock of " + other + " or of this node drifts by more than 0.1%, so global rate limits"

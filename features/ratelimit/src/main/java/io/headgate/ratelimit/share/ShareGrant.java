@@ -22,21 +22,24 @@ import java.util.TreeSet;
  * @param before the maximum of the shares granted since the last confirmed version, which the node may use until it
  *     confirms this one. Limits and keys whose new share is at least as large are omitted.
  * @param deliveries by limit; older releases do not write them
+ * @param knowsYieldedKeys false if a divider of an older release wrote this grant
  */
 public record ShareGrant(
         long version,
         long lease,
         SortedMap<String, LimitShare> limits,
         SortedMap<String, LimitShare> before,
-        SortedMap<String, ShareDelivery> deliveries) {
+        SortedMap<String, ShareDelivery> deliveries,
+        Boolean knowsYieldedKeys) {
     /** The state of a node before its first grant. */
     public static final ShareGrant NOTHING = new ShareGrant(
-            0, 0, Collections.emptySortedMap(), Collections.emptySortedMap(), Collections.emptySortedMap());
+            0, 0, Collections.emptySortedMap(), Collections.emptySortedMap(), Collections.emptySortedMap(), true);
 
     public ShareGrant {
         limits = Collections.unmodifiableSortedMap(new TreeMap<>(limits));
         before = Collections.unmodifiableSortedMap(new TreeMap<>(before));
         deliveries = requireNonNullElse(deliveries, Collections.emptySortedMap());
+        knowsYieldedKeys = requireNonNullElse(knowsYieldedKeys, false);
     }
 
     static ShareGrant of(Bytes value) {
@@ -67,6 +70,17 @@ public record ShareGrant(
         return with != 0 && with == lease ? most : most.withoutLease();
     }
 
+    /**
+     * Returns whether this grant may hand back parts that the node has yielded, and that other nodes still use. An older
+     * divider assumes that the node has never given them up. Under a new lease, it grants only parts that are free.
+     */
+    boolean overlooksYieldedKeysOf(ShareGrant adopted) {
+        return !knowsYieldedKeys
+                && lease == adopted.lease
+                && adopted.limits.values().stream()
+                        .anyMatch(share -> !share.yielded().isEmpty());
+    }
+
     /** Returns the next version, which records the earlier shares that the node may still be using. */
     ShareGrant followedBy(
             SortedMap<String, LimitShare> next, SortedMap<String, ShareDelivery> delivered, long confirmed, long with) {
@@ -81,6 +95,6 @@ public record ShareGrant(
             }
         }
         // A node ignores versions up to its own, which the store may have lost.
-        return new ShareGrant(Math.max(version, confirmed) + 1, with, next, still, delivered);
+        return new ShareGrant(Math.max(version, confirmed) + 1, with, next, still, delivered, true);
     }
 }

@@ -203,7 +203,8 @@ public final class ShareHolder {
                 released = Collections.emptySortedMap();
             }
             long clockMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
-            lastReport = new ShareDemand(given.version(), clockMillis, wanted, activity, released, !hasShares);
+            lastReport = new ShareDemand(
+                    given.version(), clockMillis, wanted, activity, released, !hasShares, /* knowsYieldedKeys= */ true);
             reportedNanos = nowNanos;
             hasReported = true;
             effects.add(new Effect.Tell(lastReport, lease));

@@ -166,8 +166,14 @@ final class ShareRecords {
         switch (event) {
             case Event.Put put -> putReport(put.current());
             case Event.Delete _ when ALL_WANTED.contains(key) -> reports.remove(node(key));
-            case Event.Delete _ -> grants.remove(key);
+            case Event.Delete _ -> grants.computeIfPresent(key, (_, grant) -> isLeased(key, grant) ? grant : null);
         }
+    }
+
+    /** The event of a deletion may arrive after the node has returned and been given a new grant, which must count. */
+    private boolean isLeased(Bytes key, Grant grant) {
+        Report report = reports.get(node(key));
+        return report != null && report.lease == grant.parsed.lease();
     }
 
     private void putReport(KeyValue stored) {

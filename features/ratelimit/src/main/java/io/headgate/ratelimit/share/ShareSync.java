@@ -21,6 +21,7 @@ import io.headgate.store.Store;
 import io.headgate.store.Unavailable;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class ShareSync implements AutoCloseable {
         private final ShareDivider divider = new ShareDivider();
         private final Set<String> drifting = new TreeSet<>();
         private final Set<String> unparsable = new TreeSet<>();
+        private final SmallBurstDetector smallBursts = new SmallBurstDetector();
 
         /** The expiry of the lease; null without one. Read by any thread, as is the next field. */
         private volatile @Nullable Long untilNanos;
@@ -85,6 +87,11 @@ public final class ShareSync implements AutoCloseable {
             List<String> found = List.copyOf(unparsable);
             unparsable.clear();
             return found;
+        }
+
+        /** Returns the new warnings about limits with fewer tokens than nodes. */
+        List<String> smallBursts() {
+            return smallBursts.takeWarnings();
         }
 
         /** Returns the status row. Any thread may call it. */
@@ -168,8 +175,18 @@ public final class ShareSync implements AutoCloseable {
     /** Adopts this node's shares, and returns the size of their record in bytes. */
     int readGrant() {
         Optional<KeyValue> stored = store.get(Bytes.of(GIVEN_ROOT + name));
-        stored.ifPresent(found -> step(new Input.Given(parse(found, ShareGrant::of))));
+        stored.ifPresent(found -> receive(parse(found, ShareGrant::of)));
         return stored.map(found -> found.value().size()).orElse(0);
+    }
+
+    private void receive(ShareGrant grant) {
+        if (!grant.overlooksYieldedKeysOf(memory.node.given())) {
+            step(new Input.Given(grant));
+        } else if (lease != null && lease.id() == grant.lease()) {
+            // The divider replaces the grant when the node reports under a new lease.
+            close();
+            report();
+        }
     }
 
     void readBans() {
@@ -228,7 +245,9 @@ public final class ShareSync implements AutoCloseable {
                 0,
                 nodes.values().stream().filter(Node::isThere).count(),
                 nodes.values().stream().filter(Node::isUnconfirmed).count());
-        Decision decision = memory.divider.step(view, limits.toDivide(), nanoTime.getAsLong());
+        Collection<ShareDivider.Limit> divided = limits.toDivide();
+        Decision decision = memory.divider.step(view, divided, nanoTime.getAsLong());
+        memory.smallBursts.check(divided, nodes);
         memory.drifting.addAll(decision.drifting());
         limits.impose(decision.offenders(), nanoTime.getAsLong());
         hasDeferred = decision.hasDeferred();

@@ -25,7 +25,8 @@ public record TokenTransfer(double others, SortedMap<String, Double> keys) {
 
     /** Also has room for the negotiated keys of the share with which the tokens move. */
     static TokenTransfer of(TokenAmounts tokens, LimitShare share) {
-        TokenAmounts limited = tokens.limitedTo(MAX_KEYS + share.keys().size());
+        TokenAmounts limited = tokens.limitedTo(
+                MAX_KEYS + share.keys().size() + share.yielded().size());
         SortedMap<String, Double> keys = new TreeMap<>();
         limited.keys().forEach(key -> keys.put(GlobalLimit.text(key), limited.get(key)));
         return new TokenTransfer(limited.others(), keys);

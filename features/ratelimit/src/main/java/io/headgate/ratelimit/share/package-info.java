@@ -9,8 +9,8 @@
  *   <li>{@code ShareHolder} is the node's state machine. It reports a {@code ShareDemand} and adopts a
  *       {@code ShareGrant}.
  *   <li>{@code ShareDivider} runs on the node with the leader lease and computes the grants, by {@code MaxMinFairness}.
- *       {@code ShareLayout} keeps the grants of a large fleet small, and {@code NegotiatedKeys} selects the keys whose
- *       parts may have to change.
+ *       {@code ShareLayout} and {@code YieldedKeys} keep the grants of a large fleet small, and {@code NegotiatedKeys}
+ *       selects the keys whose parts may have to change.
  *   <li>{@code ShareSync} and {@code BanSync} do the store I/O, on the thread of {@code ShareFollower}. The divider
  *       follows all reports by a watch, in {@code ShareRecords}.
  * </ul>

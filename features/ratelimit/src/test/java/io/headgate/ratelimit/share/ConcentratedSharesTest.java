@@ -102,9 +102,9 @@ class ConcentratedSharesTest {
         }
     }
 
-    /** The fleet sizes are close to those at which the layout switches. */
+    /** The fleet sizes are close to those at which the layout switches, or keys are yielded. */
     @ParameterizedTest
-    @CsvSource({"12, 10, 8, 12", "20, 10, 8, 6", "66, 100, 70, 2", "66, 1000, 70, 1"})
+    @CsvSource({"12, 10, 8, 12", "20, 10, 8, 6", "72, 100, 80, 2", "72, 70, 80, 1", "72, 1000, 80, 1"})
     @Tag("exhaustive")
     void sharesFitIntoTheLimitUnderRandomFaults(int nodes, int burst, int keys, int seeds) {
         for (int seed = 0; seed < seeds; seed++) {

@@ -22,6 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,40 @@ class PreviousReleaseSharesTest {
                         .isLessThan(10);
             }
             fleet.injectFaults(40, releases);
+        }
+    }
+
+    @Test
+    void theBoundHoldsWhenThePreviousReleaseReturnsToYieldedKeys() throws IOException {
+        int nodes = 70;
+        try (URLClassLoader classes = previousClasses();
+                var fleet = new ShareTestbed(new RateShare(10, 100), 1)) {
+            ShareTestbed.Release previous = host -> new PreviousInstance(classes, fleet, host);
+            fleet.addNodes(nodes);
+            fleet.run(6);
+            List<Client> clients = fleet.addClients(80, nodes);
+            fleet.run(8);
+            int divider = fleet.divider();
+            fleet.start((divider + 1) % nodes, previous);
+            // With little demand, the previous divider spreads most of a key over all nodes.
+            List<Client> busy = clients.subList(40, 80);
+            clients.subList(0, 40).forEach(client -> client.load = 0.3);
+            fleet.runChecked(12);
+            assertThat(fleet.grantsYielding(busy.getFirst())).isEqualTo(nodes - 1);
+
+            // These nodes keep their large parts until their leases end.
+            List<ShareTestbed.Host> cutOff = IntStream.range(2, 12)
+                    .mapToObj(i -> fleet.hosts.get((divider + i) % nodes))
+                    .toList();
+            cutOff.forEach(host -> host.connection.cut(true));
+            fleet.start(divider, previous);
+            fleet.runChecked(12);
+            cutOff.forEach(host -> host.connection.cut(false));
+            fleet.runChecked(6);
+
+            assertThat(fleet.divider()).isEqualTo(divider);
+            assertThat(fleet.grantsYielding(busy.getFirst())).isZero();
+            assertThat(fleet.worstUse(busy, 10)).isGreaterThanOrEqualTo(0.9);
         }
     }
 

@@ -33,8 +33,8 @@ class ShareDividerTest {
     }
 
     private static SortedMap<String, Node> oneNode(ShareGrant given, Map<String, SortedMap<String, Long>> wanted) {
-        var demand =
-                new ShareDemand(given.version(), 1, new TreeMap<>(wanted), new TreeMap<>(), new TreeMap<>(), false);
+        var demand = new ShareDemand(
+                given.version(), 1, new TreeMap<>(wanted), new TreeMap<>(), new TreeMap<>(), false, true);
         return new TreeMap<>(Map.of("edge", new Node(given, /* lease= */ 1, demand)));
     }
 
@@ -51,12 +51,27 @@ class ShareDividerTest {
     }
 
     @Test
+    void aBurstWithFewerTokensThanNodesIsReportedOnce() {
+        var detector = new SmallBurstDetector();
+        var node = new Node(ShareGrant.NOTHING, /* lease= */ 1, Node.SILENT);
+        Map<String, Node> nodes = new TreeMap<>(Map.of("n1@42", node));
+
+        for (int count = 1; count <= 102; count++) {
+            nodes.put("n" + count, node);
+            detector.check(List.of(limit("api")), nodes);
+        }
+
+        assertThat(detector.takeWarnings()).singleElement().asString().contains("limit api", "nodes (101)");
+        assertThat(detector.takeWarnings()).isEmpty();
+    }
+
+    @Test
     void onlyAKeyWhoseDemandHasChangedIsDividedAgain() {
         SortedMap<String, Long> demands = demands(100);
         ShareGrant grant = firstGrant(Map.of("api", demands));
         var keys = new NegotiatedKeys();
         keys.update("api", oneNode(grant, Map.of("api", demands)), 0);
-        new DivisionRound(limit("api"), keys, new ReturningNodes()).shares(/* room= */ 100);
+        new DivisionRound(limit("api"), keys, new ReturningNodes()).shares(/* room= */ 100, 0);
 
         demands.put(demands.firstKey(), WHOLE / 2);
         keys.update("api", oneNode(grant, Map.of("api", demands)), 1);

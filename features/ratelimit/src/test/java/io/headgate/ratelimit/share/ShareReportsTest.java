@@ -30,7 +30,7 @@ class ShareReportsTest {
 
     private static Node node(long confirmed, long clockMillis, ShareActivity activity, double released) {
         return new Node(
-                new ShareGrant(2, LEASE, new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
+                new ShareGrant(2, LEASE, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), true),
                 LEASE,
                 new ShareDemand(
                         confirmed,
@@ -38,7 +38,8 @@ class ShareReportsTest {
                         new TreeMap<>(),
                         new TreeMap<>(Map.of("api", activity)),
                         new TreeMap<>(Map.of("api", TokenTransfer.of(TokenAmounts.of(released)))),
-                        /* isStarting= */ false));
+                        /* isStarting= */ false,
+                        true));
     }
 
     @ParameterizedTest

@@ -92,6 +92,14 @@ final class ShareTestbed implements AutoCloseable {
                 .orElse(0);
     }
 
+    /** Returns the number of grants that yield a client's key. */
+    long grantsYielding(Client client) {
+        return store.contents(KeyRange.prefix(Bytes.of(ShareRecords.GIVEN_ROOT)), Long.MAX_VALUE).stream()
+                .filter(grant ->
+                        ShareGrant.of(grant.value()).limit("api").yielded().contains(client.key))
+                .count();
+    }
+
     /** Adds a key that sends a multiple of the limit's rate to these nodes. */
     Client addClient(double load, int... nodes) {
         clients.add(new Client(load, nodes));
