@@ -21,12 +21,17 @@ final class KeyDemand {
     private static final long MIN_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** In a shorter sample, the pause between two batches of requests would look like the end of the demand. */
+    private static final long MIN_SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final LongAdder requests = new LongAdder();
     private final RequestRateMeter meter;
 
     /** Read by any thread. */
     private volatile long sinceNanos;
 
+    private double perSecond;
+    private long sampledNanos;
     private long seen;
     private long seenNanos;
     private long runStartCount;
@@ -60,7 +65,10 @@ final class KeyDemand {
                     : SILENT_INTERVALS * (seenNanos - runStartNanos) / (run - 1);
             isQuiet = nowNanos - seenNanos >= Math.clamp(silenceNanos, MIN_SILENCE_NANOS, MAX_SILENCE_NANOS);
         }
-        double perSecond = meter.perSecond(count, nowNanos);
+        if (perSecond == 0 || nowNanos - sampledNanos >= MIN_SAMPLE_NANOS) {
+            perSecond = meter.perSecond(count, nowNanos);
+            sampledNanos = nowNanos;
+        }
         if (perSecond == 0) {
             sinceNanos = nowNanos;
         }

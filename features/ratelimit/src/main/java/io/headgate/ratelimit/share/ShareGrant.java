@@ -71,8 +71,8 @@ public record ShareGrant(
     }
 
     /**
-     * Returns whether this grant may hand back parts that the node has yielded, and that other nodes still use. An older
-     * divider assumes that the node has never given them up. Under a new lease, it grants only parts that are free.
+     * Returns whether this grant may hand back parts that the node has yielded, and that other nodes still use. An
+     * older divider assumes that the node has never given them up. Under a new lease, it grants only free parts.
      */
     boolean overlooksYieldedKeysOf(ShareGrant adopted) {
         return !knowsYieldedKeys
