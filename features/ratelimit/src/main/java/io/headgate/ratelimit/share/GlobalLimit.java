@@ -298,8 +298,9 @@ public final class GlobalLimit {
 
     /** Moves the tokens above a level to the savings, if they are this node's own. */
     private void saveExcess(TokenAmounts level, long nowNanos) {
-        if (!isBorrowing(nowNanos)) {
-            save(buckets.withdraw(buckets.level(nowNanos).minus(level), nowNanos), nowNanos);
+        TokenAmounts excess = buckets.level(nowNanos).minus(level);
+        if (!excess.isEmpty() && !isBorrowing(nowNanos)) {
+            save(buckets.withdraw(excess, nowNanos), nowNanos);
         }
     }
 
@@ -329,7 +330,7 @@ public final class GlobalLimit {
                         buckets.of(key),
                         quotas.of(key),
                         quotas.part(its, key),
-                        quotas.part(its.withoutLease(), key),
+                        quotas.withFloor(its, key, ShareFraction.NONE),
                         untilNanos,
                         nowNanos));
     }

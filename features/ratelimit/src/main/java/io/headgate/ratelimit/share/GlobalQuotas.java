@@ -39,7 +39,7 @@ public record GlobalQuotas(RateShare whole, SortedMap<Long, RateShare> overrides
         return withFloor(share, key, share.leased(GlobalLimit.text(key)));
     }
 
-    private ShareFraction withFloor(LimitShare share, long key, ShareFraction leased) {
+    ShareFraction withFloor(LimitShare share, long key, ShareFraction leased) {
         return hasFloor(key) ? share.floor().plus(leased) : leased;
     }
 

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.ToDoubleBiFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,9 +79,12 @@ final class ShareBuckets {
     /** Gives separate buckets to these keys and to those with an override, and to no others. */
     void separate(LongStream negotiated, long nowNanos) {
         Separate before = separate;
-        long[] keys = LongStream.concat(negotiated, quotas.overriddenKeys())
-                .sorted()
-                .distinct()
+        long[] all =
+                LongStream.concat(negotiated, quotas.overriddenKeys()).sorted().toArray();
+        // LongStream.distinct would box each key, at every renewal of the lease.
+        long[] keys = IntStream.range(0, all.length)
+                .filter(i -> i == 0 || all[i] != all[i - 1])
+                .mapToLong(i -> all[i])
                 .toArray();
         if (Arrays.equals(keys, before.keys)) {
             return;
@@ -186,6 +190,7 @@ final class ShareBuckets {
                         amounts.keys().filter(key -> separate.of(key) == null),
                         key -> amounts.get(key) * burst));
         separateKeys()
+                .filter(key -> amounts.get(key) > 0)
                 .forEach(key -> new BucketBalances(of(key), nowNanos)
                         .deposit(TokenAmounts.of(
                                 amounts.get(key) * quotas.of(key).burst())));

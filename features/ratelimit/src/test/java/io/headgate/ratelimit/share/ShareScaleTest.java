@@ -15,6 +15,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,9 @@ class ShareScaleTest {
     private static final int WINDOW_SECONDS = 10;
 
     private final Map<String, String> rows = new LinkedHashMap<>();
+
+    /** A missed goal must not cut the table short. */
+    private final SoftAssertions goals = new SoftAssertions();
 
     @Test
     void aLimitPerSecond() {
@@ -60,6 +64,7 @@ class ShareScaleTest {
             System.out.printf("| %d/s, burst %d | 5 | 50 | 500 |%n|---|--:|--:|--:|%n", perSecond, burst);
             rows.forEach((name, cells) -> System.out.println("| " + name + " |" + cells));
         }
+        goals.assertAll();
         assertThat(idle).allSatisfy(traffic -> {
             assertThat((double) traffic.bytes())
                     .isLessThan(1.2 * idle.getFirst().bytes());
@@ -111,7 +116,7 @@ class ShareScaleTest {
     private void measureNewKey(ShareTestbed fleet, String name) {
         Client client = addBusyClients(fleet, 1).getFirst();
         double first = row(name + ": first request, s", fleet.secondsUntil(() -> client.admitted > 0));
-        assertThat(row(name + ": 90% share, s", first + fleet.secondsUntil(client::hasShare)))
+        goals.assertThat(row(name + ": 90% share, s", first + fleet.secondsUntil(client::hasShare)))
                 .isLessThan(10);
     }
 
@@ -122,7 +127,8 @@ class ShareScaleTest {
         measureTraffic(
                 fleet,
                 "1,000 keys",
-                () -> assertThat(row("1,000 keys: worst key, % of rate", 100 * fleet.worstUse(clients, WINDOW_SECONDS)))
+                () -> goals.assertThat(
+                                row("1,000 keys: worst key, % of rate", 100 * fleet.worstUse(clients, WINDOW_SECONDS)))
                         .isGreaterThanOrEqualTo(90));
         return clients;
     }
@@ -142,7 +148,7 @@ class ShareScaleTest {
         row("1/s on three nodes: first 10 s, % admitted", percentAdmitted(sticky));
         sticky.forEach(Client::resetCounts);
         fleet.run(WINDOW_SECONDS);
-        assertThat(row("1/s on three nodes: next 10 s, % admitted", percentAdmitted(sticky)))
+        goals.assertThat(row("1/s on three nodes: next 10 s, % admitted", percentAdmitted(sticky)))
                 .isGreaterThanOrEqualTo(90);
         row("1/s on random nodes, % admitted", percentAdmitted(roaming));
         Stream.concat(sticky.stream(), roaming.stream()).forEach(client -> client.load = 0);
@@ -181,7 +187,8 @@ class ShareScaleTest {
             fleet.run(1);
             clients.subList(0, 50).forEach(Client::assertSharesFit);
         }
-        assertThat(row("After their return: worst key, % of rate", 100 * fleet.worstUse(clients, 2 * WINDOW_SECONDS)))
+        goals.assertThat(row(
+                        "After their return: worst key, % of rate", 100 * fleet.worstUse(clients, 2 * WINDOW_SECONDS)))
                 .isGreaterThanOrEqualTo(90);
     }
 
