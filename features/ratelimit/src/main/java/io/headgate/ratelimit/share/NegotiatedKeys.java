@@ -84,6 +84,7 @@ final class NegotiatedKeys {
     private final List<NodeShare> nodes = new ArrayList<>();
     private @Nullable ShareLayout layout;
     private int count;
+    private long presentNodes;
     private YieldedKeys yielded = YieldedKeys.NONE;
 
     /** The earliest time at which {@link #yielded} may change. */
@@ -98,6 +99,7 @@ final class NegotiatedKeys {
         if (!nodes.stream().map(NodeShare::name).toList().equals(List.copyOf(byName.keySet()))) {
             reset(limit, byName.keySet());
         }
+        presentNodes = byName.values().stream().filter(Node::isThere).count();
         boolean haveDefaultsChanged = false;
         int position = 0;
         for (Node node : byName.values()) {
@@ -141,7 +143,7 @@ final class NegotiatedKeys {
     }
 
     private boolean isLocal(Key key) {
-        return !key.hot.isEmpty() && key.needingMore.cardinality() <= nodes.size() / 2;
+        return !key.hot.isEmpty() && key.needingMore.cardinality() <= presentNodes / 2;
     }
 
     private void reset(String limit, Set<String> names) {
@@ -163,7 +165,7 @@ final class NegotiatedKeys {
             key.listing.set(position, isListed);
             key.involved.set(position, isListed || node.wanted().containsKey(text));
             key.needingMore.set(position, node.needsMoreThanDefault(text));
-            key.hot.set(position, node.isHot(text));
+            key.hot.set(position, node.isHot(text, presentNodes));
             key.isSettled = false;
         }
     }

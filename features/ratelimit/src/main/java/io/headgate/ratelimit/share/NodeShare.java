@@ -21,7 +21,7 @@ record NodeShare(
         LimitShare inUse,
         SortedMap<String, Long> wanted,
         ShareActivity activity) {
-    /** A key is hot at a node that is asked for this many times its default part. */
+    /** A key is hot at a node that is asked for this many times an equal part. */
     private static final int HOT_FACTOR = 4;
 
     static NodeShare of(String name, Node node, String limit) {
@@ -48,11 +48,13 @@ record NodeShare(
                 > inUse.floor().rate() + inUse.rest().rate();
     }
 
-    /** A run of requests is required, because a single one can exceed the default part of a slow limit many times. */
-    boolean isHot(String key) {
+    /**
+     * A run of requests is required, because a single one can exceed an equal part of a slow limit many times. The
+     * node's own part is no measure, because it has none after a restart.
+     */
+    boolean isHot(String key, long presentNodes) {
         return activity.busy().contains(key)
-                && wanted.getOrDefault(key, 0L)
-                        > HOT_FACTOR * (inUse.floor().rate() + inUse.rest().rate());
+                && wanted.getOrDefault(key, 0L) > HOT_FACTOR * ShareFraction.WHOLE / Math.max(1, presentNodes);
     }
 
     /** Returns whether the node runs an older release, and so has to list the keys that the others yield. */

@@ -40,6 +40,23 @@ class YieldedKeysTest {
         assertThat(grant.inUse("api", /* confirmed= */ 2, 1).leased("4")).isEqualTo(rest);
     }
 
+    @Test
+    @Tag("exhaustive")
+    void rejectionsAtANodeWithoutAShareYieldNoKey() {
+        try (var fleet = started(new ShareTestbed(new RateShare(1_000, 1_000), 1))) {
+            List<Client> modest =
+                    Stream.generate(() -> fleet.addClient(0.4, ALL)).limit(100).toList();
+            ShareTestbed.Host host = fleet.hosts.get((fleet.divider() + 1) % NODES);
+            host.connection.cut(true);
+            fleet.run(14);
+            host.connection.cut(false);
+            fleet.run(6);
+
+            assertThat(modest).allMatch(client -> fleet.grantsYielding(client) == 0);
+            assertThat(fleet.worstUse(modest, 3)).isGreaterThan(0.39);
+        }
+    }
+
     /** The testbed fails if the equal parts come back with more tokens than the key has left. */
     @Test
     @Tag("exhaustive")
