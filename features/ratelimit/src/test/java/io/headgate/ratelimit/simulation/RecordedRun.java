@@ -36,8 +36,8 @@ final class RecordedRun implements SimulatedShareFleet.Witness {
     /** Parts of a request: what a share is rounded to. */
     private static final long REQUEST = 10_000_000;
 
-    /** The parts by which the rounded amounts of a run may differ from the exact ones. */
-    private static final long ROUNDING = 100;
+    /** The parts by which an amount may differ from the exact one: a bucket counts in units of 1/1024 request. */
+    private static final long ROUNDING = REQUEST / 1024;
 
     /** A tick of the specification. */
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
