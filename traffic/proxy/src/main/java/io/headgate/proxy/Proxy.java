@@ -387,11 +387,11 @@ public final class Proxy implements AutoCloseable {
     }
 
     /**
-     * Releases requests that filters hold in the named queue: up to {@code maxRequests} on each event loop, in order of
-     * arrival. Any thread except an event loop may call this, also during a drain.
+     * Releases all requests that filters hold in the named queue.
+     * Any thread except an event loop may call this, also during a drain.
      */
-    public void admit(String queue, int maxRequests) {
-        onEachWorker(worker -> worker.held().admit(queue, maxRequests, System.nanoTime()));
+    public void admit(String queue) {
+        onEachWorker(worker -> worker.held().admit(queue, System.nanoTime()));
     }
 
     /**

@@ -188,7 +188,7 @@ final class WriterChangeTest {
             during.send(GET);
             assertThat(rejections.poll(20, TimeUnit.SECONDS)).isTrue();
             writer("west");
-            proxy.proxy().admit("held", 2);
+            proxy.proxy().admit("held");
             assertThat(List.of(before.read().body(), during.read().body())).containsOnly("west");
         }
     }

@@ -17,6 +17,9 @@ record DefaultWorkers(int processors, long memoryBytes) {
      */
     private static final long BYTES_PER_WORKER = 8 << 20;
 
+    /** The memory for encoders and other buffers that a node needs with any number of workers. */
+    private static final long RESERVED_BYTES = 48 << 20;
+
     static DefaultWorkers ofThisProcess() {
         Runtime runtime = Runtime.getRuntime();
         return new DefaultWorkers(
@@ -24,7 +27,7 @@ record DefaultWorkers(int processors, long memoryBytes) {
     }
 
     int count() {
-        return Math.clamp(memoryBytes / BYTES_PER_WORKER, 1, Math.min(processors, MAX));
+        return Math.clamp((memoryBytes - RESERVED_BYTES) / BYTES_PER_WORKER, 1, Math.min(processors, MAX));
     }
 
     /** Returns the message for the log; empty unless memory limits the number. */
@@ -33,6 +36,7 @@ record DefaultWorkers(int processors, long memoryBytes) {
                 ? Optional.empty()
                 : Optional.of("using " + count() + " workers on " + processors
                         + " processors, because the heap or direct memory is limited to " + (memoryBytes >> 20)
-                        + " MiB. Allow " + (BYTES_PER_WORKER >> 20) + " MiB per worker, or set --workers.");
+                        + " MiB. Allow " + (BYTES_PER_WORKER >> 20)
+                        + " MiB more for each further worker, or set --workers.");
     }
 }

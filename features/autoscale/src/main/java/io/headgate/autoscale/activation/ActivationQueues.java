@@ -208,7 +208,7 @@ public final class ActivationQueues implements FilterProvider {
         }
         for (ActivationQueue door : openAll(to)) {
             // Each event loop runs tasks serially, so this runs after any request that saw the queue closed is queued.
-            to.admit(ActivationQueue.queue(door.name()), Integer.MAX_VALUE);
+            to.admit(ActivationQueue.queue(door.name()));
         }
     }
 
@@ -220,7 +220,7 @@ public final class ActivationQueues implements FilterProvider {
         Proxy to = connected();
         for (ActivationQueue door : all()) {
             if (door.pause(names.contains(door.name())) && to != null) {
-                to.admit(ActivationQueue.queue(door.name()), Integer.MAX_VALUE);
+                to.admit(ActivationQueue.queue(door.name()));
             }
         }
     }
@@ -234,7 +234,7 @@ public final class ActivationQueues implements FilterProvider {
         for (ActivationQueue door : all()) {
             door.abandon();
             if (to != null) {
-                to.admit(ActivationQueue.queue(door.name()), Integer.MAX_VALUE);
+                to.admit(ActivationQueue.queue(door.name()));
             }
         }
     }

@@ -54,7 +54,8 @@ class PoolDeliveryTest {
                 hosts:
                   app.test: { routes: [{ pool: app }] }
                 pools:
-                  app: { policy: %s, ejection: off, endpoints: ["127.0.0.1:%d", "127.0.0.1:%d"] }
+                  app: { policy: %s, ejection: off, limits: { connections: 1 },
+                         endpoints: ["127.0.0.1:%d", "127.0.0.1:%d"] }
                 """.formatted(FreePorts.next(), policy, firstPort, secondPort));
     }
 

@@ -125,7 +125,7 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
     public int freeStreams() {
         return goingAway || connection.isClosed() || avoided()
                 ? 0
-                : Math.max(0, streamsAllowed - connection.streamCount());
+                : Math.max(0, (awaitsStreamLimit() ? 1 : streamsAllowed) - connection.streamCount());
     }
 
     @Override
@@ -133,9 +133,18 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
         return idle;
     }
 
-    /** Returns whether this connection is suspect, and a replacement can be or is being opened. */
+    @Override
+    public boolean isSuspect() {
+        return keepalive.isSuspect(worker.recentNanos());
+    }
+
+    @Override
+    public boolean awaitsStreamLimit() {
+        return streamsAllowed == UNKNOWN_STREAMS;
+    }
+
     private boolean avoided() {
-        return keepalive.isSuspect(worker.recentNanos()) && upstream.canReplace();
+        return isSuspect() && upstream.canReplace();
     }
 
     @Override

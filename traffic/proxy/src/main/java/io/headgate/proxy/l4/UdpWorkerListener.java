@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
 
     private final Map<DropReason, Long> lastDropEventNanos = new EnumMap<>(DropReason.class);
     /** True until an endpoint first replies. */
-    private boolean isOneWay = true;
+    private final AtomicBoolean isOneWay;
 
     private boolean draining;
 
@@ -69,6 +70,11 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         this.worker = worker;
         this.stats = stats;
         this.listener = listener;
+        isOneWay = worker.shared()
+                .get(
+                        AtomicBoolean.class,
+                        "one-way " + listener.name() + " " + listener.bind(),
+                        () -> new AtomicBoolean(true));
         budget = worker.shared()
                 .evictingBudget("sessions " + listener.name() + " " + listener.bind())
                 .open(
@@ -89,7 +95,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
 
     /** Returns whether no endpoint has ever replied, as with syslog. */
     boolean isOneWay() {
-        return isOneWay;
+        return isOneWay.get();
     }
 
     /** Takes ownership of the listener's sockets. Reading starts with {@link #setReading}. */
@@ -168,7 +174,9 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
             return false;
         }
         var client = new UdpSession.Client(listenSocket, handover.address(), handover.local());
-        isOneWay &= handover.awaitsReply();
+        if (!handover.awaitsReply()) {
+            isOneWay.set(false);
+        }
         add(
                 client,
                 UdpSession.adopt(worker, this, client, pool, index, target, socket, handover.awaitsReply()),
@@ -259,7 +267,9 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     /** Sends an endpoint's reply to its client. Takes ownership of {@code datagram}. */
     void sendReply(UdpSession.Client client, ByteBuf datagram) {
         sessions.touch(client, worker.recentNanos());
-        isOneWay = false;
+        if (isOneWay()) {
+            isOneWay.set(false);
+        }
         stats.sent += datagram.readableBytes();
         client.socket().send(client, datagram);
     }
@@ -296,7 +306,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
     /** Counts the reply that a closing session still expects: it will arrive at a closed port. */
     private void countLostReply(UdpSession session, DropReason reason) {
         long waitedNanos = worker.recentNanos() - session.lastRequestNanos();
-        if (!isOneWay && session.awaitsReply() && waitedNanos < UdpEvictionQueue.REPLY_TIMEOUT_NANOS) {
+        if (!isOneWay() && session.awaitsReply() && waitedNanos < UdpEvictionQueue.REPLY_TIMEOUT_NANOS) {
             dropped(reason, 1);
         }
     }
@@ -347,7 +357,7 @@ public final class UdpWorkerListener extends TimerWheel.Timer implements ProxyWo
         boolean over = endNanos - nowNanos <= 0;
         for (UdpSession session : sessions.all()) {
             boolean awaitsReply =
-                    session.awaitsReply() && !(isOneWay && nowNanos - session.startNanos() >= ONE_WAY_DRAIN_NANOS);
+                    session.awaitsReply() && !(isOneWay() && nowNanos - session.startNanos() >= ONE_WAY_DRAIN_NANOS);
             if (over) {
                 stats.disconnected(DisconnectReason.DRAIN);
                 countLostReply(session, DropReason.DRAIN);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * connection is closed for it: a shared one if possible, otherwise that of the oldest binding.
  *
  * <p>Each worker would keep connections of its own even under light load. The last quarter of the permits is therefore
- * given out through the queue, and only if no worker has capacity. That leaves room for relays, for bound clients and
+ * given out through the queue, and only if no worker has capacity. That leaves room for bound clients and
  * for the replacement of a dead connection.
  *
  * <p>No wake-up is lost: a worker writes its {@link Offer} and then reads {@link #hasWaiters}, while {@link #enqueue}
@@ -43,6 +43,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         private volatile int spare;
         private volatile int idle;
         private volatile int upcoming;
+        private volatile boolean isResponsive;
         private volatile long oldestBinding = NO_BINDING;
 
         /** Set by {@link #dispatch}, so that a worker has at most one wake-up outstanding. */
@@ -73,6 +74,13 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
             }
             if (this.oldestBinding != oldestBinding) {
                 this.oldestBinding = oldestBinding;
+            }
+        }
+
+        /** Publishes whether the worker has or opens a multiplexed connection that is not suspected to be dead. */
+        void responsive(boolean now) {
+            if (isResponsive != now) {
+                isResponsive = now;
             }
         }
 
@@ -164,6 +172,15 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         return offers.stream().anyMatch(offer -> offer.upcoming > 0);
     }
 
+    synchronized boolean isAnotherResponsive(Offer own) {
+        return offers.stream().anyMatch(offer -> offer.isResponsive && !offer.equals(own));
+    }
+
+    /** Returns whether {@link #next} may have a task for some worker. */
+    boolean hasTasks() {
+        return hasWaiters() || isExceeded();
+    }
+
     boolean hasWaiters() {
         return waiting > 0;
     }
@@ -173,7 +190,36 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         return !hasWaiters() && takePermit();
     }
 
-    /** Like {@link #tryAcquire}, for a relay, which cannot wait for its turn. */
+    /** Returns whether a permit is free, or held by an idle connection that no request waits for. */
+    boolean admitsRelay() {
+        return hasCapacity() || hasIdleToReplace();
+    }
+
+    private synchronized boolean hasIdleToReplace() {
+        return !hasWaiters()
+                && surplus() < offers.stream().mapToInt(offer -> offer.idle).sum();
+    }
+
+    private int surplus() {
+        return connections() - reclaiming - limits.connections();
+    }
+
+    /** Takes a permit if {@link #admitsRelay}. A relay cannot wait, so the idle connection closes just afterwards. */
+    boolean tryAcquireForRelay() {
+        if (takePermit()) {
+            return true;
+        }
+        synchronized (this) {
+            if (!hasIdleToReplace()) {
+                return false;
+            }
+            acquireAnyway();
+        }
+        dispatch();
+        return true;
+    }
+
+    /** Like {@link #tryAcquire}, ahead of the queue. */
     boolean takePermit() {
         for (int count = connections(); count < limits.connections(); count = connections()) {
             if (permits.taken.compareAndSet(count, count + 1)) {
@@ -260,7 +306,8 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
     synchronized @Nullable Task<W> next(Offer offer) {
         int spare = offer.spare;
         boolean canServe = spare > 0 && !sharedQueue.isEmpty();
-        if (offer.idle > 0 && boundQueue.size() - reclaiming > freePermits() && (!canServe || isBoundFirst())) {
+        boolean isBoundDue = boundQueue.size() - reclaiming > freePermits() && (!canServe || isBoundFirst());
+        if (offer.idle > 0 && (isBoundDue || surplus() > 0)) {
             reclaiming++;
             return new Task.Reclaim<>(/* isBound= */ false);
         }
@@ -277,7 +324,7 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
 
     /** Gives free permits to the oldest requests that need them, and wakes as many workers as the others need. */
     void dispatch() {
-        if (hasWaiters()) {
+        if (hasTasks()) {
             planDispatch().forEach(Runnable::run);
         }
     }
@@ -289,15 +336,15 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
             effects.add(poll(sharedQueue.size() > offered ? oldestQueue() : boundQueue)::permitted);
         }
         int shared = sharedQueue.size();
-        int bound = boundQueue.size() - reclaiming;
+        int toClose = Math.max(boundQueue.size() - reclaiming, surplus());
         Offer reclaimer = bindingToReclaim();
         for (Offer offer : offers) {
             int spare = offer.spare;
             int idle = offer.idle;
 
-            if ((shared > 0 && spare > 0) || (bound > 0 && idle > 0) || offer.equals(reclaimer)) {
+            if ((shared > 0 && spare > 0) || (toClose > 0 && idle > 0) || offer.equals(reclaimer)) {
                 shared -= spare;
-                bound -= idle;
+                toClose -= idle;
 
                 if (!offer.isWoken) {
                     offer.isWoken = true;

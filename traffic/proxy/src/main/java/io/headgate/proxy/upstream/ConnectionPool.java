@@ -247,19 +247,24 @@ public final class ConnectionPool {
             return;
         }
         publishOffer();
-        if (limiter.hasWaiters() && !isServing) {
+        if (limiter.hasTasks() && !isServing) {
             serveQueue();
         }
     }
 
     void publishOffer() {
         if (!isBound()) {
+            offer.responsive(connections.isResponsive());
             offer.set(
                     Math.max(0, connections.capacity() - promised),
                     Math.max(0, connections.idle() - promised),
                     connections.upcoming(),
                     bound == null ? ConnectionLimiter.NO_BINDING : bound.oldestIdle());
         }
+    }
+
+    boolean isAnotherWorkerResponsive() {
+        return !isBound() && limiter.isAnotherResponsive(offer);
     }
 
     private void wokenUp() {

@@ -59,6 +59,11 @@ public abstract sealed class ConnectionSet permits ExclusiveConnections, Multipl
 
     abstract int idle();
 
+    /** See {@link ConnectionLimiter.Offer#responsive}. */
+    boolean isResponsive() {
+        return false;
+    }
+
     /** Starts a request on an established connection. There must be {@link #capacity}. */
     abstract void begin(UpstreamCallback callback);
 

@@ -8,8 +8,8 @@ import io.netty.channel.ChannelHandler;
  * loop.
  */
 public interface MultiplexedConnection {
-    /** The stream limit until an endpoint has sent its own: the minimum that RFC 9113, section 6.5.2 recommends. */
-    int ASSUMED_STREAMS = 100;
+    /** The stream limit of an endpoint that has not sent one yet. */
+    int UNKNOWN_STREAMS = -1;
 
     /** Returns the handler for the channel's pipeline. */
     ChannelHandler handler();
@@ -21,6 +21,12 @@ public interface MultiplexedConnection {
     int freeStreams();
 
     boolean isIdle();
+
+    /** Returns whether the endpoint has recently failed to respond on this connection. */
+    boolean isSuspect();
+
+    /** Returns whether it takes only one stream until its settings arrive, because the endpoint might refuse more. */
+    boolean awaitsStreamLimit();
 
     /** Returns false while {@code callback} has to wait for the endpoint's settings, which may allow WebSockets. */
     boolean isReadyFor(UpstreamCallback callback);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The connections of one {@link ConnectionPool} that carry concurrent requests. Confined to one event loop. */
 public final class MultiplexedConnections extends ConnectionSet {
+    /** The requests that wait for an endpoint's first connection: the least limit that RFC 9113, 6.5.2 recommends. */
+    private static final int EXPECTED_STREAMS = 100;
+
     /** The connections that accept new streams, now or once they have capacity. */
     private final ArrayList<MultiplexedConnection> active = new ArrayList<>(1);
 
@@ -25,7 +28,7 @@ public final class MultiplexedConnections extends ConnectionSet {
         super(owner);
     }
 
-    /** Returns the endpoint's last advertised stream limit. A new connection uses it until its own SETTINGS arrive. */
+    /** Returns the endpoint's last advertised stream limit, or {@link MultiplexedConnection#UNKNOWN_STREAMS}. */
     public int streamsAllowed() {
         return owner.shared().streamsAllowed();
     }
@@ -34,9 +37,19 @@ public final class MultiplexedConnections extends ConnectionSet {
         owner.shared().streamsAllowed(advertised);
     }
 
-    /** Returns whether another connection can be or is being opened. */
+    /** Returns whether requests can do without a suspect connection: another one responds, or can be opened. */
     public boolean canReplace() {
-        return opening > 0 || owner.limiter().hasCapacity();
+        return isResponsive() || owner.limiter().hasCapacity() || owner.isAnotherWorkerResponsive();
+    }
+
+    @Override
+    boolean isResponsive() {
+        for (int i = 0; i < active.size(); i++) {
+            if (!active.get(i).isSuspect()) {
+                return true;
+            }
+        }
+        return opening > 0;
     }
 
     @Override
@@ -50,12 +63,19 @@ public final class MultiplexedConnections extends ConnectionSet {
 
     @Override
     int upcoming() {
-        return opening == 0 ? 0 : Math.max(0, -excess());
+        return Math.max(0, -excess());
     }
 
     /** Returns how many more requests wait than the connections being opened will take. */
     private int excess() {
-        return setup.size() - opening * Math.max(1, streamsAllowed());
+        int unsettled = opening;
+        for (int i = 0; i < active.size(); i++) {
+            unsettled += active.get(i).awaitsStreamLimit() ? 1 : 0;
+        }
+        int streams = streamsAllowed();
+        return setup.size()
+                - unsettled
+                        * (streams == MultiplexedConnection.UNKNOWN_STREAMS ? EXPECTED_STREAMS : Math.max(1, streams));
     }
 
     @Override

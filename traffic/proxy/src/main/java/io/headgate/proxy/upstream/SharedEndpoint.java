@@ -27,7 +27,7 @@ final class SharedEndpoint {
     private final AtomicLong bindings = new AtomicLong();
 
     /** Written by any worker. */
-    private volatile int streamsAllowed = MultiplexedConnection.ASSUMED_STREAMS;
+    private volatile int streamsAllowed = MultiplexedConnection.UNKNOWN_STREAMS;
 
     // Written under the lock of SharedPools; the volatile fields are read by any thread.
     private volatile List<EndpointAddress> addresses = List.of();

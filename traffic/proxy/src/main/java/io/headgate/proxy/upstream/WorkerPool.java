@@ -208,7 +208,7 @@ public final class WorkerPool {
             }
             EndpointState state = index < 0 ? null : balancer.tryBegin(index);
             if (state != null) {
-                if (limiter(index).takePermit()) {
+                if (limiter(index).tryAcquireForRelay()) {
                     return new RelayPermit(state, upstream(index));
                 }
                 state.end();
@@ -279,7 +279,7 @@ public final class WorkerPool {
     }
 
     private boolean isFull(int index) {
-        return !limiter(index).hasCapacity()
+        return !limiter(index).admitsRelay()
                 || balancer.endpoint(index).inFlight()
                         >= pool.plan().config().limits().requests();
     }
@@ -295,7 +295,7 @@ public final class WorkerPool {
                 // The preferred endpoints are full, which does not justify failing over to lower-priority ones.
                 return Balancer.FULL;
             }
-            if (limiter(index).hasCapacity()) {
+            if (limiter(index).admitsRelay()) {
                 return index;
             }
             tried.add(balancer.endpoint(index));

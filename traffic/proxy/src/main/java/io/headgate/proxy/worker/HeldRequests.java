@@ -173,13 +173,13 @@ public final class HeldRequests {
         }
     }
 
-    /** Resumes up to {@code maxRequests} requests, oldest first, and no more than were queued when the call began. */
-    public void admit(String name, int maxRequests, long nowNanos) {
+    /** Resumes the requests that were queued when the call began, oldest first. */
+    public void admit(String name, long nowNanos) {
         TimedQueue timed = queues.get(name);
         if (timed == null) {
             return;
         }
-        for (int left = Math.min(maxRequests, timed.queue.size()); left > 0; left--) {
+        for (int left = timed.queue.size(); left > 0; left--) {
             Held next = timed.queue.next(nowNanos);
             if (next != null) {
                 next.proceed(nowNanos);

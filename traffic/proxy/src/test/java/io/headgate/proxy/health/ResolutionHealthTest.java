@@ -25,6 +25,7 @@ import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.UdpEcho;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
@@ -199,11 +200,17 @@ class ResolutionHealthTest {
         }
         server.knows(API, servers.keySet().toArray(String[]::new));
         proxy.proxy().swap(named(new SnapshotBuilder().build()));
-        servers.keySet().forEach(this::awaitAnswer);
-        RunningProxy.await("a connection to each", () -> stats().idleConnections() == 3);
+        awaitAnswer("127.0.0.1");
+        String request = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
         Map<String, Integer> answers = new HashMap<>();
-        for (int i = 0; i < 30; i++) {
-            answers.merge(proxy.get("/").body(), 1, Integer::sum);
+        try (var client = proxy.connect()) {
+            Await.until("a connection to each", () -> {
+                answers.put(client.send(request).read().body(), 0);
+                return answers.size() == 3;
+            });
+            for (int i = 0; i < 30; i++) {
+                answers.merge(client.send(request).read().body(), 1, Integer::sum);
+            }
         }
         assertThat(answers.values()).containsExactly(10, 10, 10);
     }

@@ -9,9 +9,13 @@ import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.testing.Http2Endpoint;
 import io.headgate.proxy.testing.NettyHttp1Endpoint;
 import io.headgate.proxy.testing.RawHttp1Connection;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.testing.TcpEndpoint;
+import io.headgate.testkit.Await;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,7 +26,9 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,12 +55,16 @@ class BorrowedStreamTest {
         if (protocol == Pool.Protocol.HTTP2) {
             address = http2.address();
         }
+        configure(protocol, connections);
+        assertThat(proxy.get("/echo").status()).isEqualTo(200);
+    }
+
+    private void configure(Pool.Protocol protocol, int connections) throws IOException {
         proxy.serve(SnapshotBuilder.to()
                 .endpoint(address, /* draining= */ false)
                 .protocol(protocol)
                 .endpointLimits(new EndpointLimits(connections, 1000, 1000))
                 .poolTimeouts(new Pool.Timeouts(MINUTE, MINUTE, MINUTE)));
-        assertThat(proxy.get("/echo").status()).isEqualTo(200);
     }
 
     /** Serves an endpoint that runs {@code script} for the second request of its connection. */
@@ -147,6 +157,75 @@ class BorrowedStreamTest {
             assertThat(http2.reset()).isEqualTo(Http2Error.CANCEL.code());
         }
         assertThat(stats().connects()).isEqualTo(1);
+    }
+
+    @Test
+    void loweredLimitClosesIdleHttp2Connections() throws Exception {
+        serve(Pool.Protocol.HTTP2, 100);
+        proxy.get("/echo");
+        proxy.get("/echo");
+        assertThat(stats().openConnections()).isEqualTo(3);
+        serve(Pool.Protocol.HTTP2, 1);
+        RunningProxy.await("the surplus to close", () -> stats().openConnections() == 1);
+    }
+
+    /** Serves an HTTP/2 endpoint whose frames the test writes. */
+    private TcpEndpoint serveManually(int connections) throws IOException {
+        var endpoint = new TcpEndpoint();
+        address = endpoint.address();
+        configure(Pool.Protocol.HTTP2, connections);
+        return endpoint;
+    }
+
+    private Future<Integer> getLater() {
+        return threads.submit(() -> proxy.get("/").status());
+    }
+
+    @Test
+    void firstBurstWaitsForTheStreamLimit() throws Exception {
+        try (TcpEndpoint endpoint = serveManually(1)) {
+            List<Future<Integer>> statuses =
+                    Stream.generate(this::getLater).limit(6).toList();
+            try (var wire = RawHttp2Connection.silentServer(endpoint.take())) {
+                RunningProxy.await("five to wait", () -> stats().requests() == 1 && stats().pending() == 5);
+                wire.sendSettings(Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, 1);
+                for (int i = 1; i <= statuses.size(); i++) {
+                    int streams = i;
+                    wire.until(() -> wire.opened.size() >= streams);
+                    assertThat(stats().requests()).isEqualTo(streams);
+                    wire.headers(wire.opened.getLast(), /* end= */ true, ":status: 200");
+                }
+                for (Future<Integer> status : statuses) {
+                    assertThat(status.get()).isEqualTo(200);
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void silentConnectionIsAvoidedAfterItsReplacementTookTheLastPermit() throws Exception {
+        try (TcpEndpoint endpoint = serveManually(2)) {
+            var _ = getLater();
+            try (var silent = RawHttp2Connection.silentServer(endpoint.take())) {
+                silent.sendSettings();
+                // The silent connection takes requests until it is suspect.
+                Await.until("a replacement", () -> {
+                    long sent = stats().requests();
+                    var _ = getLater();
+                    RunningProxy.await("the request", () -> stats().requests() > sent);
+                    return stats().connects() == 2;
+                });
+                try (var good = RawHttp2Connection.silentServer(endpoint.take())) {
+                    good.sendSettings();
+                    for (int i = 0; i < 8; i++) {
+                        var _ = getLater();
+                    }
+                    good.until(() -> good.opened.size() >= 9);
+                    assertThat(stats().connects()).isEqualTo(2);
+                }
+            }
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Simulates workers around a limiter, with their steps and messages in random order. */
@@ -168,6 +169,24 @@ class ConnectionLimiterTest {
             assertThat(node.completed + node.dropped).as("seed %d", seed).isEqualTo(arrived);
             assertThat(node.limiter.connections()).as("seed %d", seed).isEqualTo(node.open);
         }
+    }
+
+    @Test
+    void relaysReplaceIdleConnections() {
+        var node = new Simulation(
+                new EndpointLimits(/* connections= */ 3, /* pending= */ 1, 100), new SplittableRandom(0));
+        Simulation.Worker holder = node.new Worker();
+        node.limiter.add(holder.offer);
+        while (node.limiter.tryAcquire()) {
+            holder.idle++;
+        }
+        holder.update();
+        assertThat(Stream.generate(node.limiter::tryAcquireForRelay).limit(4)).containsExactly(true, true, true, false);
+        while (!node.events.isEmpty()) {
+            node.events.removeFirst().run();
+        }
+        assertThat(holder.idle).isZero();
+        assertThat(node.limiter.connections()).isEqualTo(3);
     }
 
     @Test

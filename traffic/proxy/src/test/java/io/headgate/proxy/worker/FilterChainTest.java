@@ -238,7 +238,7 @@ class FilterChainTest {
             });
             assertThat(next(events)).isEqualTo("held");
             assertThat(endpoint.accepted()).isZero();
-            proxy.proxy().admit("held", /* maxRequests= */ 1);
+            proxy.proxy().admit("held");
             assertThat(client.answer().body()).endsWith("body");
         }
     }

@@ -75,9 +75,11 @@ class HeldRequestsTest {
         return version.connect(proxy.proxy().localAddress(SnapshotBuilder.LISTENER));
     }
 
-    /** The next request that has come to the filter: it is held by the time that a task for its loop runs. */
+    /** Waits until the next request has passed the filter and is held, for which a task must run on its loop. */
     private long awaitArrival() throws InterruptedException {
-        return await(arrivals);
+        long arrivalNanos = await(arrivals);
+        var _ = proxy.listenerStats();
+        return arrivalNanos;
     }
 
     private static <T> T await(BlockingQueue<T> queue) throws InterruptedException {
@@ -134,7 +136,7 @@ class HeldRequestsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoIsHeldGoesOnInTurnToTheNewestPoolOfThatName(TestClient.Version version) throws Exception {
+    void releasedRequestsGoToTheNewestPoolOfThatName(TestClient.Version version) throws Exception {
         try (ScriptedEndpoint old = ScriptedEndpoint.saying("old");
                 ScriptedEndpoint newest = ScriptedEndpoint.answering(request -> ScriptedEndpoint.ok(request.body()));
                 TestClient first = connectTo(version, old, hold());
@@ -144,10 +146,9 @@ class HeldRequestsTest {
             second.post("second");
             awaitArrival();
             proxy.serve(SnapshotBuilder.to(newest).filters(hold()));
-            proxy.proxy().admit(QUEUE.name(), /* maxRequests= */ 1);
+            proxy.proxy().admit(QUEUE.name());
             assertThat(first.answer().body()).isEqualTo("first");
-            assertThat(newest.requests()).hasSize(1);
-            proxy.proxy().admit(QUEUE.name(), /* maxRequests= */ 1);
+
             assertThat(second.answer().body()).isEqualTo("second");
             assertThat(old.accepted()).isZero();
         }
@@ -183,7 +184,7 @@ class HeldRequestsTest {
                     .endpoint(http2.address(), /* draining= */ false)
                     .protocol(Pool.Protocol.HTTP2)
                     .filters(hold()));
-            proxy.proxy().admit(QUEUE.name(), /* maxRequests= */ 1);
+            proxy.proxy().admit(QUEUE.name());
             TestClient.Answer answer = client.answer();
             assertThat(answer.status()).isEqualTo(200);
             assertThat(answer.body().equals(upload)).as("the same comes back").isTrue();
@@ -231,7 +232,7 @@ class HeldRequestsTest {
             try (TestClient client = connect(version)) {
                 assertThat(client.post("held").answer().status()).isEqualTo(504);
                 assertThat(await(ends)).isEqualTo(new Ended(504, 0));
-                proxy.proxy().admit(QUEUE.name(), /* maxRequests= */ 1);
+                proxy.proxy().admit(QUEUE.name());
                 assertThat(endpoint.accepted()).isZero();
             }
         }
@@ -324,7 +325,7 @@ class HeldRequestsTest {
             }
             stays.post("stays");
             awaitArrival();
-            proxy.proxy().admit(QUEUE.name(), /* maxRequests= */ 1);
+            proxy.proxy().admit(QUEUE.name());
             assertThat(stays.answer().body()).isEqualTo("stays");
             assertThat(endpoint.requests()).hasSize(1);
         }
@@ -340,7 +341,7 @@ class HeldRequestsTest {
                 awaitArrival();
             }
             assertThat(await(ends)).isEqualTo(new Ended(0, 0));
-            proxy.proxy().admit(QUEUE.name(), /* maxRequests= */ 1);
+            proxy.proxy().admit(QUEUE.name());
             assertThat(endpoint.accepted()).isZero();
         }
     }
@@ -360,7 +361,7 @@ class HeldRequestsTest {
             second.post("");
             awaitArrival();
             assertThat(third.post("").answer().status()).isEqualTo(503);
-            proxy.proxy().admit(QUEUE.name(), /* maxRequests= */ 2);
+            proxy.proxy().admit(QUEUE.name());
             assertThat(first.answer().status()).isEqualTo(200);
             assertThat(second.answer().status()).isEqualTo(200);
         }
@@ -384,7 +385,7 @@ class HeldRequestsTest {
             awaitArrival();
             enough.post("12345678");
             awaitArrival();
-            proxy.proxy().admit(small.name(), /* maxRequests= */ 1);
+            proxy.proxy().admit(small.name());
             assertThat(enough.answer().body()).isEqualTo("12345678");
         }
     }

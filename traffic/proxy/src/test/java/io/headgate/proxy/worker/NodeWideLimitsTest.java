@@ -159,7 +159,7 @@ final class NodeWideLimitsTest {
             held.add(enqueue(proxy, "/a", ""));
         }
         assertThat(enqueue(proxy, "/a", "").read().body()).contains("full");
-        proxy.admit(QUEUE.name(), Integer.MAX_VALUE);
+        proxy.admit(QUEUE.name());
         for (RawHttp1Connection client : held) {
             assertThat(client.read().status()).isEqualTo(200);
         }
