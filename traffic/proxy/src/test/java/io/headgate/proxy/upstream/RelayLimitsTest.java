@@ -82,7 +82,7 @@ class RelayLimitsTest {
                 assertThat(proxy.proxy().pauseDatagrams())
                         .map(UdpSessionHandover::descriptor)
                         .doesNotHaveDuplicates()
-                        .hasSize((int) proxy.listenerStats().open());
+                        .hasSize(proxy.listenerStats().open());
             } finally {
                 isDone.set(true);
             }
