@@ -100,7 +100,7 @@ public final class DivisionRound {
     List<LimitShare> shares(int room, long nowNanos) {
         keys.admit(layout, room, nowNanos);
         List<ShareFraction> floors = floors();
-        List<ShareFraction> rest = stepLeased(nodes, layout.leased(), LimitShare::rest, layout.defaults());
+        List<ShareFraction> rest = defaults();
         var involvedIfYielded = new BitSet();
         var involvedOtherwise = new BitSet();
         for (int i = 0; i < nodes.size(); i++) {
@@ -116,6 +116,18 @@ public final class DivisionRound {
         }
         return IntStream.range(0, nodes.size())
                 .mapToObj(i -> share(i, floors.get(i), rest.get(i)))
+                .toList();
+    }
+
+    /** Withholds a rate that still lacks its burst, because a starting node would take it for its share. */
+    private List<ShareFraction> defaults() {
+        List<ShareFraction> next = stepLeased(nodes, layout.leased(), LimitShare::rest, layout.defaults());
+        return IntStream.range(0, nodes.size())
+                .mapToObj(i -> next.get(i).burst() == 0
+                                && layout.defaults().get(i).burst() > 0
+                                && nodes.get(i).isWaitingForShare()
+                        ? ShareFraction.NONE
+                        : next.get(i))
                 .toList();
     }
 

@@ -39,6 +39,11 @@ record NodeShare(
         return node.hasValidShare() ? last : LimitShare.NOTHING;
     }
 
+    /** Returns whether the node has no default part, and none to be restored after an outage. */
+    boolean isWaitingForShare() {
+        return (node.isReturning() ? last : current()).rest().equals(ShareFraction.NONE);
+    }
+
     boolean lists(String key) {
         return inUse.keys().containsKey(key) || last.keys().containsKey(key);
     }

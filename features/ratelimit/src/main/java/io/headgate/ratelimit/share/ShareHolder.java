@@ -191,6 +191,12 @@ public final class ShareHolder {
         if (hasShares) {
             given.limits().forEach((name, share) -> limits.put(name, hasFloors ? share : share.withoutFloor()));
         }
+        if (!given.knowsYieldedKeys()) {
+            // From an older divider, a rate without a burst is a remainder, and must not end the wait for a share.
+            limits.replaceAll((_, share) -> share.rest().burst() > 0
+                    ? share
+                    : new LimitShare(share.floor(), ShareFraction.NONE, share.keys(), share.yielded()));
+        }
         return new Effect.Use(Collections.unmodifiableSortedMap(limits), isHeld ? untilNanos : nowNanos);
     }
 

@@ -82,4 +82,14 @@ class ShareReportsTest {
 
         assertThat(alarms).isEqualTo(1);
     }
+
+    @Test
+    void aRemainderOfTheRateDoesNotEndAJoiningNodesWait() {
+        try (var fleet = new ShareTestbed(new RateShare(100, 100), 1)) {
+            fleet.addNodes(7);
+            fleet.run(6);
+
+            assertThat(fleet.burstOfJoiningNode()).isGreaterThan(1.5);
+        }
+    }
 }

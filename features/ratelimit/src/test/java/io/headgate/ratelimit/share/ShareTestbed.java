@@ -327,6 +327,17 @@ final class ShareTestbed implements AutoCloseable {
         return CurrentRelease::new;
     }
 
+    /** Adds a node, and returns its burst at the moment at which it stops waiting for a share. */
+    double burstOfJoiningNode() {
+        addNodes(1);
+        GlobalLimit limit = ((CurrentRelease) hosts.getLast().instance).limit;
+        for (int millis = 0; !limit.hasShare(); millis++) {
+            assertThat(millis).isLessThan(20_000);
+            run(0.001);
+        }
+        return limit.buckets().allowance().share(threads.nowNanos()).burst();
+    }
+
     boolean isBanned(int node, Client client) {
         KeyBans bans = ((CurrentRelease) hosts.get(node).instance).limit.bans();
         return bans != null && bans.leftNanos(client.key, threads.nowNanos()) > 0;
