@@ -52,7 +52,10 @@ record ShareLayout(
         Map<String, Long> processes = nodes.stream()
                 .filter(node -> node.node().isThere())
                 .collect(Collectors.groupingBy(node -> DivisionRound.machine(node.name()), Collectors.counting()));
-        int count = isRecovering ? nodes.size() : processes.size();
+        // The grants of absent nodes are no evidence: they may date from a larger fleet.
+        boolean wasConcentrated =
+                nodes.stream().anyMatch(node -> node.last().rest().equals(BASE));
+        int count = isRecovering && wasConcentrated ? nodes.size() : processes.size();
         boolean isConcentrated = count > SMALL_FLEET && count > limit.quotas().largestBurst();
         Set<String> holding = isConcentrated ? chooseHolders(limit, processes.keySet()) : processes.keySet();
         ShareFraction base = isConcentrated ? BASE : ShareFraction.NONE;

@@ -119,4 +119,26 @@ class ConcentratedSharesTest {
             }
         }
     }
+
+    @Test
+    @Tag("slow")
+    void aFleetThatHasShrunkKeepsEqualPartsAfterAnOutage() {
+        try (var fleet = started(new ShareTestbed(LIMIT, 1))) {
+            fleet.hosts.subList(6, NODES).forEach(ShareTestbed.Host::crash);
+            fleet.run(20);
+            List<ShareTestbed.Host> live = fleet.hosts.subList(0, 6);
+            live.forEach(host -> host.connection.cut(true));
+            fleet.run(15);
+            live.forEach(host -> host.connection.cut(false));
+            fleet.run(8);
+
+            assertThat(live)
+                    .allMatch(host -> host.instance
+                                    .buckets(1)
+                                    .allowance()
+                                    .share(fleet.threads.nowNanos())
+                                    .burst()
+                            > 1);
+        }
+    }
 }
