@@ -30,10 +30,24 @@ final class GrantPacer {
     /** The time at which the budget has paid for all grants; null before the first. */
     private @Nullable Long paidNanos;
 
-    boolean isDue(String name, Node node, Collection<LimitShare> shares, long nowNanos) {
+    boolean isDue(String name, Node node, Map<String, LimitShare> shares, long nowNanos) {
         Long last = grantedNanos.get(name);
         return (last == null || nowNanos - last >= PACE_NANOS)
-                && (!node.hasValidShare() || costNanos(shares) == 0 || debtNanos(nowNanos) <= CREDIT_NANOS);
+                && (!node.hasValidShare()
+                        || costNanos(shares.values()) == 0
+                        || debtNanos(nowNanos) <= CREDIT_NANOS
+                        || changesDefaults(node.given(), shares));
+    }
+
+    /** A new node or limit serves no client until such grants are written, so they do not wait for the budget. */
+    private static boolean changesDefaults(ShareGrant given, Map<String, LimitShare> shares) {
+        return shares.entrySet().stream().anyMatch(entry -> {
+            LimitShare last = given.limits().get(entry.getKey());
+            LimitShare next = entry.getValue();
+            return last == null
+                    || !last.floor().equals(next.floor())
+                    || !last.rest().equals(next.rest());
+        });
     }
 
     void granted(String name, Node node, Collection<LimitShare> shares, long nowNanos) {

@@ -195,7 +195,7 @@ public final class ShareDivider {
                         || draft.node.lease() != draft.node.given().lease())
                 .toList();
         Set<String> due = ready.stream()
-                .filter(draft -> pacer.isDue(draft.name, draft.node, draft.shares.values(), nowNanos))
+                .filter(draft -> pacer.isDue(draft.name, draft.node, draft.shares, nowNanos))
                 .map(Draft::name)
                 .collect(Collectors.toSet());
         limits.forEach(limit -> deliver(limit, drafts, due));

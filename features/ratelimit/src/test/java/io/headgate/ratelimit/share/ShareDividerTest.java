@@ -92,16 +92,22 @@ class ShareDividerTest {
     }
 
     @Test
-    void largeGrantsWaitForTheBudgetAndSmallOnesDoNot() {
+    void largeGrantsWaitForTheBudgetUnlessTheyChangeADefaultPart() {
         ShareGrant grant = firstGrant(Map.of("api", demands(1_000)));
         var node = new Node(grant, grant.lease(), Node.SILENT);
         Collection<LimitShare> large = grant.limits().values();
         var pacer = new GrantPacer();
         IntStream.range(0, 150).forEach(i -> pacer.granted("n" + i, node, large, 0));
 
-        assertThat(pacer.isDue("edge", node, large, 0)).isFalse();
-        assertThat(pacer.isDue("edge", node, List.of(LimitShare.NOTHING), 0)).isTrue();
-        assertThat(pacer.isDue("edge", node, large, TimeUnit.SECONDS.toNanos(2)))
+        assertThat(pacer.isDue("edge", node, grant.limits(), 0)).isFalse();
+        LimitShare share = grant.limit("api");
+        assertThat(List.of(
+                        Map.of("api", new LimitShare(share.floor(), share.rest(), new TreeMap<>())),
+                        Map.of("api", share.withoutFloor()),
+                        Map.of("api", new LimitShare(share.floor(), ShareFraction.NONE, share.keys())),
+                        Map.of("api", share, "new", LimitShare.NOTHING)))
+                .allMatch(shares -> pacer.isDue("edge", node, shares, 0));
+        assertThat(pacer.isDue("edge", node, grant.limits(), TimeUnit.SECONDS.toNanos(2)))
                 .isTrue();
     }
 }
