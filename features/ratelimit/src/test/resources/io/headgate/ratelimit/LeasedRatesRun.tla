@@ -22,6 +22,9 @@ Pass(n) ==
     /\ \A h \in Holders : left[h] = 0 \/ left[h] >= n
     /\ Elapse(n, [h \in Holders |-> n], n)
 
+\* Only a request that empties the bucket may cost less than a whole one.
+RecordedAdmit(h) == tokens[h] >= Request - Rounding /\ Admit(h, Min(Request, tokens[h]))
+
 RecordedGive(h) ==
     LET most == Deliverable(h, Now.burst)
     IN /\ MayGive(h)
@@ -36,7 +39,7 @@ RecordedAdopt(h) ==
 
 Happen ==
     CASE Now.kind = "pass" -> Pass(Now.ticks)
-      [] Now.kind = "admit" -> Admit(Now.node, Request - Rounding)
+      [] Now.kind = "admit" -> RecordedAdmit(Now.node)
       [] Now.kind = "join" -> Join(Now.node)
       [] Now.kind = "ask" -> Ask(Now.node)
       [] Now.kind = "renew" -> Renew(Now.node)

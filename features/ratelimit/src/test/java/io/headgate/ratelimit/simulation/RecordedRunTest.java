@@ -9,6 +9,7 @@ import io.headgate.ratelimit.simulation.ShareFaults.Kind;
 import io.headgate.ratelimit.simulation.ShareFaults.Step;
 import io.headgate.testkit.TestLevel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -184,5 +186,20 @@ class RecordedRunTest {
                 .toList();
 
         assertThat(run.isAllowed(changed)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99995000, true", "99950000, false"})
+    @Tag("exhaustive")
+    void theToleranceDoesNotAddUpOverABurst(long tokens, boolean isAllowed) throws Exception {
+        String node = "node |-> \"n0\"";
+        List<Line> lines = new ArrayList<>(List.of(
+                new Line("join", node),
+                new Line("give", node + ", rate |-> 0, burst |-> 100000000, tokens |-> " + tokens),
+                new Line("adopt", node + ", version |-> 1, tokens |-> 0")));
+        // The floor holds one request, and the delivery almost ten.
+        lines.addAll(Collections.nCopies(11, new Line("admit", node)));
+
+        assertThat(new RecordedRun(LIMIT, NODES, () -> 0).isAllowed(lines)).isEqualTo(isAllowed);
     }
 }
