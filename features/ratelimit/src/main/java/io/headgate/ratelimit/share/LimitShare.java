@@ -56,15 +56,22 @@ public record LimitShare(
         return new LimitShare(ShareFraction.NONE, rest, keys, yielded);
     }
 
-    /** Omits the parts that {@code next} covers. The maximum of the result and {@code next} still covers this share. */
+    /**
+     * Omits the parts that {@code next} covers. The result is only for {@link #including}: its set holds the keys that
+     * {@code next} newly yields, because a second whole set would double the size of the grant.
+     */
     LimitShare beyond(LimitShare next) {
         if (!next.rest.covers(rest) || !next.yielded.equals(yielded)) {
-            // A second set of yielded keys would double the size of the grant.
-            return new LimitShare(floor, rest, keys);
+            return new LimitShare(floor, rest, keys, next.yielded.without(yielded));
         }
         SortedMap<String, ShareFraction> larger = new TreeMap<>(most(next).keys);
         larger.entrySet().removeIf(entry -> next.leased(entry.getKey()).covers(entry.getValue()));
         return new LimitShare(floor, ShareFraction.NONE, larger);
+    }
+
+    /** Returns a bound for this share and an earlier one, of which {@link #beyond} has left {@code excess}. */
+    LimitShare including(LimitShare excess) {
+        return most(new LimitShare(excess.floor, excess.rest, excess.keys, yielded.without(excess.yielded)));
     }
 
     /** Returns a bound for a node that may be using either share. It is exact if both yield the same keys. */
@@ -74,6 +81,9 @@ public record LimitShare(
         other.keys.forEach((key, part) -> most.put(key, part.most(leased(key))));
         boolean staysYielded = other.rest.equals(ShareFraction.NONE) || other.yielded.equals(yielded);
         return new LimitShare(
-                floor.most(other.floor), rest.most(other.rest), most, staysYielded ? yielded : YieldedKeys.NONE);
+                floor.most(other.floor),
+                rest.most(other.rest),
+                most,
+                staysYielded ? yielded : yielded.intersection(other.yielded));
     }
 }

@@ -20,7 +20,8 @@ import java.util.TreeSet;
  * @param lease the node's lease for which {@code limits} are valid; under any other, only their floors are
  * @param limits the shares by limit name
  * @param before the maximum of the shares granted since the last confirmed version, which the node may use until it
- *     confirms this one. Limits and keys whose new share is at least as large are omitted.
+ *     confirms this one. Limits and keys whose new share is at least as large are omitted; see {@link
+ *     LimitShare#beyond}.
  * @param deliveries by limit; older releases do not write them
  * @param knowsYieldedKeys false if a divider of an older release wrote this grant
  */
@@ -66,7 +67,7 @@ public record ShareGrant(
      */
     LimitShare inUse(String name, long confirmed, long with) {
         LimitShare given = limit(name);
-        LimitShare most = confirmed >= version ? given : given.most(before.getOrDefault(name, LimitShare.NOTHING));
+        LimitShare most = confirmed >= version ? given : given.including(before.getOrDefault(name, LimitShare.NOTHING));
         return with != 0 && with == lease ? most : most.withoutLease();
     }
 

@@ -60,6 +60,14 @@ public record YieldedKeys(byte[] hashes) {
         return low < size() && get(low) == key;
     }
 
+    YieldedKeys without(YieldedKeys other) {
+        return other.isEmpty() ? this : of(keys().filter(key -> !other.contains(key)));
+    }
+
+    YieldedKeys intersection(YieldedKeys other) {
+        return of(keys().filter(other::contains));
+    }
+
     private long get(int index) {
         return ByteBuffer.wrap(hashes).getLong(index * Long.BYTES);
     }

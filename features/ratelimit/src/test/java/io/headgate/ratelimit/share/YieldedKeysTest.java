@@ -110,4 +110,20 @@ class YieldedKeysTest {
             assertThat(modest).allSatisfy(client -> assertThat(client.admitted).isEqualTo(client.offered));
         }
     }
+
+    @Test
+    void aKeyThatBothVersionsYieldStaysFreeBeforeTheConfirmation() {
+        var rest = new ShareFraction(100, 100);
+        ShareGrant grant = ShareGrant.NOTHING;
+        for (long other : new long[] {2, 3}) {
+            var share =
+                    new LimitShare(ShareFraction.NONE, rest, new TreeMap<>(), YieldedKeys.of(LongStream.of(1, other)));
+            grant = grant.followedBy(
+                    new TreeMap<>(Map.of("api", share)), new TreeMap<>(), grant.version(), /* with= */ 1);
+        }
+
+        LimitShare used = ShareGrant.of(grant.value()).inUse("api", /* confirmed= */ 1, /* with= */ 1);
+
+        assertThat(List.of("1", "2", "3", "4")).map(used::leased).containsExactly(ShareFraction.NONE, rest, rest, rest);
+    }
 }
