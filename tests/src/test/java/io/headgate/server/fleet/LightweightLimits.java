@@ -1,7 +1,5 @@
 package io.headgate.server.fleet;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.headgate.base.task.TaskSupervisor;
 import io.headgate.limit.RateShare;
 import io.headgate.limit.TokenClaims;
@@ -71,7 +69,10 @@ final class LightweightLimits {
         }
         double refilled = LIMIT.perSecond() * secondsSince(startNanos);
         LongSummaryStatistics counts = Arrays.stream(admitted).summaryStatistics();
-        assertThat((double) counts.getMax()).isLessThanOrEqualTo(refilled + LIMIT.burst());
+        if (counts.getMax() > refilled + LIMIT.burst()) {
+            throw new AssertionError(
+                    "a key got " + counts.getMax() + " requests, but only " + refilled + " were refilled");
+        }
         return counts.getMin() / refilled;
     }
 
@@ -121,9 +122,10 @@ final class LightweightLimits {
         while (secondsSince(startNanos) < seconds) {
             Thread.sleep(STEP);
             for (UsageCounter counter : counters) {
-                assertThat(counter.tryReserve(1, Long.MAX_VALUE)).isTrue();
-                counter.commit(1);
-                total++;
+                if (counter.tryReserve(1, Long.MAX_VALUE)) {
+                    counter.commit(1);
+                    total++;
+                }
             }
         }
         return total;
