@@ -23,11 +23,11 @@ public final class AddressSelector {
 
     /** One address. Lives as long as it belongs to the endpoint, and then until its last connection has ended. */
     public static final class AddressState {
-        private final EndpointAddress shared;
+        private final SharedAddress shared;
         private int connections;
         private boolean isGone;
 
-        private AddressState(EndpointAddress shared) {
+        private AddressState(SharedAddress shared) {
             this.shared = shared;
         }
 
@@ -50,22 +50,22 @@ public final class AddressSelector {
     }
 
     private List<AddressState> targets = List.of();
-    private List<EndpointAddress> adopted = List.of();
+    private List<SharedAddress> adopted = List.of();
     /** The number of open connections to removed addresses. */
     private int staleConnections;
 
-    public AddressSelector(List<EndpointAddress> addresses) {
+    public AddressSelector(List<SharedAddress> addresses) {
         adopt(addresses);
     }
 
     /** Replaces the endpoint's addresses. Those that remain keep their state. */
-    public void adopt(List<EndpointAddress> addresses) {
+    public void adopt(List<SharedAddress> addresses) {
         if (addresses.equals(adopted)) {
             return;
         }
         adopted = addresses;
         List<AddressState> next = new ArrayList<>();
-        for (EndpointAddress address : addresses) {
+        for (SharedAddress address : addresses) {
             next.add(targets.stream()
                     .filter(target -> target.shared.equals(address))
                     .findFirst()

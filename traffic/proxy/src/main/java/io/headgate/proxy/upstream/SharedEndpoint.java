@@ -2,8 +2,8 @@ package io.headgate.proxy.upstream;
 
 import io.headgate.balance.EndpointHealth;
 import io.headgate.balance.EndpointLimits;
-import io.headgate.proxy.resolve.EndpointAddress;
 import io.headgate.proxy.resolve.EndpointDestination;
+import io.headgate.proxy.resolve.SharedAddress;
 import io.headgate.proxy.stats.EndpointStats;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,7 +30,7 @@ final class SharedEndpoint {
     private volatile int streamsAllowed = MultiplexedConnection.UNKNOWN_STREAMS;
 
     // Written under the lock of SharedPools; the volatile fields are read by any thread.
-    private volatile List<EndpointAddress> addresses = List.of();
+    private volatile List<SharedAddress> addresses = List.of();
     private volatile boolean isClosedAsDown;
     private boolean isResolved;
     private @Nullable Runnable addressListener;
@@ -72,7 +72,7 @@ final class SharedEndpoint {
     }
 
     /** Returns the same list until the addresses change. */
-    List<EndpointAddress> addresses() {
+    List<SharedAddress> addresses() {
         return addresses;
     }
 
@@ -89,7 +89,7 @@ final class SharedEndpoint {
     void readAddresses() {
         isResolved = endpoint.destination() instanceof EndpointDestination.Named(var name, var _)
                 && name.isFirstLookupDone();
-        addresses = EndpointAddress.update(addresses, endpoint.destination().socketAddresses());
+        addresses = SharedAddress.update(addresses, endpoint.destination().socketAddresses());
     }
 
     void retire() {

@@ -18,10 +18,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AddressSelectorTest {
-    private List<EndpointAddress> shared = List.of();
+    private List<SharedAddress> shared = List.of();
 
-    private List<EndpointAddress> resolved(List<InetSocketAddress> addresses) {
-        shared = EndpointAddress.update(shared, addresses);
+    private List<SharedAddress> resolved(List<InetSocketAddress> addresses) {
+        shared = SharedAddress.update(shared, addresses);
         return shared;
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one address of an endpoint that the {@link AddressSelector}s of all workers share. Thread-safe. */
-public final class EndpointAddress {
+public final class SharedAddress {
     final SocketAddress address;
     final AtomicInteger connections = new AtomicInteger();
 
@@ -16,17 +16,17 @@ public final class EndpointAddress {
     /** The sequence number of the last connection to this address; 0 if there was none. */
     volatile long lastSequence;
 
-    private EndpointAddress(SocketAddress address) {
+    private SharedAddress(SocketAddress address) {
         this.address = address;
     }
 
     /** Returns the states of an endpoint's new addresses. Those that remain keep theirs. */
-    public static List<EndpointAddress> update(List<EndpointAddress> before, List<? extends SocketAddress> addresses) {
+    public static List<SharedAddress> update(List<SharedAddress> before, List<? extends SocketAddress> addresses) {
         return addresses.stream()
                 .map(address -> before.stream()
                         .filter(known -> known.address.equals(address))
                         .findFirst()
-                        .orElseGet(() -> new EndpointAddress(address)))
+                        .orElseGet(() -> new SharedAddress(address)))
                 .toList();
     }
 
