@@ -243,8 +243,8 @@ public final class ConfigFollower implements AutoCloseable {
             if (!next.equals(urgent)) {
                 urgent.forEach(range -> watches.cancel(WatchRequest.of(range, 0)));
                 urgent = next;
-                next.forEach(range -> watches.watch(WatchRequest.of(range, 0), _ -> pollNow()));
             }
+            urgent.forEach(range -> watches.watch(WatchRequest.of(range, 0), _ -> pollNow()));
         }
 
         private void readConfiguration(ConfigRepository.@Nullable WatchUpdate update) {
@@ -278,6 +278,11 @@ public final class ConfigFollower implements AutoCloseable {
             if (known != null) {
                 sync.runControllers(known, all, System.nanoTime(), Instant.now());
             }
+        }
+
+        @Override
+        public boolean toleratesOverload() {
+            return sync.isLeaseHeld();
         }
 
         /** Records an orderly stop, unless another process continues the node or the store is unreachable. */

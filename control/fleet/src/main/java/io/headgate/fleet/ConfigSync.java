@@ -141,6 +141,10 @@ public final class ConfigSync implements AutoCloseable {
     public boolean report(NodeReport report) {
         LeaseHold held = lease;
         if (held == null || !held.isHeld()) {
+            if (held != null) {
+                // A late response would revive it, and it would be renewed beside its successor.
+                held.letEnd();
+            }
             held = store.lease(REPORT_LEASE);
             lease = held;
             published = null;
@@ -180,6 +184,10 @@ public final class ConfigSync implements AutoCloseable {
             }
             return !isNameTaken;
         });
+    }
+
+    boolean isLeaseHeld() {
+        return lease != null && lease.isHeld();
     }
 
     /** Returns whether the store had no configuration when {@link #newest} last read it. */

@@ -14,7 +14,7 @@ public interface FollowerProtocol {
         return true;
     }
 
-    /** Receives the failure that has prevented or ended a session. The follower tries again after a backoff. */
+    /** Receives a failure, unless the session {@link Session#survives} it. The follower retries after a backoff. */
     default void failed(Throwable failure) {}
 
     /** The state that lasts from one connection until the next failure, such as a lease. */
@@ -34,6 +34,14 @@ public interface FollowerProtocol {
 
         /** Returns whether this session continues after a failure of {@link #sync}, which is reported either way. */
         default boolean survives(Throwable failure) {
+            return false;
+        }
+
+        /**
+         * Returns whether this session continues for a few attempts if the store is too slow for a request, which then
+         * had no effect. New sessions on every node would add to the overload.
+         */
+        default boolean toleratesOverload() {
             return false;
         }
 

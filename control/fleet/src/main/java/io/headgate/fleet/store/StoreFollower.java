@@ -25,6 +25,9 @@ public final class StoreFollower implements AutoCloseable {
     /** Short, because a failover may be waiting for this node to see the store again. */
     private static final Backoff RECONNECT = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(1));
 
+    /** A session that renews its lease but completes no poll must give up its leadership. */
+    static final int MAX_OVERLOADS_IN_A_ROW = 5;
+
     /**
      * The times at which a session runs without a wake-up.
      *
@@ -88,6 +91,7 @@ public final class StoreFollower implements AutoCloseable {
         private @Nullable StoreWatches watches;
         private FollowerProtocol.@Nullable Session session;
         private long nextPollNanos;
+        private int overloadsInARow;
 
         @Override
         public Duration run() throws IOException, InterruptedException {
@@ -115,6 +119,7 @@ public final class StoreFollower implements AutoCloseable {
             store = address.connect(StoreAddress.DEFAULT_TIMEOUT);
             watches = new StoreWatches(store, StoreFollower.this::wake);
             session = protocol.open(store, watches);
+            overloadsInARow = 0;
             isPollRequested.set(true);
             return session;
         }
@@ -127,6 +132,7 @@ public final class StoreFollower implements AutoCloseable {
                 open.reopenEnded();
             }
             current.sync(isPoll);
+            overloadsInARow = 0;
 
             if (isPoll) {
                 nextPollNanos = System.nanoTime() + schedule.poll().toNanos();
@@ -141,10 +147,21 @@ public final class StoreFollower implements AutoCloseable {
                 return;
             }
             try {
-                disconnect();
+                if (!isToleratedOverload(failure) || ++overloadsInARow > MAX_OVERLOADS_IN_A_ROW) {
+                    disconnect();
+                }
             } finally {
                 protocol.failed(failure);
             }
+        }
+
+        private boolean isToleratedOverload(Throwable failure) {
+            return failure instanceof Unavailable unavailable
+                    && unavailable.definite()
+                    && (unavailable.reason() == Unavailable.Reason.TIMEOUT
+                            || unavailable.reason() == Unavailable.Reason.OVERLOADED)
+                    && session != null
+                    && session.toleratesOverload();
         }
 
         /** Closes the watches first, so that no listener runs after its session has closed. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.base.task.TaskStatus;
 import io.headgate.base.task.TaskSupervisor;
+import io.headgate.store.AbortedException;
 import io.headgate.store.Bytes;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.KeyRange;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StoreFollowerTest {
@@ -52,7 +54,12 @@ class StoreFollowerTest {
 
         @Override
         public boolean survives(Throwable failure) {
-            return failure instanceof Unavailable;
+            return failure instanceof AbortedException;
+        }
+
+        @Override
+        public boolean toleratesOverload() {
+            return true;
         }
 
         @Override
@@ -89,19 +96,38 @@ class StoreFollowerTest {
 
     @Test
     void aFailureReplacesTheSessionUnlessItSurvives() throws Exception {
+        var aborted = new AbortedException(1, "conflict");
         failures.add(new ArithmeticException("a bug"));
         try (var _ = follow(watches -> watches.watch(WatchRequest.of(KeyRange.of(KEY), 0), _ -> {}))) {
             expect("open", "poll", "close", "open", "poll");
 
-            failures.add(new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ true, "slow"));
+            failures.add(aborted);
             direct.put(KEY, KEY);
 
             expect("sync", "poll");
             assertThat(tasks.status().getFirst())
                     .returns(2L, TaskStatus::failures)
-                    .returns("slow", TaskStatus::lastError);
+                    .returns(aborted.getMessage(), TaskStatus::lastError);
         }
         expect("leave", "close");
+    }
+
+    @Test
+    @Tag("slow")
+    void anOverloadEndsTheSessionOnlyIfItLastsOrLeavesAWriteInDoubt() throws Exception {
+        failures.add(new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ false, "in doubt"));
+        var timeout = new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ true, "slow");
+        failures.add(timeout);
+        try (var follower = follow(_ -> {})) {
+            expect("open", "poll", "close", "open", "poll", "poll");
+
+            int attempts = StoreFollower.MAX_OVERLOADS_IN_A_ROW + 1;
+            failures.addAll(Collections.nCopies(attempts, timeout));
+            follower.pollNow();
+
+            expect(Collections.nCopies(attempts, "poll").toArray(String[]::new));
+            expect("close", "open", "poll");
+        }
     }
 
     @Test

@@ -3,6 +3,8 @@ package io.headgate.autoscale.control;
 import io.headgate.autoscale.control.ScalingKeys.NodeReplicas;
 import io.headgate.fleet.leader.ControllerContext;
 import io.headgate.store.KeyRange;
+import io.headgate.store.Store;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,44 +16,50 @@ import org.jspecify.annotations.Nullable;
 final class NodeReportPublisher {
     private final String node;
 
-    /** What the store has been told; null: nothing. */
-    private @Nullable Told told;
-
-    private record Told(long lease, NodeLoad use, boolean isWaitedFor, Map<String, List<ReplicaEndpoint>> replicas) {}
+    // The values that are stored under this lease. Each is updated after its write, because the next one may fail.
+    private long lease;
+    private @Nullable NodeLoad storedLoad;
+    private boolean hasCalledLeader;
+    private final Map<String, List<ReplicaEndpoint>> storedReplicas = new HashMap<>();
 
     NodeReportPublisher(String node) {
         this.node = node;
     }
 
-    /** @param restMillis by how much the others may be wrong about when a pool was last used */
-    void tell(ControllerContext sight, NodeLoad now, Map<String, List<ReplicaEndpoint>> replicas, long restMillis) {
-        Told last = told != null && told.lease == sight.lease() ? told : null;
-        NodeLoad use = now;
-        if (last == null || use.isNews(last.use, restMillis)) {
-            sight.store().put(ScalingKeys.node(node), ScalingKeys.value(use), sight.lease());
-        } else {
-            use = last.use;
+    /** @param restMillis the tolerated error in the stored time of a pool's last use */
+    void publish(
+            ControllerContext context, NodeLoad load, Map<String, List<ReplicaEndpoint>> replicas, long restMillis) {
+        if (lease != context.lease()) {
+            lease = context.lease();
+            storedLoad = null;
+            hasCalledLeader = false;
+            storedReplicas.clear();
         }
-        boolean isWaitedFor = use.pools().values().stream().anyMatch(its -> its.waiting() > 0);
-        if (isWaitedFor && (last == null || !last.isWaitedFor)) {
-            sight.store()
-                    .put(ScalingKeys.call(node), ScalingKeys.value(sight.now().toString()), sight.lease());
+        Store store = context.store();
+        if (storedLoad == null || load.isNews(storedLoad, restMillis)) {
+            store.put(ScalingKeys.node(node), ScalingKeys.value(load), lease);
+            storedLoad = load;
         }
-        Map<String, List<ReplicaEndpoint>> before = last == null ? Map.of() : last.replicas;
-        replicas.forEach((target, its) -> {
-            if (!its.equals(before.get(target))) {
-                sight.store()
-                        .put(
-                                ScalingKeys.replicas(target, node),
-                                ScalingKeys.value(new NodeReplicas(its)),
-                                sight.lease());
+        boolean hasQueue = storedLoad.pools().values().stream().anyMatch(pool -> pool.waiting() > 0);
+        if (hasQueue && !hasCalledLeader) {
+            store.put(ScalingKeys.call(node), ScalingKeys.value(context.now().toString()), lease);
+        }
+        hasCalledLeader = hasQueue;
+        publishReplicas(store, replicas);
+    }
+
+    private void publishReplicas(Store store, Map<String, List<ReplicaEndpoint>> replicas) {
+        replicas.forEach((target, endpoints) -> {
+            if (!endpoints.equals(storedReplicas.get(target))) {
+                store.put(ScalingKeys.replicas(target, node), ScalingKeys.value(new NodeReplicas(endpoints)), lease);
+                storedReplicas.put(target, endpoints);
             }
         });
-        for (String gone : before.keySet()) {
-            if (!replicas.containsKey(gone)) {
-                sight.store().delete(KeyRange.of(ScalingKeys.replicas(gone, node)));
+        for (String target : List.copyOf(storedReplicas.keySet())) {
+            if (!replicas.containsKey(target)) {
+                store.delete(KeyRange.of(ScalingKeys.replicas(target, node)));
+                storedReplicas.remove(target);
             }
         }
-        told = new Told(sight.lease(), use, isWaitedFor, Map.copyOf(replicas));
     }
 }

@@ -163,7 +163,7 @@ public final class ScalingController implements SingletonController<ControllerCo
             loads.reset();
             return List.of();
         }
-        news.tell(sight, new NodeLoad(node.process(), node.uses()), node.replicas(), restMillis(plans));
+        news.publish(sight, new NodeLoad(node.process(), node.uses()), node.replicas(), restMillis(plans));
         hear(sight.store());
         for (ScalingPlan plan : plans) {
             ScalingDecision order = sizes.order(plan.name());

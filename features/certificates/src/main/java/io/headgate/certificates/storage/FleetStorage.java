@@ -165,6 +165,11 @@ public final class FleetStorage implements CertificateStorage {
         }
 
         @Override
+        public boolean toleratesOverload() {
+            return current.isLive();
+        }
+
+        @Override
         public void close() {
             session = null;
             needsResealing = false;

@@ -175,6 +175,19 @@ class FleetStorageTest {
     }
 
     @Test
+    void theWriterKeepsItsLeadershipWhenAPollTimesOut() throws Exception {
+        Writer writer = start("a").lead();
+        for (int i = 0; i < 2; i++) {
+            store.timesOutOnce.set(true);
+            Await.until("a poll has timed out", () -> !store.timesOutOnce.get());
+        }
+
+        writer.write(Map.of("one", ONE), Set.of());
+
+        start("b").await(Map.of("one", ONE));
+    }
+
+    @Test
     void aDeposedWriterCannotWrite() throws Exception {
         Writer deposed = start("a").lead();
         deposed.write(Map.of("one", ONE), Set.of());

@@ -6,6 +6,7 @@ import io.headgate.store.BackupWriter;
 import io.headgate.store.EphemeralMember;
 import io.headgate.store.MemberStore;
 import io.headgate.store.Store;
+import io.headgate.store.Unavailable;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -29,11 +31,17 @@ final class RestorableStore implements StoreAddress, AutoCloseable {
     /** Counts the requests of all connections. */
     final AtomicInteger requests = new AtomicInteger();
 
+    /** Makes the start of one transaction time out. */
+    final AtomicBoolean timesOutOnce = new AtomicBoolean();
+
     @Override
     public Store connect(Duration timeout) {
         return (Store) Proxy.newProxyInstance(
                 Store.class.getClassLoader(), new Class<?>[] {Store.class}, (_, method, arguments) -> {
                     requests.incrementAndGet();
+                    if (method.getName().equals("begin") && timesOutOnce.getAndSet(false)) {
+                        throw new Unavailable(Unavailable.Reason.TIMEOUT, /* definite= */ true, "timed out");
+                    }
                     try {
                         return method.invoke(direct(), arguments);
                     } catch (InvocationTargetException e) {
