@@ -238,6 +238,10 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
     void release() {
         permits.taken.decrementAndGet();
         dispatch();
+        dispatchNewest();
+    }
+
+    private void dispatchNewest() {
         ConnectionLimiter<?> newest = permits.newest;
         if (newest != null) {
             newest.dispatch();
@@ -246,12 +250,15 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
 
     /** Like {@link #release}, for a connection that was closed by a {@link Task.Reclaim}. */
     void reclaimed() {
-        release();
-        // Only now, or a worker could close a second connection for the request that has just got this permit.
+        List<Runnable> effects;
+        // In one step, or another worker would count the permit both as free and as about to become free.
         synchronized (this) {
+            permits.taken.decrementAndGet();
             reclaiming--;
+            effects = planDispatch();
         }
-        dispatch();
+        effects.forEach(Runnable::run);
+        dispatchNewest();
     }
 
     /**
@@ -307,7 +314,9 @@ final class ConnectionLimiter<W extends ConnectionLimiter.Waiter> {
         int spare = offer.spare;
         boolean canServe = spare > 0 && !sharedQueue.isEmpty();
         boolean isBoundDue = boundQueue.size() - reclaiming > freePermits() && (!canServe || isBoundFirst());
-        if (offer.idle > 0 && (isBoundDue || surplus() > 0)) {
+        int idle = offer.idle;
+        if (idle > 0 && (isBoundDue || surplus() > 0)) {
+            offer.idle = idle - 1;
             reclaiming++;
             return new Task.Reclaim<>(/* isBound= */ false);
         }

@@ -190,6 +190,18 @@ class ConnectionLimiterTest {
     }
 
     @Test
+    void closingConnectionMakesRoomForOnlyOneRelay() {
+        var limiter = new ConnectionLimiter<>(new EndpointLimits(/* connections= */ 1, /* pending= */ 1, 100));
+        var offer = new ConnectionLimiter.Offer(() -> {});
+        limiter.add(offer);
+        limiter.acquireAnyway();
+        offer.set(/* spare= */ 1, /* idle= */ 1, /* upcoming= */ 0, ConnectionLimiter.NO_BINDING);
+        assertThat(limiter.tryAcquireForRelay()).isTrue();
+        assertThat(limiter.next(offer)).isInstanceOf(ConnectionLimiter.Task.Reclaim.class);
+        assertThat(limiter.tryAcquireForRelay()).isFalse();
+    }
+
+    @Test
     void requestsOnTheirWayToIdleConnectionsDoNotFillTheQueue() {
         var node = new Simulation(
                 new EndpointLimits(/* connections= */ 3, /* pending= */ 1, 100), new SplittableRandom(0));
