@@ -10,9 +10,11 @@ import io.headgate.testkit.Await;
 import io.headgate.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +95,24 @@ class DeliveryLifecycleTest {
         assertThat(node.delivery("remove-topic orders --force")).contains("discarded: 1");
         node.awaitIn("/status", "\"delivery\" : null");
         assertThat(node.directory.resolve("data/delivery")).isEmptyDirectory();
+    }
+
+    @Test
+    void unusedDeliveryStopsEvenIfItsMarkerCannotBeDeleted() throws Exception {
+        node.write(OperatedNode.topics("orders"));
+        node.start();
+        Path marker;
+        try (Stream<Path> files = Files.list(node.directory.resolve("data/delivery"))) {
+            marker = files.findFirst().orElseThrow();
+        }
+        // Unlike a missing permission, a directory that is not empty also stops root.
+        Files.delete(marker);
+        Files.createDirectories(marker.resolve("child"));
+
+        node.write(PLAIN);
+
+        node.awaitLog("cannot delete " + marker);
+        node.awaitIn("/status", "\"delivery\" : null");
     }
 
     @Test
