@@ -86,7 +86,11 @@ final class ShareRecords {
     /** The term for which the copy is valid; 0 for none. */
     private long loadedTerm;
 
+    /** The term in which a division has completed, after which the caller runs the watches; 0 for none. */
+    private long watchedTerm;
+
     private long loadedRevision;
+    private long reloadIntervalNanos;
     private long reloadNanos;
 
     /** @param unparsable receives the key of an unparsable report, once for each value */
@@ -112,21 +116,20 @@ final class ShareRecords {
     /** Makes the next {@link #view} load all records. */
     void invalidate() {
         loadedTerm = 0;
+        watchedTerm = 0;
         events.clear();
     }
 
     ShareDivider.View view(long term, long wallMillis, long nowNanos) {
+        applyEvents();
         if (term != loadedTerm || nowNanos - reloadNanos >= 0) {
             load(term, nowNanos);
-        }
-        for (Event event = events.poll(); event != null; event = events.poll()) {
-            if (event.current().modRevision() > loadedRevision) {
-                apply(event);
-            }
+            applyEvents();
         }
         SortedMap<String, Node> nodes = nodes();
         if (nodes.values().stream().anyMatch(Node::isAhead)) {
             // A write that timed out may have been applied after the last load.
+            loadedTerm = 0;
             load(term, nowNanos);
             nodes = nodes();
         }
@@ -137,11 +140,13 @@ final class ShareRecords {
 
     private void load(long term, long nowNanos) {
         // The watches start after the first load of a term, so the second one follows soon.
-        int maxSeconds = term == loadedTerm ? MAX_RELOAD_SECONDS : MIN_RELOAD_SECONDS;
-        invalidate();
+        int maxSeconds = term == watchedTerm ? MAX_RELOAD_SECONDS : MIN_RELOAD_SECONDS;
+        // If the store is too slow for a periodic load, the copy stays in use until the next one.
+        reloadNanos = nowNanos + reloadIntervalNanos;
         Transaction snapshot = store.begin(IsolationLevel.STRICT);
         List<KeyValue> wanted = snapshot.range(ALL_WANTED);
         List<KeyValue> given = snapshot.range(ALL_GIVEN);
+        loadedTerm = 0;
         reports.keySet().retainAll(wanted.stream().map(each -> node(each.key())).collect(Collectors.toSet()));
         grants.keySet().retainAll(given.stream().map(KeyValue::key).collect(Collectors.toSet()));
         wanted.forEach(this::putReport);
@@ -155,10 +160,19 @@ final class ShareRecords {
         long bytes = Stream.concat(wanted.stream(), given.stream())
                 .mapToLong(each -> each.value().size())
                 .sum();
-        reloadNanos = nowNanos
-                + TimeUnit.SECONDS.toNanos(Math.clamp(bytes / RELOAD_BYTES_PER_SECOND, MIN_RELOAD_SECONDS, maxSeconds));
+        reloadIntervalNanos =
+                TimeUnit.SECONDS.toNanos(Math.clamp(bytes / RELOAD_BYTES_PER_SECOND, MIN_RELOAD_SECONDS, maxSeconds));
+        reloadNanos = nowNanos + reloadIntervalNanos;
         loadedRevision = snapshot.startedAt();
         loadedTerm = term;
+    }
+
+    private void applyEvents() {
+        for (Event event = events.poll(); event != null; event = events.poll()) {
+            if (event.current().modRevision() > loadedRevision) {
+                apply(event);
+            }
+        }
     }
 
     private void apply(Event event) {
@@ -235,6 +249,7 @@ final class ShareRecords {
             isComplete &= written == batch.size();
         }
         loadedTerm = isComplete ? view.term() : 0;
+        watchedTerm = view.term();
     }
 
     private Change replace(String node, @Nullable Grant next) {
