@@ -25,6 +25,7 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-replica</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -15,5 +15,6 @@
   <dependencies>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-property</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-simulation</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -2,11 +2,8 @@ package io.headgate.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import io.headgate.testkit.MeasurementTable;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +14,7 @@ class GossipScaleTest {
     /** Partitions double the time that 500 nodes take, so they run only with this system property set to true. */
     private static final String LARGE_PARTITIONS = "headgate.gossip.large-partitions";
 
-    private final Map<String, List<String>> table = new LinkedHashMap<>();
+    private final MeasurementTable table = new MeasurementTable();
 
     @Test
     void aSmallFleetMeetsTheGoals() {
@@ -38,8 +35,7 @@ class GossipScaleTest {
         for (int nodes : List.of(5, 50, 500)) {
             new Run(nodes, 10_000, /* seed= */ 0).all();
         }
-        System.out.println("| nodes | 5 | 50 | 500 |\n|---|--:|--:|--:|");
-        table.forEach((row, cells) -> System.out.println("| " + row + " | " + String.join(" | ", cells) + " |"));
+        table.print("nodes");
     }
 
     private static boolean isEveryThird(int index) {
@@ -53,6 +49,7 @@ class GossipScaleTest {
 
         Run(int nodes, int endpoints, long seed) {
             this.nodes = nodes;
+            table.column(nodes);
             description = nodes + " nodes, seed " + seed;
             fleet = new GossipFleet(nodes, endpoints, seed);
         }
@@ -91,7 +88,7 @@ class GossipScaleTest {
             fleet.runSeconds(20);
             double kilobytesPerSecond = (fleet.sentBytes - bytes) / 20e3 / nodes;
             double datagramsPerSecond = (fleet.sentDatagrams - datagrams) / 20.0 / nodes;
-            add("idle, per node and second", "%.1f datagrams, %.1f kB", datagramsPerSecond, kilobytesPerSecond);
+            table.add("idle, per node and second", "%.1f datagrams, %.1f kB", datagramsPerSecond, kilobytesPerSecond);
             assertThat(kilobytesPerSecond).as(description).isLessThan(3);
             assertThat(datagramsPerSecond).as(description).isLessThan(6);
         }
@@ -110,16 +107,12 @@ class GossipScaleTest {
             long bytes = fleet.sentBytes;
             double seconds = fleet.secondsUntil(condition);
             double kilobytes = (fleet.sentBytes - bytes) / 1e3 / nodes;
-            add(event, "%.1f s, %.0f kB", seconds, kilobytes);
+            table.add(event, "%.1f s, %.0f kB", seconds, kilobytes);
             assertThat(seconds).as("%s (%s): seconds", event, description).isLessThanOrEqualTo(maxSeconds);
             assertThat(kilobytes).as("%s (%s): kB per node", event, description).isLessThan(5_000);
             assertThat(fleet.falseSuspicions)
                     .as("%s (%s): false suspicions", event, description)
                     .isZero();
-        }
-
-        private void add(String row, String format, double first, double second) {
-            table.computeIfAbsent(row, _ -> new ArrayList<>()).add(String.format(Locale.ROOT, format, first, second));
         }
     }
 }

@@ -8,10 +8,9 @@ import io.headgate.delivery.manage.BlockingEventStore;
 import io.headgate.events.EventCommand;
 import io.headgate.events.EventQuery;
 import io.headgate.events.SenderEntry;
+import io.headgate.testkit.MeasurementTable;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -125,15 +124,19 @@ final class DeliveryScaleTest {
         List<Column> columns =
                 IntStream.of(5, 50, 500).mapToObj(DeliveryScaleTest::measure).toList();
 
-        System.out.println("| nodes | 5 | 50 | 500 |\n|---|---|---|---|");
-        print("idle bytes per node and second", columns, each -> each.idle.bytes);
-        print("the same without the brief requests", columns, each -> each.unabridged.bytes);
-        print("idle writes per node and second", columns, each -> each.idle.writes);
-        print("idle reads per node and second", columns, each -> each.idle.reads);
-        print("idle writes per second in total", columns, each -> each.idle.writes * each.nodes);
-        print("idle kB per second in total", columns, each -> each.idle.bytes * each.nodes / 1e3);
-        print("seconds until a dead sender's successor delivers", columns, each -> each.takeover.toMillis() / 1e3);
-        print("seconds until a lost third is expired", columns, each -> each.thirdExpired.toMillis() / 1e3);
+        var table = new MeasurementTable();
+        for (Column each : columns) {
+            table.column(each.nodes);
+            table.add("idle bytes per node and second", "%.1f", each.idle.bytes);
+            table.add("the same without the brief requests", "%.1f", each.unabridged.bytes);
+            table.add("idle writes per node and second", "%.1f", each.idle.writes);
+            table.add("idle reads per node and second", "%.1f", each.idle.reads);
+            table.add("idle writes per second in total", "%.1f", each.idle.writes * each.nodes);
+            table.add("idle kB per second in total", "%.1f", each.idle.bytes * each.nodes / 1e3);
+            table.add("seconds until a dead sender's successor delivers", "%.1f", each.takeover.toMillis() / 1e3);
+            table.add("seconds until a lost third is expired", "%.1f", each.thirdExpired.toMillis() / 1e3);
+        }
+        table.print("nodes");
         assertThat(columns).allSatisfy(column -> {
             assertThat(column.idle.bytes).isLessThan(MAX_IDLE_BYTES_PER_SECOND);
             assertThat(column.takeover).isLessThanOrEqualTo(FAILOVER);
@@ -147,11 +150,5 @@ final class DeliveryScaleTest {
         old.senders.run(POLL);
         var fleet = new Fleet(nodes, /* loss= */ 0.01);
         return new Column(nodes, fleet.idle(), old.idle(), fleet.takeOver(), fleet.lose(Math.ceilDiv(nodes, 3)));
-    }
-
-    private static void print(String label, List<Column> columns, ToDoubleFunction<Column> value) {
-        System.out.println(columns.stream()
-                .map(column -> String.format(Locale.ROOT, "%.1f", value.applyAsDouble(column)))
-                .collect(Collectors.joining(" | ", "| " + label + " | ", " |")));
     }
 }

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.limit.RateShare;
 import io.headgate.ratelimit.share.ShareTestbed.Client;
 import io.headgate.ratelimit.share.SimulatedShareStore.Traffic;
+import io.headgate.testkit.MeasurementTable;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -25,7 +23,7 @@ class ShareScaleTest {
     private static final int KEYS = 1_000;
     private static final int WINDOW_SECONDS = 10;
 
-    private final Map<String, String> rows = new LinkedHashMap<>();
+    private final MeasurementTable table = new MeasurementTable();
 
     /** A missed goal must not cut the table short. */
     private final SoftAssertions goals = new SoftAssertions();
@@ -50,6 +48,7 @@ class ShareScaleTest {
         try {
             for (int nodes : new int[] {5, 50, 500}) {
                 try (var fleet = new ShareTestbed(new RateShare(perSecond, burst), /* seed= */ nodes)) {
+                    table.column(nodes);
                     fleet.addNodes(nodes);
                     fleet.run(10);
                     idle.add(measureIdle(fleet));
@@ -61,8 +60,7 @@ class ShareScaleTest {
                 }
             }
         } finally {
-            System.out.printf("| %d/s, burst %d | 5 | 50 | 500 |%n|---|--:|--:|--:|%n", perSecond, burst);
-            rows.forEach((name, cells) -> System.out.println("| " + name + " |" + cells));
+            table.print(perSecond + "/s, burst " + burst);
         }
         goals.assertAll();
         assertThat(idle).allSatisfy(traffic -> {
@@ -74,7 +72,7 @@ class ShareScaleTest {
     }
 
     private double row(String name, double value) {
-        rows.merge(name, String.format(Locale.ROOT, " %.1f |", value), String::concat);
+        table.add(name, "%.1f", value);
         return value;
     }
 

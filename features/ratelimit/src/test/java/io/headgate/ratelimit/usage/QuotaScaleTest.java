@@ -3,13 +3,10 @@ package io.headgate.ratelimit.usage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.ratelimit.usage.TimedUsageStorage.Traffic;
+import io.headgate.testkit.MeasurementTable;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,10 +18,10 @@ class QuotaScaleTest {
     private static final double LATENCY_SECONDS = 0.5;
 
     private static final int MEASURED_SECONDS = 10;
-    private static final String IDLE_NODE = "Node without requests in a busy fleet: kB/s read";
-    private static final String IDLE_FLEET = "Idle fleet: requests/s per node";
 
-    private final Map<String, List<Double>> table = new LinkedHashMap<>();
+    private final MeasurementTable table = new MeasurementTable();
+    private final List<Double> idleNodeKilobytes = new ArrayList<>();
+    private final List<Double> idleFleetRequests = new ArrayList<>();
 
     @Test
     void twentyNodesKeepTheBounds() {
@@ -43,17 +40,17 @@ class QuotaScaleTest {
         try {
             for (int nodes : List.of(5, 50, 500)) {
                 try (var fleet = new TimedUsageFleet(nodes, /* keys= */ 1_000, UsageProcess::new)) {
+                    table.column(nodes);
                     measureLoad(fleet);
                     measureTakeover(fleet);
                     measureRestAfterOutage(fleet);
                 }
             }
         } finally {
-            print();
+            table.print("One quota, 1,000 active keys");
         }
-        for (String row : List.of(IDLE_NODE, IDLE_FLEET)) {
-            assertThat(row(row).getLast()).as(row).isLessThan(1.05 * row(row).getFirst());
-        }
+        assertThat(idleNodeKilobytes.getLast()).isLessThan(1.05 * idleNodeKilobytes.getFirst());
+        assertThat(idleFleetRequests.getLast()).isLessThan(1.05 * idleFleetRequests.getFirst());
     }
 
     static void assertBounds(TimedUsageFleet fleet) {
@@ -67,18 +64,19 @@ class QuotaScaleTest {
         fleet.clearTraffic();
         fleet.serve(MEASURED_SECONDS);
         int nodes = fleet.serving.size();
-        row("Largest excess, in seconds of the key's traffic").add(fleet.excessSeconds());
-        row("Seconds until all nodes know of a request: median").add(fleet.delaySeconds(0.5));
-        row("Seconds until all nodes know of a request: maximum").add(fleet.delaySeconds(1));
-        row("Node: requests/s").add(rate(fleet, its -> its.reads + its.commits) / nodes);
-        row("Node: kB/s read").add(rate(fleet, its -> its.readBytes / 1e3) / nodes);
-        row("Node: kB/s written").add(rate(fleet, its -> its.writtenBytes / 1e3) / nodes);
-        row(IDLE_NODE).add(fleet.idle.storage().traffic.readBytes / 1e3 / MEASURED_SECONDS);
-        row("Store: reads/s").add(rate(fleet, its -> its.reads));
-        row("Store: commits/s").add(rate(fleet, its -> its.commits));
-        row("Store: conflicts/s").add(rate(fleet, its -> its.conflicts));
-        row("Store: MB/s read").add(rate(fleet, its -> its.readBytes / 1e6));
-        row("Store: MB/s written").add(rate(fleet, its -> its.writtenBytes / 1e6));
+        row("Largest excess, in seconds of the key's traffic", fleet.excessSeconds());
+        row("Seconds until all nodes know of a request: median", fleet.delaySeconds(0.5));
+        row("Seconds until all nodes know of a request: maximum", fleet.delaySeconds(1));
+        row("Node: requests/s", rate(fleet, its -> its.reads + its.commits) / nodes);
+        row("Node: kB/s read", rate(fleet, its -> its.readBytes / 1e3) / nodes);
+        row("Node: kB/s written", rate(fleet, its -> its.writtenBytes / 1e3) / nodes);
+        idleNodeKilobytes.add(fleet.idle.storage().traffic.readBytes / 1e3 / MEASURED_SECONDS);
+        row("Node without requests in a busy fleet: kB/s read", idleNodeKilobytes.getLast());
+        row("Store: reads/s", rate(fleet, its -> its.reads));
+        row("Store: commits/s", rate(fleet, its -> its.commits));
+        row("Store: conflicts/s", rate(fleet, its -> its.conflicts));
+        row("Store: MB/s read", rate(fleet, its -> its.readBytes / 1e6));
+        row("Store: MB/s written", rate(fleet, its -> its.writtenBytes / 1e6));
         assertBounds(fleet);
         assertThat(fleet.failedRounds).isZero();
     }
@@ -87,8 +85,8 @@ class QuotaScaleTest {
         fleet.clearAccuracy();
         fleet.aggregator().storage().isCutOff = true;
         fleet.serve(4);
-        row("Aggregator lost: largest excess in seconds").add(fleet.excessSeconds());
-        row("Aggregator lost: maximum seconds until all know").add(fleet.delaySeconds(1));
+        row("Aggregator lost: largest excess in seconds", fleet.excessSeconds());
+        row("Aggregator lost: maximum seconds until all know", fleet.delaySeconds(1));
         assertBounds(fleet);
     }
 
@@ -101,9 +99,11 @@ class QuotaScaleTest {
         fleet.rest(6);
         fleet.clearTraffic();
         fleet.rest(MEASURED_SECONDS);
-        row(IDLE_FLEET).add(rate(fleet, its -> its.reads + its.commits) / fleet.serving.size());
-        row("Idle fleet: bytes/s per node")
-                .add(rate(fleet, its -> its.readBytes + its.writtenBytes) / fleet.serving.size());
+        idleFleetRequests.add(rate(fleet, its -> its.reads + its.commits) / fleet.serving.size());
+        row("Idle fleet: requests/s per node", idleFleetRequests.getLast());
+        row(
+                "Idle fleet: bytes/s per node",
+                rate(fleet, its -> its.readBytes + its.writtenBytes) / fleet.serving.size());
     }
 
     private static double rate(TimedUsageFleet fleet, ToDoubleFunction<Traffic> amount) {
@@ -114,14 +114,7 @@ class QuotaScaleTest {
                 / MEASURED_SECONDS;
     }
 
-    private List<Double> row(String name) {
-        return table.computeIfAbsent(name, _ -> new ArrayList<>());
-    }
-
-    private void print() {
-        System.out.println("| One quota, 1,000 active keys | 5 | 50 | 500 |\n|---|---|---|---|");
-        table.forEach((name, values) -> System.out.println(values.stream()
-                .map(value -> String.format(Locale.ROOT, value < 10 ? "%.2f" : "%,.0f", value))
-                .collect(Collectors.joining(" | ", "| " + name + " | ", " |"))));
+    private void row(String name, double value) {
+        table.add(name, value < 10 ? "%.2f" : "%,.0f", value);
     }
 }

@@ -6,11 +6,10 @@ import io.headgate.configuration.objects.ConfigObjectId;
 import io.headgate.fleet.config.ConfigRepository;
 import io.headgate.store.Bytes;
 import io.headgate.store.KeyRange;
+import io.headgate.testkit.MeasurementTable;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,7 +22,7 @@ class MembershipScaleTest {
     private static final KeyRange REGISTRY = KeyRange.prefix(Bytes.of("/headgate/roster/"));
     private static final int IDLE_SECONDS = 10;
 
-    private final Map<String, List<String>> rows = new LinkedHashMap<>();
+    private final MeasurementTable table = new MeasurementTable();
 
     @Test
     void idleTrafficDoesNotGrowWithTheFleet() {
@@ -38,8 +37,7 @@ class MembershipScaleTest {
 
     private void measure(int... sizes) {
         for (int size : sizes) {
-            add("nodes", "%.0f", size);
-            rows.computeIfAbsent("---", _ -> new ArrayList<>()).add("--:");
+            table.column(size);
             var fleet = new Fleet(size);
             fleet.start();
             fleet.addOne();
@@ -48,11 +46,7 @@ class MembershipScaleTest {
             fleet.loseAThird();
             fleet.idle("idle after the loss");
         }
-        rows.forEach((title, cells) -> System.out.println("| " + title + " | " + String.join(" | ", cells) + " |"));
-    }
-
-    private void add(String title, String format, double value) {
-        rows.computeIfAbsent(title, _ -> new ArrayList<>()).add(String.format(Locale.ROOT, format, value));
+        table.print("nodes");
     }
 
     private final class Fleet {
@@ -85,9 +79,9 @@ class MembershipScaleTest {
             MeteredKeyspace.Usage usage = endPhase();
             double bytes = usage.bytes() / IDLE_SECONDS / nodes.size();
             double requests = usage.requests() / IDLE_SECONDS / nodes.size();
-            add(phase + ": bytes per node and second", "%.0f", bytes);
-            add(phase + ": requests per node and second", "%.1f", requests);
-            add(phase + ": kB per second at the store", "%.0f", usage.bytes() / IDLE_SECONDS / 1e3);
+            table.add(phase + ": bytes per node and second", "%.0f", bytes);
+            table.add(phase + ": requests per node and second", "%.1f", requests);
+            table.add(phase + ": kB per second at the store", "%.0f", usage.bytes() / IDLE_SECONDS / 1e3);
             assertThat(bytes).isLessThan(2_000);
             assertThat(requests).isLessThan(3);
             assertThat(usage.writes()).isZero();
@@ -146,15 +140,15 @@ class MembershipScaleTest {
                 seconds = (loop.nanoTime() - phaseNanos) / 1e9;
                 assertThat(seconds).as("%s, of %d nodes", title, size).isLessThanOrEqualTo(limitSeconds);
             } while (!condition.getAsBoolean());
-            add(title + ", s", "%.2f", seconds);
+            table.add(title + ", s", "%.2f", seconds);
         }
 
         /** Lets two more polls pass, and records all traffic of the phase. */
         private MeteredKeyspace.Usage finish(String phase) {
             loop.run(Duration.ofSeconds(4));
             MeteredKeyspace.Usage usage = endPhase();
-            add(phase + ": kB per node", "%.0f", usage.bytes() / nodes.size() / 1e3);
-            add(phase + ": writes at the store", "%.0f", usage.writes());
+            table.add(phase + ": kB per node", "%.0f", usage.bytes() / nodes.size() / 1e3);
+            table.add(phase + ": writes at the store", "%.0f", usage.writes());
             return usage;
         }
 
