@@ -47,6 +47,7 @@ final class AggregationPolicy {
     private final Map<Long, Long> writers = new HashMap<>();
 
     private boolean wroteLastSum;
+    private boolean hasFailed;
 
     /** Whether this round has read a claim that no sum follows yet. */
     private boolean expectsSum;
@@ -85,10 +86,20 @@ final class AggregationPolicy {
 
     /** Adapts the timeouts to the latency of the store, and ends aggregation if it is no longer needed. */
     void beginRound(long nowNanos, long previousRoundNanos) {
+        if (hasFailed) {
+            hasFailed = false;
+            lastCrowdNanos = nowNanos;
+            writers.replaceAll((_, _) -> nowNanos);
+        }
         expectsSum = false;
         timeoutNanos = Math.max(TAKEOVER_NANOS, TAKEOVER_ROUNDS * previousRoundNanos);
         isCrowded &= nowNanos - lastCrowdNanos < lingerNanos();
         isAggregated &= isCrowded || nowNanos - lastSumNanos < lingerNanos();
+    }
+
+    /** Writers that cannot reach the store are not gone. If they were forgotten, all would return to the head. */
+    void observeFailure() {
+        hasFailed = true;
     }
 
     /** Gives the writer of a sum of unknown age the time to write another. */

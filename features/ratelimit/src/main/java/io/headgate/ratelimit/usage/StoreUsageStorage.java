@@ -43,7 +43,7 @@ final class StoreUsageStorage implements UsageStorage {
     /** The approximate size of a version in the history, without its value. */
     private static final int VERSION_BYTES = 200;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private record Mark(long revision, long atNanos) {}
 

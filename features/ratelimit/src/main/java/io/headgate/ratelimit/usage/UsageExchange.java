@@ -91,7 +91,16 @@ final class UsageExchange {
         return policy.intervalNanos();
     }
 
-    void suspectRestore() {
+    boolean isAggregator() {
+        return policy.isAggregator();
+    }
+
+    void observeFailure() {
         follower.suspectRestore();
+        policy.observeFailure();
+    }
+
+    void suspectInbox() {
+        follower.suspectInbox();
     }
 }

@@ -8,12 +8,14 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the counts of a process's ledgers with their logs. It has no thread or clock, and its only I/O is the
@@ -21,6 +23,11 @@ import java.util.stream.Stream;
  * and the methods that open and close series and ledgers; the others are confined to one thread.
  */
 final class UsageSync {
+    /** An outage of this length may hide both a backup and its restore. One or two timeouts are shorter. */
+    private static final long LONG_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    private static final long TIMEOUT_NANOS = StoreUsageStorage.TIMEOUT.toNanos();
+
     private final UsageStorage storage;
     private final UsageLog log;
     private final UsageSweeper sweeper;
@@ -35,6 +42,10 @@ final class UsageSync {
     /** Written by the synchronising thread, read by event loops. */
     private volatile UsageSecret secret;
 
+    /** The start of the first of the rounds in a row that got no response at all; null if the last round got one. */
+    private @Nullable Long outageStartNanos;
+
+    private boolean hasFailed;
     private long roundStartNanos;
 
     /** The duration of the round before the last pause, as a measure of the latency of the storage. */
@@ -102,6 +113,12 @@ final class UsageSync {
     /** Called after a round. Returns a pause that varies, so that two nodes do not keep writing at the same moment. */
     long pauseNanos(long nowNanos, RandomGenerator random) {
         roundNanos = nowNanos - roundStartNanos;
+        if (hasFailed
+                && roundNanos >= TIMEOUT_NANOS
+                && exchanges.values().stream().noneMatch(UsageExchange::isAggregator)) {
+            // The store may still be working on the abandoned request, and other nodes have timed out with this one.
+            return random.nextLong(AggregationPolicy.DIRECT_INTERVAL_NANOS, TIMEOUT_NANOS);
+        }
         long intervalNanos = exchanges.values().stream()
                 .mapToLong(UsageExchange::intervalNanos)
                 .min()
@@ -125,15 +142,28 @@ final class UsageSync {
         long previousNanos = roundNanos;
         roundNanos = 0;
         try {
+            readSecret(nowNanos);
             exchangeAll(epochMillis, nowNanos, previousNanos);
+            hasFailed = false;
         } catch (IOException e) {
-            exchanges.values().forEach(UsageExchange::suspectRestore);
+            hasFailed = true;
+            exchanges.values().forEach(UsageExchange::observeFailure);
             throw e;
         }
     }
 
-    private void exchangeAll(long epochMillis, long nowNanos, long previousNanos) throws IOException {
+    /** As the first request of a round, this also measures outages. */
+    private void readSecret(long nowNanos) throws IOException {
+        long sinceNanos = outageStartNanos == null ? nowNanos : outageStartNanos;
+        outageStartNanos = sinceNanos;
         secret = log.agree(secret);
+        outageStartNanos = null;
+        if (nowNanos - sinceNanos >= LONG_OUTAGE_NANOS) {
+            exchanges.values().forEach(UsageExchange::suspectInbox);
+        }
+    }
+
+    private void exchangeAll(long epochMillis, long nowNanos, long previousNanos) throws IOException {
         List<UsageLedger> ended = List.copyOf(retired);
         List<UsageLedger> current =
                 series.stream().map(its -> its.ledger(epochMillis)).toList();

@@ -23,7 +23,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a process's {@link UsageSync} at least once a second. It watches nothing, and its storage may be a directory,
+ * Runs a process's {@link UsageSync} about once a second. It watches nothing, and its storage may be a directory,
  * so it is a plain task instead of a {@code StoreFollower}. Thread-safe.
  */
 public final class UsageSyncLoop implements AutoCloseable {

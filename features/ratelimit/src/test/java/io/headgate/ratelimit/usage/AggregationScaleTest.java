@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.ratelimit.usage.TimedUsageFleet.Member;
 import io.headgate.ratelimit.usage.TimedUsageStorage.Latency;
+import io.headgate.testkit.MeasurementTable;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +79,54 @@ class AggregationScaleTest {
     }
 
     @Test
+    void aCrowdStaysInTheInboxAfterAnOutage() {
+        try (var fleet = new TimedUsageFleet(20, /* keys= */ 1, UsageProcess::new)) {
+            fleet.serve(3);
+            fleet.rest(2);
+            fleet.members().forEach(member -> member.storage().isCutOff = true);
+            fleet.rest(8);
+            fleet.members().forEach(member -> member.storage().isCutOff = false);
+            fleet.clearTraffic();
+            fleet.serve(2);
+            fleet.rest(3);
+
+            assertThat(fleet.total(its -> its.directBatches)).isZero();
+            fleet.assertEveryRequestIsCountedOnce();
+        }
+    }
+
+    @Test
+    void nodesFindTheInboxAlthoughRequestsTakeSecondsAndTimeOut() {
+        int nodes = 30;
+        try (var fleet = new TimedUsageFleet(nodes, /* keys= */ 1, UsageProcess::new)) {
+            var latency = new Latency(/* roundTripMillis= */ 1_000, /* commitMillis= */ 1_000);
+            fleet.members().forEach(member -> {
+                member.storage().latency = latency;
+                member.storage().timeoutPercent = 5;
+            });
+            countEverySecond(fleet, 300);
+            fleet.clearTraffic();
+            countEverySecond(fleet, 300);
+
+            assertThat(fleet.total(its -> its.sums)).isPositive();
+            assertThat(fleet.total(its -> its.directBatches)).isZero();
+            fleet.members().forEach(member -> {
+                member.storage().latency = Latency.LOCAL;
+                member.storage().timeoutPercent = 0;
+            });
+            fleet.rest(25);
+            assertThat(fleet.serving).allMatch(member -> member.process().used(0) == 600L * nodes);
+        }
+    }
+
+    private static void countEverySecond(TimedUsageFleet fleet, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            fleet.serving.forEach(member -> member.process().tryCount(0, 1, Long.MAX_VALUE));
+            fleet.rest(1);
+        }
+    }
+
+    @Test
     void startingNodesLeaveTheAggregatorInPlace() {
         try (var fleet = new TimedUsageFleet(20, /* keys= */ 1, UsageProcess::new)) {
             fleet.serve(3);
@@ -98,17 +146,15 @@ class AggregationScaleTest {
     }
 
     private static void print(String scenario, TimedUsageFleet fleet) {
-        System.out.printf(
-                Locale.ROOT,
-                "%d nodes, %s: excess %.2f s, delay %.2f s (at most %.2f s), %d sums, %d claims, %d commits, %d failed rounds%n",
-                fleet.serving.size(),
-                scenario,
-                fleet.excessSeconds(),
-                fleet.delaySeconds(0.5),
-                Math.max(fleet.delaySeconds(1), fleet.backlogSeconds()),
-                fleet.total(its -> its.sums),
-                fleet.total(its -> its.claims),
-                fleet.total(its -> its.commits),
-                fleet.failedRounds);
+        var table = new MeasurementTable();
+        table.column(fleet.serving.size() + " nodes");
+        table.add("excess, s", "%.2f", fleet.excessSeconds());
+        table.add("median delay, s", "%.2f", fleet.delaySeconds(0.5));
+        table.add("maximum delay, s", "%.2f", Math.max(fleet.delaySeconds(1), fleet.backlogSeconds()));
+        table.add("sums", "%d", fleet.total(its -> its.sums));
+        table.add("claims", "%d", fleet.total(its -> its.claims));
+        table.add("commits", "%d", fleet.total(its -> its.commits));
+        table.add("failed rounds", "%d", fleet.failedRounds);
+        table.print(scenario);
     }
 }

@@ -13,10 +13,14 @@ final class MemoryUsageStorage implements UsageStorage {
     final SortedMap<String, byte[]> values = new TreeMap<>();
     long writtenBytes;
     boolean failsDeletes;
+    boolean failsReads;
     int largestValueBytes;
 
     @Override
-    public byte @Nullable [] get(String name) {
+    public byte @Nullable [] get(String name) throws IOException {
+        if (failsReads) {
+            throw new IOException("the read failed");
+        }
         return values.get(name);
     }
 
@@ -34,7 +38,7 @@ final class MemoryUsageStorage implements UsageStorage {
 
     @Override
     public boolean replace(String name, byte @Nullable [] expected, byte[] value, Map<String, byte[]> others) {
-        if (!Arrays.equals(get(name), expected)) {
+        if (!Arrays.equals(values.get(name), expected)) {
             return false;
         }
         others.forEach(this::put);

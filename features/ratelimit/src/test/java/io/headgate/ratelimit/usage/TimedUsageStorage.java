@@ -43,6 +43,10 @@ final class TimedUsageStorage implements UsageStorage {
     Traffic traffic = new Traffic();
     Latency latency = Latency.LOCAL;
     boolean isCutOff;
+
+    /** The part of the requests that time out. Half of them have taken effect. */
+    int timeoutPercent;
+
     long lastSumNanos;
 
     TimedUsageStorage(MemoryUsageStorage store, SimulatedThreads threads, Random random) {
@@ -170,6 +174,10 @@ final class TimedUsageStorage implements UsageStorage {
     }
 
     private void transmit(long processingNanos) throws IOException {
+        if (timeoutPercent > 0 && random.nextInt(200) < timeoutPercent) {
+            threads.pause(StoreUsageStorage.TIMEOUT.toNanos());
+            throw new IOException("the request timed out");
+        }
         threads.pause(latency.roundTripMillis() * 500_000L
                 + processingNanos
                 + (random.nextInt(100) == 0 ? RETRANSMISSION_NANOS : 0));

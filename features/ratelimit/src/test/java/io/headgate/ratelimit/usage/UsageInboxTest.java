@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +67,37 @@ class UsageInboxTest {
         writer.roundAt(SECOND);
         assertThat(storage.inbox()).isEmpty();
         assertThat(List.of(logged(1), writer.used(1), writer.exported(1))).containsOnly(5L);
+    }
+
+    @Test
+    void writersSpreadOutAfterATimeoutButTheAggregatorContinues() throws IOException {
+        var random = new Random(1);
+        storage.failsReads = true;
+        assertThatThrownBy(writer::round).hasMessage("the read failed");
+        assertThatThrownBy(aggregator::round).hasMessage("the read failed");
+        storage.failsReads = false;
+
+        var pauses = LongStream.generate(() -> writer.pauseNanos(5 * SECOND, random))
+                .limit(100)
+                .summaryStatistics();
+        assertThat(pauses.getMin()).isBetween(SECOND, 2 * SECOND);
+        assertThat(pauses.getMax()).isBetween(4 * SECOND, 5 * SECOND);
+        assertThat(aggregator.pauseNanos(5 * SECOND, random)).isLessThan(SECOND);
+        writer.roundAt(10 * SECOND);
+        assertThat(writer.pauseNanos(15 * SECOND, random)).isLessThan(SECOND);
+    }
+
+    @Test
+    void aTakeoverAfterATimeoutMakesNoProcessReadAllCountsAgain() throws IOException {
+        submit(1, 5);
+        storage.failsReads = true;
+        assertThatThrownBy(writer::round).hasMessage("the read failed");
+        storage.failsReads = false;
+
+        writer.roundAt(10 * SECOND);
+
+        assertThat(logged(1)).isEqualTo(5);
+        assertThat(writer.ledger().head().trimmed()).isZero();
     }
 
     @Test

@@ -273,7 +273,7 @@ class UsageSimulationTest {
 
             @Override
             public byte @Nullable [] get(String name) throws IOException {
-                return call(() -> Optional.ofNullable(store.get(name))).orElse(null);
+                return call(() -> Optional.ofNullable(store.values.get(name))).orElse(null);
             }
 
             @Override
