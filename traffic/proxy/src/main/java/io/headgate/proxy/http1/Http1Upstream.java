@@ -7,6 +7,7 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.io.HalfClose;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.upstream.AttemptFailure;
+import io.headgate.proxy.upstream.ConnectionSet;
 import io.headgate.proxy.upstream.ExclusiveConnection;
 import io.headgate.proxy.upstream.ExclusiveConnections;
 import io.headgate.proxy.upstream.UpstreamCallback;
@@ -46,6 +47,7 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
         CLOSED
     }
 
+    /** Runs the idle timeout and, after the connection is reused, the delivery check. */
     private final class IdleTimer extends TimerWheel.Timer {
         @Override
         public void expired(long nowNanos) {
@@ -53,6 +55,8 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
                 close();
                 // At once, or a request could take it before the channel reports that it has closed.
                 closeNow(/* wasIdle= */ true);
+            } else if (state == State.HEAD && !upstream.checkDelivery(Http1Upstream.this)) {
+                armDeliveryCheck();
             }
         }
     }
@@ -135,6 +139,9 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
 
     @Override
     public void begin(UpstreamCallback next) {
+        if (state == State.IDLE) {
+            armDeliveryCheck();
+        }
         callback = next;
         state = State.HEAD;
         requestEnded = false;
@@ -142,6 +149,10 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
         rawChunks = next.rawRequest();
         upstream.stats().requests++;
         next.attach(this);
+    }
+
+    private void armDeliveryCheck() {
+        worker.wheel().arm(timer, worker.recentNanos() + ConnectionSet.DELIVERY_CHECK_NANOS);
     }
 
     @Override
@@ -265,6 +276,9 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
                 upstream.abandoned(this, createdNanos);
             }
             return;
+        }
+        if (state == State.HEAD) {
+            upstream.checkDelivery(this);
         }
         if (state == State.TUNNEL && requestEnded && inputEnded) {
             closeAfterWrites();

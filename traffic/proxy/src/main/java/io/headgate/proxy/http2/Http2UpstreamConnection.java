@@ -3,6 +3,7 @@ package io.headgate.proxy.http2;
 import io.headgate.http.Http2HeadTranslator;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.upstream.AttemptFailure;
+import io.headgate.proxy.upstream.ConnectionSet;
 import io.headgate.proxy.upstream.MultiplexedConnection;
 import io.headgate.proxy.upstream.MultiplexedConnections;
 import io.headgate.proxy.upstream.UpstreamCallback;
@@ -32,12 +33,15 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
 
     private static final long RESET_WINDOW_NANOS = 30_000_000_000L;
 
+    /** Runs the idle timeout and, after the connection is reused, the delivery check. */
     private final class IdleTimer extends TimerWheel.Timer {
         @Override
         public void expired(long nowNanos) {
             if (connection.streamCount() == 0) {
                 connection.goAway(0, Http2Constants.NO_ERROR);
                 connection.close();
+            } else if (!upstream.checkDelivery(Http2UpstreamConnection.this)) {
+                armDeliveryCheck();
             }
         }
     }
@@ -161,7 +165,7 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
         if (idle) {
             idle = false;
             upstream.stats().idleConnections--;
-            worker.wheel().disarm(timer);
+            armDeliveryCheck();
         }
         Http2UpstreamStream stream = new Http2UpstreamStream(this, nextStreamId, callback);
         nextStreamId += 2;
@@ -190,6 +194,10 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
 
     // -----------------------------------------------------------------------------------------------------------------
     // Keepalive.
+
+    private void armDeliveryCheck() {
+        worker.wheel().arm(timer, worker.recentNanos() + ConnectionSet.DELIVERY_CHECK_NANOS);
+    }
 
     private void armKeepaliveTimer(long nowNanos) {
         if (!connection.isClosed()) {
@@ -223,6 +231,9 @@ public final class Http2UpstreamConnection implements MultiplexedConnection, Htt
     /** Reports the cancellation of an open stream to the keepalive, which may then suspect the connection. */
     void streamCancelled(Http2UpstreamStream stream) {
         keepalive.streamCancelled(stream.startNanos(), worker.recentNanos());
+        if (isSuspect()) {
+            upstream.checkDelivery(this);
+        }
     }
 
     /** Counts a reset that is about to be sent, and drains the connection at {@link #MAX_RESETS_PER_WINDOW}. */

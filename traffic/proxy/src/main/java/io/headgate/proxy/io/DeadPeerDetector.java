@@ -13,6 +13,17 @@ import java.util.Set;
  * transports do not expose TCP_INFO. Confined to one event loop.
  */
 public final class DeadPeerDetector extends TimerWheel.Timer {
+    /** The state of the data that was sent on a connection. */
+    public enum Delivery {
+        ACKNOWLEDGED,
+        IN_FLIGHT,
+        /** TCP is retransmitting after a timeout, and has received no recent ACK. The connection may still recover. */
+        STALLED
+    }
+
+    /** Longer than a round trip around the world. */
+    private static final int RECENT_ACK_MILLIS = 500;
+
     private final TimerWheel wheel;
     private final Set<EpollSocketChannel> watched = new LinkedHashSet<>();
     private final EpollTcpInfo info = new EpollTcpInfo();
@@ -32,14 +43,34 @@ public final class DeadPeerDetector extends TimerWheel.Timer {
         }
     }
 
+    /** Takes one system call. Returns {@link Delivery#ACKNOWLEDGED} if the state is unknown. */
+    public Delivery delivery(Channel connection) {
+        if (!readInfo(connection) || info.unacked() == 0) {
+            return Delivery.ACKNOWLEDGED;
+        }
+        return info.retransmits() > 0 && info.lastAckRecv() >= RECENT_ACK_MILLIS
+                ? Delivery.STALLED
+                : Delivery.IN_FLIGHT;
+    }
+
+    /** Takes one system call. Returns false if the state is unknown. */
+    public boolean lacksRecentAck(Channel connection) {
+        return readInfo(connection) && info.lastAckRecv() >= RECENT_ACK_MILLIS;
+    }
+
+    private boolean readInfo(Channel connection) {
+        if (connection instanceof EpollSocketChannel channel && channel.isOpen()) {
+            channel.tcpInfo(info);
+            return true;
+        }
+        return false;
+    }
+
     @Override
     public void expired(long nowNanos) {
         for (EpollSocketChannel channel : List.copyOf(watched)) {
-            if (channel.isOpen()) {
-                channel.tcpInfo(info);
-                if (TcpKeepAlive.isLost(info.unacked(), info.lastAckRecv())) {
-                    channel.close();
-                }
+            if (readInfo(channel) && TcpKeepAlive.isLost(info.unacked(), info.lastAckRecv())) {
+                channel.close();
             }
         }
         if (!watched.isEmpty()) {

@@ -231,7 +231,7 @@ public final class ConnectionPool {
 
     /** Returns whether a connection stays open after its request. */
     boolean reusesConnections() {
-        boolean isWanted = retired ? !queued.isEmpty() : !worker.isDraining() || limiter.hasWaiters();
+        boolean isWanted = retired ? !queued.isEmpty() || promised > 0 : !worker.isDraining() || limiter.hasWaiters();
         return isWanted && !limiter.isExceeded();
     }
 
@@ -249,6 +249,10 @@ public final class ConnectionPool {
         publishOffer();
         if (limiter.hasTasks() && !isServing) {
             serveQueue();
+        }
+        if ((retired || worker.isDraining()) && promised == 0 && !isServing) {
+            connections.retireIdle(_ -> true);
+            publishOffer();
         }
     }
 
@@ -328,7 +332,9 @@ public final class ConnectionPool {
 
     /** Finds another connection for a request whose reserved one has closed, without sending it to the back. */
     private void replaceReserved(LentStream stream) {
-        if (limiter.takePermit()) {
+        if (shared.isClosedAsDown()) {
+            stream.attemptFailed(AttemptFailure.CONNECT);
+        } else if (limiter.takePermit()) {
             connections.connect(stream);
         } else if (retired) {
             stream.attemptFailed(AttemptFailure.CONNECT);
@@ -475,7 +481,10 @@ public final class ConnectionPool {
     /** Retires the connection pool: idle connections close now, and busy ones when their requests end. */
     void retire() {
         retired = true;
-        connections.retire(_ -> true);
+        // A request keeps its reserved connection: its body may be on the way, so it could not be retried.
+        if (promised == 0) {
+            connections.retire(_ -> true);
+        }
         failPending();
         forEachBound(ConnectionPool::retire);
         update();

@@ -1,9 +1,11 @@
 package io.headgate.proxy.upstream;
 
+import io.headgate.proxy.io.DeadPeerDetector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
 import io.headgate.proxy.stats.EndpointStats;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import java.net.SocketAddress;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class ConnectionSet permits ExclusiveConnections, MultiplexedConnections {
     private record Established(Channel channel, AddressState address) {}
+
+    /** The delay from reusing a connection to {@link #checkDelivery}. TCP recovers from one lost packet sooner. */
+    public static final long DELIVERY_CHECK_NANOS = 1_000_000_000L;
 
     final ConnectionPool owner;
 
@@ -79,6 +84,9 @@ public abstract sealed class ConnectionSet permits ExclusiveConnections, Multipl
     /** Stops reusing the selected connections, and closes those that are idle. */
     abstract void retire(Predicate<Object> selected);
 
+    /** Closes those of the selected connections that are {@link #idle}. */
+    abstract void retireIdle(Predicate<Object> selected);
+
     /** Returns whether a request waits here for a connection's set-up. */
     boolean awaitsSetup(UpstreamCallback callback) {
         return false;
@@ -114,6 +122,38 @@ public abstract sealed class ConnectionSet permits ExclusiveConnections, Multipl
     final boolean hasStaleAddress(Object connection) {
         Established found = owner.addresses().hasStaleConnections() ? established.get(connection) : null;
         return found != null && found.address.isGone();
+    }
+
+    /**
+     * Checks whether a request without a response has reached the endpoint's host. If not, a firewall has probably
+     * dropped the idle connections to that address too. All workers then close theirs, or each would delay a request.
+     * The evidence comes from TCP, so that a slow endpoint or an impatient client cannot cause reconnects.
+     *
+     * @return false if it is too early to decide
+     */
+    public final boolean checkDelivery(Object connection) {
+        Established found = established.get(connection);
+        if (found == null) {
+            return true;
+        }
+        DeadPeerDetector.Delivery delivery = owner.worker().deadPeerDetector().delivery(found.channel);
+        if (delivery == DeadPeerDetector.Delivery.STALLED) {
+            SocketAddress address = found.address.address();
+            // At once on this worker, where a retry may follow.
+            closeSilent(address);
+            owner.worker().onAllWorkers(owner, each -> each.connections().closeSilent(address));
+        }
+        return delivery != DeadPeerDetector.Delivery.IN_FLIGHT;
+    }
+
+    private void closeSilent(SocketAddress address) {
+        retireIdle(connection -> {
+            Established found = established.get(connection);
+            return found != null
+                    && found.address.address().equals(address)
+                    && owner.worker().deadPeerDetector().lacksRecentAck(found.channel);
+        });
+        owner.publishOffer();
     }
 
     /** Closes all connections, busy ones too, and returns their number. */

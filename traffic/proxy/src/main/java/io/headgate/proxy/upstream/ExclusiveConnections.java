@@ -2,6 +2,7 @@ package io.headgate.proxy.upstream;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -117,8 +118,13 @@ public final class ExclusiveConnections extends ConnectionSet {
 
     @Override
     void retire(Predicate<Object> selected) {
+        retireIdle(selected);
+    }
+
+    @Override
+    void retireIdle(Predicate<Object> selected) {
         List<ExclusiveConnection> closing = idle.stream().filter(selected).toList();
-        idle.removeIf(selected);
+        idle.removeAll(Set.copyOf(closing));
         stats().idleConnections -= closing.size();
         closing.forEach(ExclusiveConnection::close);
     }

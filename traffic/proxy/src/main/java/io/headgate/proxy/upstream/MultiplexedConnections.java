@@ -235,6 +235,16 @@ public final class MultiplexedConnections extends ConnectionSet {
     }
 
     @Override
+    void retireIdle(Predicate<Object> selected) {
+        if (idle() > 0) {
+            retire(active.stream()
+                    .filter(MultiplexedConnection::isIdle)
+                    .filter(selected)
+                    .toList()::contains);
+        }
+    }
+
+    @Override
     void retire(Predicate<Object> selected) {
         List<MultiplexedConnection> closing = active.stream().filter(selected).toList();
         active.removeIf(selected);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,11 @@ public final class SharedPools {
 
     void add(WorkerPools worker) {
         workers.add(worker);
+    }
+
+    /** Calls {@link WorkerPools#ifInUse} on every worker. Takes no lock. */
+    void onAllWorkers(String poolName, SharedEndpoint endpoint, Consumer<ConnectionPool> action) {
+        workers.forEach(worker -> worker.ifInUse(poolName, endpoint, action));
     }
 
     Map<String, SharedPool> current() {
@@ -128,7 +134,7 @@ public final class SharedPools {
         if (pool != null && index >= 0) {
             endpoint.readAddresses();
             updateHealth(pool, index);
-            workers.forEach(worker -> worker.ifInUse(poolName, endpoint, ConnectionPool::closeStaleConnections));
+            onAllWorkers(poolName, endpoint, ConnectionPool::closeStaleConnections);
         }
     }
 
@@ -143,7 +149,7 @@ public final class SharedPools {
         } else if (before != EndpointHealth.UNHEALTHY && pool.pool().closesWhenDown()) {
             // After the balancer has changed, so that retries go to other endpoints.
             endpoint.closedAsDown(true);
-            workers.forEach(worker -> worker.ifInUse(pool.pool().name(), endpoint, ConnectionPool::closeAsDown));
+            onAllWorkers(pool.pool().name(), endpoint, ConnectionPool::closeAsDown);
         }
         pool.publishEvents(events, /* worker= */ 0);
     }

@@ -162,9 +162,15 @@ public final class WorkerPools {
         });
     }
 
-    /** Stops keeping HTTP/1 connections for reuse. */
+    /** Schedules {@code action} for every worker's common connection pool to the endpoint of {@code own}. */
+    void onAllWorkers(ConnectionPool own, Consumer<ConnectionPool> action) {
+        shared.onAllWorkers(own.pool().name(), own.shared(), action);
+    }
+
+    /** Closes idle connections from now on, to leave the endpoints' capacity to the next process. */
     public void drain() {
         isDraining = true;
+        List.copyOf(upstreams.keySet()).forEach(ConnectionPool::update);
     }
 
     /** Closes idle connections now, and busy ones when their requests end. */

@@ -135,6 +135,11 @@ public final class Http2Endpoint implements AutoCloseable {
      * for them, and says nothing. New ones work.
      */
     public void loseConnections() {
+        dropPackets(connections);
+    }
+
+    /** Makes the kernel drop all packets for these epoll channels. */
+    static void dropPackets(Iterable<Channel> connections) {
         try (Arena arena = Arena.ofConfined()) {
             // A program of one instruction, "return 0 octets of the packet", and the struct sock_fprog that names it.
             MemorySegment dropAll = arena.allocate(8);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * needs. Not thread-safe; may be changed and built again.
  */
 public final class Layer4Snapshot {
-    private record Member(InetSocketAddress address, boolean draining) {}
+    private record Member(InetSocketAddress address, boolean draining, int backupLevel) {}
 
     private final Map<String, List<Member>> pools = new LinkedHashMap<>();
     private final Map<String, String> names = new LinkedHashMap<>();
@@ -57,7 +57,14 @@ public final class Layer4Snapshot {
     }
 
     public Layer4Snapshot endpoint(InetSocketAddress address, boolean draining) {
-        pools.computeIfAbsent(SnapshotBuilder.POOL, _ -> new ArrayList<>()).add(new Member(address, draining));
+        pools.computeIfAbsent(SnapshotBuilder.POOL, _ -> new ArrayList<>())
+                .add(new Member(address, draining, /* backupLevel= */ 0));
+        return this;
+    }
+
+    public Layer4Snapshot backup(InetSocketAddress address) {
+        pools.computeIfAbsent(SnapshotBuilder.POOL, _ -> new ArrayList<>())
+                .add(new Member(address, /* draining= */ false, /* backupLevel= */ 1));
         return this;
     }
 
@@ -65,7 +72,7 @@ public final class Layer4Snapshot {
     public Layer4Snapshot serverName(String name, InetSocketAddress endpoint) {
         String pool = "pool" + names.size();
         names.put(name, pool);
-        pools.put(pool, List.of(new Member(endpoint, /* draining= */ false)));
+        pools.put(pool, List.of(new Member(endpoint, /* draining= */ false, /* backupLevel= */ 0)));
         return this;
     }
 
@@ -190,7 +197,8 @@ public final class Layer4Snapshot {
                                         SnapshotBuilder.idOf(member.address()),
                                         "",
                                         1,
-                                        SnapshotBuilder.newWork(member.draining())))
+                                        SnapshotBuilder.newWork(member.draining()),
+                                        member.backupLevel()))
                                 .toList()),
                 members.stream()
                         .map(member -> new Pool.Endpoint(SnapshotBuilder.idOf(member.address()), "", member.address()))

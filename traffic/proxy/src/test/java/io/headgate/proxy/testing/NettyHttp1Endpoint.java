@@ -2,6 +2,7 @@ package io.headgate.proxy.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.headgate.proxy.io.IoTransport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -11,7 +12,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -24,19 +27,26 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /** A Netty HTTP/1.1 endpoint that serves the paths of {@link Http2Endpoint} that tests need for both protocols. */
 public final class NettyHttp1Endpoint implements AutoCloseable {
-    private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final MultiThreadIoEventLoopGroup group =
+            new MultiThreadIoEventLoopGroup(1, IoTransport.AUTO.ioHandlerFactory());
+    private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel server = new ServerBootstrap()
             .group(group)
-            .channel(NioServerSocketChannel.class)
+            .channel(
+                    IoTransport.AUTO.resolve() == IoTransport.EPOLL
+                            ? EpollServerSocketChannel.class
+                            : NioServerSocketChannel.class)
             .childHandler(new ChannelInitializer<>() {
                 @Override
                 protected void initChannel(Channel channel) {
+                    connections.add(channel);
                     channel.pipeline().addLast(new HttpServerCodec(), new HttpObjectAggregator(1 << 24), new Answers());
                 }
             })
@@ -46,6 +56,11 @@ public final class NettyHttp1Endpoint implements AutoCloseable {
 
     public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
+    }
+
+    /** See {@link Http2Endpoint#loseConnections}. Needs Linux. */
+    public void loseConnections() {
+        Http2Endpoint.dropPackets(connections);
     }
 
     @Override
