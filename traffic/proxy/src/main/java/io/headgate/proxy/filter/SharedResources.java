@@ -35,9 +35,14 @@ public final class SharedResources {
         return heapBytes;
     }
 
-    /** Returns a memory budget: {@code base} for each full {@link #BASE_HEAP_BYTES} of heap, 1 to 32 times. */
+    /**
+     * Returns a memory budget: {@code base} for each full {@link #BASE_HEAP_BYTES} of heap, at most 32 times. A smaller
+     * heap gets its fraction of {@code base}, because the whole budgets would not fit in a small container.
+     */
     public long scaled(long base) {
-        return base * Math.clamp(heapBytes / BASE_HEAP_BYTES, 1, MAX_SCALE);
+        return heapBytes < BASE_HEAP_BYTES
+                ? Math.ceilDiv(base * heapBytes, BASE_HEAP_BYTES)
+                : base * Math.min(heapBytes / BASE_HEAP_BYTES, MAX_SCALE);
     }
 
     /** Returns the object of this type and name, which the caller must retain. Locks only to create it. */

@@ -325,7 +325,7 @@ final class NodeWideLimitsTest {
 
     @Test
     void memoryBudgetsGrowWithTheHeapWithinBounds() {
-        assertThat(new SharedResources(64 << 20).scaled(10)).isEqualTo(10);
+        assertThat(new SharedResources(256 << 20).scaled(10)).isEqualTo(5);
         assertThat(new SharedResources(2L << 30).scaled(10)).isEqualTo(40);
         assertThat(new SharedResources(Long.MAX_VALUE).scaled(10)).isEqualTo(320);
     }

@@ -49,7 +49,8 @@ final class EncoderPool {
     @Nullable
     StreamEncoder acquire(Encoding encoding) {
         int bytes = StreamEncoders.memoryBytes(encoding);
-        if (!activeBytes.tryAcquire(bytes, maxActiveBytes)) {
+        // An encoder that exceeds the whole budget may run alone. Otherwise its level would never be compressed.
+        if (!activeBytes.tryAcquire(bytes, Math.max(bytes, maxActiveBytes))) {
             return null;
         }
         StreamEncoder reused = takeIdle(encoding);

@@ -137,6 +137,25 @@ final class CompressedBodyTest {
     }
 
     @Test
+    void aSmallHeapAllowsFewerEncodersButAtLeastOne() {
+        var small = new EncoderPool(Runnable::run, new SharedResources(128 << 20));
+        var usual = new Encoding(ContentCoding.ZSTD, 3);
+        var largest = new Encoding(ContentCoding.BROTLI, 9);
+        List<StreamEncoder> active = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            active.add(Objects.requireNonNull(small.acquire(usual)));
+            assertThat(small.acquire(largest)).isNull();
+        }
+        assertThat(small.acquire(usual)).isNull();
+        active.forEach(encoder -> small.discard(usual, encoder));
+
+        StreamEncoder alone = Objects.requireNonNull(small.acquire(largest));
+        assertThat(small.acquire(largest)).isNull();
+        assertThat(small.acquire(usual)).isNull();
+        small.discard(largest, alone);
+    }
+
+    @Test
     void theIdleEncodersOfAllWorkersShareOneBudget() {
         var encoding = new Encoding(ContentCoding.ZSTD, 3);
         List<EncoderPool> workers = new ArrayList<>();
