@@ -18,7 +18,10 @@
  *       counted and logged.
  * </ol>
  *
- * <p>Once an endpoint has the request, an HTTP/1 client may half-close its connection and still gets the response.
+ * <p>Unless a filter holds its request, an HTTP/1 client may half-close its connection and still gets the response.
+ * That includes the wait in a pool's queue, so the request of a client that has closed its socket is sent too: both
+ * clients send the same FIN. Only writing to them, such as a 1xx response, would distinguish them, and a client that
+ * does not expect one would take it for the final response.
  */
 @NullMarked
 package io.headgate.proxy.exchange;

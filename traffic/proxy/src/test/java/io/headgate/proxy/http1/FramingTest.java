@@ -2,11 +2,14 @@ package io.headgate.proxy.http1;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.balance.EndpointLimits;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.testing.RawHttp1Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.upstream.Pool;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -270,6 +273,33 @@ class FramingTest {
                     + "GET /3 HTTP/1.1\r\nHost: a\r\n\r\n");
             client.halfClose();
             assertThat(client.readRest()).containsSubsequence("GET /1", "GET /2", "GET /3");
+        }
+    }
+
+    @Test
+    void aClientThatHalfClosesInAPoolsQueueGetsItsResponse() throws Exception {
+        CountDownLatch queued = new CountDownLatch(1);
+        Duration minute = Duration.ofMinutes(1);
+        try (ScriptedEndpoint endpoint = new ScriptedEndpoint((self, wire) -> {
+                    while (true) {
+                        self.receive(wire);
+                        queued.await();
+                        wire.send(ScriptedEndpoint.ok("served"));
+                    }
+                });
+                RawHttp1Connection first = proxy.serve(SnapshotBuilder.to(endpoint)
+                                .endpointLimits(
+                                        new EndpointLimits(/* connections= */ 1, /* pending= */ 1, /* requests= */ 2))
+                                .poolTimeouts(new Pool.Timeouts(minute, minute, minute)))
+                        .connect();
+                RawHttp1Connection second = proxy.connect()) {
+            first.send(GET);
+            endpoint.awaitRequest();
+            second.send(GET).halfClose();
+            RunningProxy.await(
+                    "the queued request", () -> proxy.endpointStats(endpoint).pending() == 1);
+            queued.countDown();
+            assertThat(second.read().body()).isEqualTo("served");
         }
     }
 
