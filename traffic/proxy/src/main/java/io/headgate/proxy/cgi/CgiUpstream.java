@@ -373,7 +373,7 @@ public final class CgiUpstream extends ChannelInboundHandlerAdapter implements E
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        worker.connectionError(cause);
+        worker.connectionError(context.channel(), cause);
         boolean isWriteFailure =
                 !discardsRequest && context.channel() instanceof DuplexChannel duplex && duplex.isOutputShutdown();
         if (state == State.CONNECTING) {

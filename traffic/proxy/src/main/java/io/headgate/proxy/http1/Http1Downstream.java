@@ -245,7 +245,7 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        worker.connectionError(cause);
+        worker.connectionError(context.channel(), cause);
         close();
     }
 

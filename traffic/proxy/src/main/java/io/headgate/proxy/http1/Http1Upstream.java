@@ -650,7 +650,7 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        worker.connectionError(cause);
+        worker.connectionError(context.channel(), cause);
         boolean writing =
                 !outputEnded && context.channel() instanceof DuplexChannel duplex && duplex.isOutputShutdown();
         if (writing && callback != null && !inputEnded) {

@@ -142,7 +142,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        worker.connectionError(cause);
+        worker.connectionError(context.channel(), cause);
         context.close();
     }
 

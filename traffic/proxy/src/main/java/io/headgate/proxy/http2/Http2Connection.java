@@ -366,7 +366,7 @@ final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        worker.connectionError(cause);
+        worker.connectionError(context.channel(), cause);
         context.close();
     }
 

@@ -46,6 +46,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -73,6 +74,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProxyWorker {
     private static final Logger log = LoggerFactory.getLogger(ProxyWorker.class);
+    private static final AttributeKey<Boolean> HAS_FAILED = AttributeKey.valueOf(ProxyWorker.class, "hasFailed");
 
     /** The read size for relayed connections: large enough for bulk transfers, small enough for the CPU's L2 cache. */
     static final int RELAY_BYTES = 128 * 1024;
@@ -482,8 +484,21 @@ public final class ProxyWorker {
         notifyIfDrained();
     }
 
+    /** Logs an error and counts its connection, but only once: a broken connection fails each of its queued writes. */
+    public void connectionError(Channel connection, Throwable cause) {
+        if (connection.attr(HAS_FAILED).setIfAbsent(true) == null) {
+            connectionErrors++;
+        }
+        logError(cause);
+    }
+
+    /** Logs and counts an error that no connection's pipeline reports, such as a failed accept. */
     public void connectionError(Throwable cause) {
         connectionErrors++;
+        logError(cause);
+    }
+
+    private static void logError(Throwable cause) {
         // Errors that a peer can trigger are logged at debug level, so that it cannot flood the log.
         if (cause instanceof IOException || cause instanceof DecoderException) {
             log.debug("connection error", cause);

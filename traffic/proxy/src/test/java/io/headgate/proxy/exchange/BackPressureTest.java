@@ -2,13 +2,21 @@ package io.headgate.proxy.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.proxy.Proxy;
 import io.headgate.proxy.testing.RawHttp1Connection;
+import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -19,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Checks backpressure: a slow peer slows down the other side, so the data buffered in the proxy is bounded for any body
@@ -157,6 +166,121 @@ class BackPressureTest {
                 return null;
             });
             RunningProxy.await("the write timeout", () -> proxy.listenerStats().bodyTimeouts() == 1);
+        }
+    }
+
+    /** The response is held back either by the stream's window or by the socket. */
+    @ParameterizedTest
+    @ValueSource(ints = {65_535, 1024 * MEBIBYTE})
+    void aSlowHttp2ClientTakesLittleMemoryAndHoldsTheEndpointBack(int windowBytes) throws Exception {
+        try (ScriptedEndpoint eager = serveLargeResponse();
+                RawHttp2Connection slow = connectHttp2(windowBytes)) {
+            long before = directBytes();
+            slow.get(1, "/");
+            eager.awaitRequest();
+            for (int round = 1; round <= 2; round++) {
+                int wanted = round * 8 * MEBIBYTE;
+                slow.window(1, 8 * MEBIBYTE);
+                slow.until(() -> slow.stream(1).body.size() >= wanted);
+                awaitStall();
+                assertThat(directBytes() - before).isLessThan(BOUND_BYTES);
+                assertThat(sent.get() - wanted)
+                        .as("in flight, the kernel's buffers included")
+                        .isLessThan(64L * MEBIBYTE);
+            }
+        }
+    }
+
+    @Test
+    void aSlowHttp2StreamIsResetOnlyWhenItStopsMakingProgress() throws Exception {
+        try (ScriptedEndpoint _ = serveLargeResponse();
+                RawHttp2Connection slow = connectHttp2(/* windowBytes= */ 1)) {
+            slow.get(1, "/");
+            RawHttp2Connection.Seen response = slow.stream(1);
+            slow.until(() -> response.body.size() == 1);
+            for (int hours = 1; hours <= 3; hours++) {
+                int received = response.body.size();
+                slow.window(1, 1);
+                slow.until(() -> response.body.size() > received);
+                fireTimersDueIn(Duration.ofHours(hours));
+                slow.roundTrip();
+                assertThat(response.over()).isFalse();
+            }
+            fireTimersDueIn(Duration.ofHours(4));
+            assertThat(slow.over(1).reset).isEqualTo(Http2Error.CANCEL.code());
+        }
+    }
+
+    @Test
+    void anAbortedHttp1DownloadCountsAsOneConnectionError() throws Exception {
+        try (ScriptedEndpoint eager = serveLargeResponse()) {
+            for (int aborted = 1; aborted <= 2; aborted++) {
+                try (RawHttp1Connection download = proxy.connect()) {
+                    download.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n").readHead();
+                    awaitStall();
+                    download.reset();
+                }
+                assertThat(connectionErrorsAfterCancellation(eager)).isEqualTo(aborted);
+            }
+        }
+    }
+
+    @Test
+    void anAbortedHttp2DownloadCountsAsOneConnectionError() throws Exception {
+        try (ScriptedEndpoint eager = serveLargeResponse()) {
+            // Closing a socket with unread data resets the connection.
+            try (RawHttp2Connection download = connectHttp2(1024 * MEBIBYTE)) {
+                download.get(1, "/");
+                download.until(() -> download.stream(1).body.size() > 0);
+                awaitStall();
+            }
+            assertThat(connectionErrorsAfterCancellation(eager)).isOne();
+        }
+    }
+
+    private long connectionErrorsAfterCancellation(ScriptedEndpoint endpoint) {
+        RunningProxy.await(
+                "the cancellation", () -> proxy.endpointStats(endpoint).inFlight() == 0);
+        return proxy.proxy().stats().connectionErrors();
+    }
+
+    /** Serves 256 MiB as fast as the proxy reads. Only the body and write timeouts are shorter than a day. */
+    private ScriptedEndpoint serveLargeResponse() throws IOException {
+        int size = 256 * MEBIBYTE;
+        var eager = new ScriptedEndpoint((self, wire) -> {
+            self.receive(wire);
+            byte[] block = new byte[64 * 1024];
+            wire.send("HTTP/1.1 200 OK\r\ncontent-length: " + size + "\r\n\r\n");
+            for (int left = size; left > 0; left -= block.length) {
+                wire.send(block, 0, block.length);
+                sent.addAndGet(block.length);
+            }
+        });
+        Duration day = Duration.ofDays(1);
+        proxy.serve(SnapshotBuilder.to(eager)
+                .timeout(day)
+                .poolTimeouts(new Pool.Timeouts(day, day, day))
+                .listenerTimeouts(day, day, Duration.ofMinutes(1)));
+        return eager;
+    }
+
+    private RawHttp2Connection connectHttp2(int windowBytes) throws IOException {
+        RawHttp2Connection wire = RawHttp2Connection.client(proxy.proxy().localAddress(SnapshotBuilder.LISTENER));
+        wire.sendSettings(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, windowBytes);
+        wire.window(0, 1024 * MEBIBYTE);
+        return wire;
+    }
+
+    /** Advances the timer wheels. It uses reflection because a proxy exposes neither its clock nor its workers. */
+    private void fireTimersDueIn(Duration time) throws Exception {
+        var workers =
+                (List<?>) ReflectionSupport.tryToReadFieldValue(Proxy.class.getDeclaredField("workers"), proxy.proxy())
+                        .getNonNull();
+        for (Object each : workers) {
+            var worker = (ProxyWorker) each;
+            worker.loop()
+                    .submit(() -> worker.wheel().advance(System.nanoTime() + time.toNanos()))
+                    .get();
         }
     }
 
