@@ -7,6 +7,7 @@ import io.headgate.http.BodyFraming;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.cgi.CgiCodec.Part;
+import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ExclusiveConnection;
@@ -343,6 +344,7 @@ public final class CgiUpstream extends ChannelInboundHandlerAdapter implements E
         this.context = context;
         // An application may respond and close without reading the body. Its response is still to be read then.
         context.channel().config().setAutoClose(false);
+        HttpChannelOptions.deferEndOfInput(context.channel());
     }
 
     @Override

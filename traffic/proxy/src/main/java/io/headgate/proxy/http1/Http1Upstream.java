@@ -5,6 +5,7 @@ import io.headgate.http.ChunkedScanner;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.io.HalfClose;
+import io.headgate.proxy.io.HttpChannelOptions;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.upstream.AttemptFailure;
 import io.headgate.proxy.upstream.ConnectionSet;
@@ -310,6 +311,7 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
         // An endpoint that rejects an upload may close without reading it all. The failed write must not close the
         // channel before the response has been read.
         context.channel().config().setAutoClose(false);
+        HttpChannelOptions.deferEndOfInput(context.channel());
     }
 
     @Override

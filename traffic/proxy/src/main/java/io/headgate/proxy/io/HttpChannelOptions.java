@@ -4,11 +4,15 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.util.AttributeKey;
 
 /** The socket options and buffer sizes of every HTTP connection, downstream and upstream. */
 public final class HttpChannelOptions {
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 256 * 1024);
     private static final AdaptiveRecvByteBufAllocator READS = new AdaptiveRecvByteBufAllocator(512, 2048, 128 * 1024);
+
+    private static final AttributeKey<Boolean> DEFERS_END = AttributeKey.valueOf(HttpChannelOptions.class, "defersEnd");
 
     private HttpChannelOptions() {}
 
@@ -18,5 +22,22 @@ public final class HttpChannelOptions {
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         channel.config().setRecvByteBufAllocator(READS);
+    }
+
+    /**
+     * Makes a TCP channel notice the peer's FIN only by reading up to it, as with NIO. Call it before the first read.
+     *
+     * <p>On a FIN, Netty's epoll transport otherwise reads the whole receive buffer even while reading is paused. That
+     * takes megabytes of direct memory for each slow download whose endpoint closes its connection. Client connections
+     * keep that behaviour, because it shows that the client of a held request has left.
+     */
+    public static void deferEndOfInput(Channel channel) {
+        if (channel instanceof SocketChannel) {
+            channel.attr(DEFERS_END).set(true);
+        }
+    }
+
+    static boolean defersEndOfInput(Channel channel) {
+        return channel.hasAttr(DEFERS_END);
     }
 }

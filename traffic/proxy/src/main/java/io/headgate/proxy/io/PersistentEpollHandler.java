@@ -1,5 +1,6 @@
 package io.headgate.proxy.io;
 
+import io.netty.channel.Channel;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
@@ -8,6 +9,7 @@ import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps Netty's epoll handler so that a descriptor stays registered while it has no events of interest. Confined to one
@@ -19,8 +21,10 @@ import io.netty.channel.epoll.EpollIoOps;
  * truncated.
  *
  * <p>This wrapper keeps the descriptor in the set with only {@code EPOLLET}. The kernel always reports errors and
- * hang-ups, and edge triggering makes it do so once instead of continuously. Remove this class once Netty adds such
+ * hang-ups, and edge triggering makes it do so once instead of continuously. Remove this once Netty adds such
  * descriptors again.
+ *
+ * <p>It also implements {@link HttpChannelOptions#deferEndOfInput}, because Netty has no option for {@code EPOLLRDHUP}.
  */
 final class PersistentEpollHandler implements IoHandler {
     private final IoHandler epoll;
@@ -36,7 +40,10 @@ final class PersistentEpollHandler implements IoHandler {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return new PersistentRegistration(epoll.register(handle));
+        Channel channel = handle instanceof Channel.Unsafe transport
+                ? transport.voidPromise().channel()
+                : null;
+        return new PersistentRegistration(epoll.register(handle), channel);
     }
 
     @Override
@@ -71,15 +78,20 @@ final class PersistentEpollHandler implements IoHandler {
 
     private static final class PersistentRegistration implements IoRegistration {
         private final IoRegistration registration;
+        private final @Nullable Channel channel;
         /** Whether the descriptor is in the epoll set. False until the first non-empty interest set. */
         private boolean added;
 
-        PersistentRegistration(IoRegistration registration) {
+        PersistentRegistration(IoRegistration registration, @Nullable Channel channel) {
             this.registration = registration;
+            this.channel = channel;
         }
 
         @Override
-        public long submit(IoOps ops) {
+        public long submit(IoOps requested) {
+            IoOps ops = channel != null && HttpChannelOptions.defersEndOfInput(channel)
+                    ? ((EpollIoOps) requested).without(EpollIoOps.EPOLLRDHUP)
+                    : requested;
             boolean none = ops.equals(EpollIoOps.NONE);
             added |= !none;
             return registration.submit(none && added ? EpollIoOps.EPOLLET : ops);
