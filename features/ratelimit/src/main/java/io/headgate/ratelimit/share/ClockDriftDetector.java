@@ -3,17 +3,17 @@ package io.headgate.ratelimit.share;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects nodes whose clocks run faster or slower than the leases of rate limit shares allow for. Sans-I/O; confined to
  * one thread.
  *
  * <p>Each report carries the sender's clock. Its offset from the local clock varies with message delay and with drift.
- * The delay is bounded, while drift accumulates: a clock that is off by 5% is detected within two minutes, and one that
- * is off by 1% within about ten.
+ * Drift accumulates slowly: a clock that is off by 5% is detected within two minutes, and one that is off by 1% within
+ * about ten. A jump is attributed to an overloaded store, and restarts the measurement.
  */
 final class ClockDriftDetector {
     /** The tolerated variation in the delay of a report. */
@@ -22,10 +22,50 @@ final class ClockDriftDetector {
     /** After a longer gap between steps, the arrival time of a report is unknown. */
     private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A node's last reported clock, and both clocks at its first fresh report; those two are 0 until then. */
-    private record Seen(long lease, long clockMillis, long firstClockMillis, long firstNowMillis) {}
+    /** The offsets of two consecutive reports may differ by this, plus a tenth of the time between them. */
+    private static final long STEP_MILLIS = 2_000;
 
-    private final Map<String, Seen> nodes = new HashMap<>();
+    /** The local time at which a report arrived, and the lead of the sender's clock. */
+    private record Sample(long nowMillis, long offsetMillis) {
+        boolean jumpsFrom(Sample earlier) {
+            return Math.abs(offsetMillis - earlier.offsetMillis) > STEP_MILLIS + (nowMillis - earlier.nowMillis) / 10;
+        }
+
+        boolean driftsFrom(Sample earlier) {
+            return Math.abs(offsetMillis - earlier.offsetMillis)
+                    > JITTER_MILLIS + (nowMillis - earlier.nowMillis) * ShareHolder.DRIFT_PPM / 1_000_000;
+        }
+    }
+
+    /** One node's clock under one lease. */
+    private static final class ObservedClock {
+        private final long lease;
+        private long reportedMillis;
+        private @Nullable Sample first;
+        private @Nullable Sample last;
+
+        ObservedClock(ShareDivider.Node node) {
+            lease = node.lease();
+            reportedMillis = node.demand().clockMillis();
+        }
+
+        /** Returns whether this sample and the previous one show a drift. The measurement then restarts. */
+        boolean add(Sample sample) {
+            Sample previous = last;
+            last = sample;
+            if (first == null || previous == null || sample.jumpsFrom(previous)) {
+                first = sample;
+                return false;
+            }
+            boolean drifts = previous.driftsFrom(first) && sample.driftsFrom(first);
+            if (drifts) {
+                first = sample;
+            }
+            return drifts;
+        }
+    }
+
+    private final Map<String, ObservedClock> nodes = new HashMap<>();
     private long lastStepNanos;
     private boolean hasStepped;
 
@@ -35,24 +75,17 @@ final class ClockDriftDetector {
         hasStepped = true;
         lastStepNanos = nowNanos;
         nodes.keySet().retainAll(all.keySet());
+        long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
         Set<String> wrong = new TreeSet<>();
-        new TreeMap<>(all).forEach((name, node) -> {
-            Seen before = nodes.get(name);
-            long clockMillis = node.demand().clockMillis();
-            if (!node.hasReport() || before == null || before.lease != node.lease()) {
-                nodes.put(name, new Seen(node.lease(), clockMillis, 0, 0));
-            } else if (clockMillis != before.clockMillis && isSteady) {
-                long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
-                boolean isFirst = before.firstClockMillis == 0;
-                long firstClock = isFirst ? clockMillis : before.firstClockMillis;
-                long firstNow = isFirst ? nowMillis : before.firstNowMillis;
-                nodes.put(name, new Seen(node.lease(), clockMillis, firstClock, firstNow));
-                long passed = nowMillis - firstNow;
-                long apart = Math.abs(clockMillis - firstClock - passed);
-                if (apart > JITTER_MILLIS + passed * ShareHolder.DRIFT_PPM / 1_000_000) {
+        all.forEach((name, node) -> {
+            ObservedClock clock = nodes.get(name);
+            long reportedMillis = node.demand().clockMillis();
+            if (!node.hasReport() || clock == null || clock.lease != node.lease()) {
+                nodes.put(name, new ObservedClock(node));
+            } else if (reportedMillis != clock.reportedMillis) {
+                clock.reportedMillis = reportedMillis;
+                if (isSteady && clock.add(new Sample(nowMillis, reportedMillis - nowMillis))) {
                     wrong.add(name);
-                    // Measure again, so that one late report is not reported for ever.
-                    nodes.put(name, new Seen(node.lease(), clockMillis, 0, 0));
                 }
             }
         });

@@ -1,6 +1,7 @@
 package io.headgate.ratelimit.share;
 
 import io.headgate.base.task.TaskSupervisor;
+import io.headgate.configuration.yaml.ProblemCollector;
 import io.headgate.fleet.store.FollowerProtocol;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.fleet.store.StoreFollower;
@@ -12,6 +13,7 @@ import io.headgate.store.Unavailable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -100,10 +102,12 @@ public final class ShareFollower implements AutoCloseable {
         public void sync(boolean isPoll) {
             scheduler.run(isPoll);
             memory.smallBursts().forEach(problems);
-            for (String other : memory.drifting()) {
-                problems.accept(
-                        "the clock of " + other + " or of this node drifts by more than 0.1%, so global rate limits"
-                                + " may admit too many requests. Check time synchronisation on both.");
+            Set<String> drifting = memory.drifting();
+            if (!drifting.isEmpty()) {
+                problems.accept("the clock of "
+                        + ProblemCollector.listed(drifting.stream().sorted().toList())
+                        + " or of this node drifts by more than 0.1%, so global rate limits"
+                        + " may admit too many requests. Check their time synchronisation.");
             }
             for (String key : memory.unparsable()) {
                 problems.accept(

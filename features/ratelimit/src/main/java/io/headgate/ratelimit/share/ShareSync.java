@@ -232,10 +232,14 @@ public final class ShareSync implements AutoCloseable {
     boolean divideChanges() {
         hasDeferred = false;
         LeaseHold held = lease;
-        LeaderLease leaderLease =
-                held == null ? null : LeaderLease.tryAcquire(store, LEADER_NAME, name, held.id(), clock.instant());
-        if (held == null || leaderLease == null) {
-            memory.divided = new ShareSyncRow(LeaderLease.holder(store, LEADER_NAME), 0, null, null);
+        // Both the divider and the other nodes read the leader's key only once.
+        String holder = name.equals(memory.divided.divider()) ? null : LeaderLease.holder(store, LEADER_NAME);
+        LeaderLease leaderLease = held != null && (holder == null || holder.equals(name))
+                ? LeaderLease.tryAcquire(store, LEADER_NAME, name, held.id(), clock.instant())
+                : null;
+        if (leaderLease == null) {
+            memory.divided =
+                    new ShareSyncRow(holder == null ? LeaderLease.holder(store, LEADER_NAME) : holder, 0, null, null);
             return false;
         }
         ShareDivider.View view = records.view(leaderLease.token(), clock.millis(), nanoTime.getAsLong());

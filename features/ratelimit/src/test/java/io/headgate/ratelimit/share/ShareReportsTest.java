@@ -69,18 +69,17 @@ class ShareReportsTest {
         assertThat(parcels.getFirst().others()).isEqualTo(0.25);
     }
 
-    @Test
-    void aReportThatWasLateOnceRaisesOneAlarm() {
+    @ParameterizedTest
+    @CsvSource({"0, 1", "10, 10", "10, 25"})
+    void reportsThatAreLateForAWhileAreNoDrift(int fromSecond, int toSecond) {
         var drift = new ClockDriftDetector();
-        int alarms = 0;
         for (long second = 0; second < 30; second++) {
-            long clockMillis = 100_000 + 1_000 * second - (second <= 1 ? 2 * ClockDriftDetector.JITTER_MILLIS : 0);
-            Node node = node(2, clockMillis, ShareActivity.NONE, 0);
-            alarms += drift.step(Map.of("edge", node), TimeUnit.SECONDS.toNanos(second))
-                    .size();
-        }
+            long delayMillis = second >= fromSecond && second <= toSecond ? 2 * ClockDriftDetector.JITTER_MILLIS : 0;
+            Node node = node(2, 100_000 + 1_000 * second - delayMillis, ShareActivity.NONE, 0);
 
-        assertThat(alarms).isEqualTo(1);
+            assertThat(drift.step(Map.of("edge", node), TimeUnit.SECONDS.toNanos(second)))
+                    .isEmpty();
+        }
     }
 
     @Test
