@@ -10,6 +10,7 @@ import io.headgate.store.Unavailable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +25,14 @@ public final class StoreFollower implements AutoCloseable {
 
     /** Short, because a failover may be waiting for this node to see the store again. */
     private static final Backoff RECONNECT = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(1));
+
+    /** Overload also causes elections, and makes a client abandon a slow member as if it had stopped. */
+    private static final Set<Unavailable.Reason> OVERLOAD_SYMPTOMS = Set.of(
+            Unavailable.Reason.TIMEOUT,
+            Unavailable.Reason.OVERLOADED,
+            Unavailable.Reason.STOPPED,
+            Unavailable.Reason.NO_LEADER,
+            Unavailable.Reason.LEADER_CHANGED);
 
     /** A session that renews its lease but completes no poll must give up its leadership. */
     static final int MAX_OVERLOADS_IN_A_ROW = 5;
@@ -158,8 +167,7 @@ public final class StoreFollower implements AutoCloseable {
         private boolean isToleratedOverload(Throwable failure) {
             return failure instanceof Unavailable unavailable
                     && unavailable.definite()
-                    && (unavailable.reason() == Unavailable.Reason.TIMEOUT
-                            || unavailable.reason() == Unavailable.Reason.OVERLOADED)
+                    && OVERLOAD_SYMPTOMS.contains(unavailable.reason())
                     && session != null
                     && session.toleratesOverload();
         }
