@@ -172,11 +172,11 @@ public final class EtcdConnection implements AutoCloseable {
                 throw new StatusRuntimeException(e.getStatus(), e.getTrailers());
             } catch (TimeoutException e) {
                 String why = "no response within " + patience.toMillis() + " ms";
-                call.cancel(why, e);
+                BlockingCalls.cancel(call, why, e);
                 throw Status.DEADLINE_EXCEEDED.withDescription(why).asRuntimeException();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                call.cancel("interrupted", e);
+                BlockingCalls.cancel(call, "interrupted", e);
                 throw Status.CANCELLED.withDescription("interrupted").asRuntimeException();
             }
         }

@@ -115,11 +115,15 @@ final class EtcdSubscription implements Subscription {
 
     private List<Event> read(BlockingClientCall<EtcdProto.WatchRequest, EtcdProto.WatchResponse> open)
             throws InterruptedException, StatusException {
-        if (!isAsked) {
-            open.write(create());
-            isAsked = true;
+        EtcdProto.WatchResponse response;
+        // Another thread reads the rest of a cancelled stream.
+        synchronized (open) {
+            if (!isAsked) {
+                open.write(create());
+                isAsked = true;
+            }
+            response = open.read();
         }
-        EtcdProto.WatchResponse response = open.read();
         if (response == null) {
             throw new StatusException(io.grpc.Status.UNAVAILABLE.withDescription("the member ended the stream"));
         }
@@ -174,7 +178,7 @@ final class EtcdSubscription implements Subscription {
         synchronized (this) {
             if (stream != null) {
                 // The server keeps the stream of a canceled watch open.
-                stream.cancel("abandoned", /* cause= */ null);
+                BlockingCalls.cancel(stream, "abandoned", /* cause= */ null);
             }
             stream = null;
             if (isClosed) {
@@ -219,7 +223,7 @@ final class EtcdSubscription implements Subscription {
         synchronized (this) {
             isClosed = true;
             if (stream != null) {
-                stream.cancel("closed", /* cause= */ null);
+                BlockingCalls.cancel(stream, "closed", /* cause= */ null);
             }
         }
         onClose.accept(this);

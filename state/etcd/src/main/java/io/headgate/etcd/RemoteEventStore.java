@@ -165,7 +165,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
             call.halfClose();
             BytesValue reply = call.read();
             if (reply == null || call.hasNext()) {
-                call.cancel("expected one reply", null);
+                BlockingCalls.cancel(call, "expected one reply", null);
                 throw Status.INTERNAL.withDescription("expected one reply").asRuntimeException();
             }
             return reply.getValue().asReadOnlyByteBuffer();
@@ -173,7 +173,7 @@ public final class RemoteEventStore implements EventStore, AutoCloseable {
             throw failed.getStatus().asRuntimeException();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            call.cancel("interrupted", e);
+            BlockingCalls.cancel(call, "interrupted", e);
             throw Status.CANCELLED.withDescription("interrupted").asRuntimeException();
         }
     }

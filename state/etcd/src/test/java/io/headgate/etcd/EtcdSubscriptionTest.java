@@ -13,6 +13,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.headgate.store.Bytes;
 import io.headgate.store.Command;
 import io.headgate.store.Event;
@@ -20,9 +21,11 @@ import io.headgate.store.KeyRange;
 import io.headgate.store.Operation;
 import io.headgate.store.Watch;
 import io.headgate.store.WatchRequest;
+import io.headgate.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Checks the behaviour of a subscription when the member that it uses is unhealthy. */
@@ -53,6 +56,33 @@ class EtcdSubscriptionTest {
                         .singleElement()
                         .isInstanceOf(Event.Put.class);
                 assertThat(seen).containsExactly(BROKEN, PAUSED, BROKEN, PAUSED, BROKEN, PAUSED);
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+    }
+
+    /** gRPC releases the buffers of undelivered messages before it reports the end of their call. */
+    @Test
+    void aClosedStreamIsReadToItsEnd() throws Exception {
+        var trailers = new AtomicReference<Metadata>();
+        try (var server = EphemeralServer.start()) {
+            server.member()
+                    .submit(new Command.Execute(Operation.Put.of(Bytes.of("a"), Bytes.of("1"))))
+                    .join();
+            ManagedChannel channel = NettyChannelBuilder.forAddress(server.address())
+                    .usePlaintext()
+                    .intercept(MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers))
+                    .build();
+            try {
+                var calls = new EtcdCalls(new AuthenticatedChannel(channel, null, null), Await.LIMIT);
+                var subscription =
+                        new EtcdSubscription(calls, WatchRequest.of(KeyRange.ALL, 1), /* from= */ 1, _ -> {});
+                assertThat(((Watch.Polled.Events) subscription.next()).events()).hasSize(1);
+
+                subscription.close();
+
+                Await.until("the call has ended", () -> trailers.get() != null);
             } finally {
                 channel.shutdownNow();
             }
