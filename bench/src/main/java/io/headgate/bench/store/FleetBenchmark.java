@@ -124,6 +124,7 @@ public final class FleetBenchmark {
                 }
                 trial.loseAThird();
                 trial.enforceLimits(seconds);
+                trial.requireNoLostLease();
             }
         }
     }

@@ -17,6 +17,7 @@ final class FleetTrial {
     private final BiConsumer<String, Double> results;
     private final CpuClock clock = CpuClock.ofThisMachine();
     private int revision = 1;
+    private long lostLeases;
 
     /**
      * @param victims runs the third of the clients that is killed
@@ -72,20 +73,16 @@ final class FleetTrial {
         results.accept("revision: kB per client", (transferredBytes() - bytesBefore) / 1e3 / clients);
     }
 
-    /** Kills a third of the clients, and fails if a running one has lost its lease in any phase. */
+    /** Kills a third of the clients. */
     void loseAThird() throws IOException {
         executeOnAll("await-nodes", clients);
-        long lostLeases = victims.execute("lost-leases", 0);
+        lostLeases = victims.execute("lost-leases", 0);
         long startNanos = System.nanoTime();
         victims.kill();
         survivors.execute("await-nodes", clients - clients / 3);
         results.accept("a third is killed: all miss the reports, s", secondsSince(startNanos));
         survivors.execute("await-lost", clients / 3);
         results.accept("peak store RSS, MiB", mebibytes(KernelCounters.greatestResidentBytes(cluster.pids())));
-        lostLeases += survivors.execute("lost-leases", 0);
-        if (lostLeases != 0) {
-            throw new BenchFailure("running clients lost " + lostLeases + " leases");
-        }
     }
 
     /** Replaces the killed clients, and runs a global limit and then a quota on all of them. */
@@ -95,7 +92,17 @@ final class FleetTrial {
         results.accept(
                 "global limit: worst of 1,000 keys, % of the rate",
                 (double) survivors.execute("global-limit", seconds));
+        results.accept("global limit: all keys have their shares, s", survivors.execute("negotiation", 0) / 1e3);
         results.accept("quota: all have the exact total, s", survivors.execute("quota", seconds) / 1e3);
+    }
+
+    /** Fails if a running client has lost its lease in any phase. */
+    void requireNoLostLease() throws IOException {
+        lostLeases += survivors.execute("lost-leases", 0);
+        results.accept("leases that running clients lost", (double) lostLeases);
+        if (lostLeases != 0) {
+            throw new BenchFailure("running clients lost " + lostLeases + " leases");
+        }
     }
 
     private void executeOnAll(String command, int number) throws IOException {

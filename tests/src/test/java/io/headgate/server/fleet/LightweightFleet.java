@@ -26,10 +26,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client process of {@code bench/fleet}. Reads commands from standard input, each a word and a number, and prints
@@ -51,6 +54,7 @@ final class LightweightFleet {
     private final Set<Long> leases = ConcurrentHashMap.newKeySet();
 
     private final Thread leaseWatcher;
+    private LightweightLimits.@Nullable LimitResult lastLimit;
 
     private LightweightFleet(String prefix, Path directory, List<URI> members) throws IOException {
         this.prefix = prefix;
@@ -91,7 +95,11 @@ final class LightweightFleet {
                 await(command, node -> node.nodes().stream().allMatch(report -> report.revision() == number));
             case "await-lost" -> awaitLost(number);
             case "lost-leases" -> lostLeases();
-            case "global-limit" -> LightweightLimits.worstPercentOfGlobalLimit(nodes, number);
+            case "global-limit" -> {
+                lastLimit = LightweightLimits.runGlobalLimit(nodes, number);
+                yield lastLimit.worstPercent();
+            }
+            case "negotiation" -> Objects.requireNonNull(lastLimit).negotiationMillis();
             case "quota" -> LightweightLimits.quotaDelayMillis(nodes, directory, number);
             default -> throw new IllegalArgumentException("unknown command: " + command);
         };
@@ -141,6 +149,10 @@ final class LightweightFleet {
         if (!leaseWatcher.isAlive()) {
             throw new IllegalStateException("the watch that counts the leases has ended");
         }
+        nodes.stream()
+                .flatMap(node -> node.outages().stream())
+                .collect(Collectors.groupingBy(message -> message, Collectors.counting()))
+                .forEach((message, count) -> System.out.println(count + " times: the store " + message));
         return leases.size() - nodes.size();
     }
 

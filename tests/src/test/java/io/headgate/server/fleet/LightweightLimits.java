@@ -29,16 +29,16 @@ final class LightweightLimits {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int KEYS = 1_000;
     private static final RateShare LIMIT = new RateShare(100, 100);
+    private static final double NEGOTIATED_PART = 0.9;
     private static final Duration STEP = Duration.ofMillis(50);
 
     private LightweightLimits() {}
 
-    /**
-     * Overloads each key at three nodes, and fails if one exceeds the limit.
-     *
-     * @return the part of the rate that the worst key gets, after as many seconds again to negotiate
-     */
-    static long worstPercentOfGlobalLimit(List<LightweightNode> nodes, int seconds) throws Exception {
+    /** @param worstPercent the part of the rate that the worst key gets after the negotiation */
+    record LimitResult(long negotiationMillis, long worstPercent) {}
+
+    /** Overloads each key at three nodes, and fails if one exceeds the limit or never gets its shares. */
+    static LimitResult runGlobalLimit(List<LightweightNode> nodes, int seconds) throws Exception {
         List<GlobalLimit> limits = new ArrayList<>();
         List<ShareFollower> followers = new ArrayList<>();
         try {
@@ -50,8 +50,13 @@ final class LightweightLimits {
                         "node-" + limits.size(), new TaskSupervisor(), node.store(), ofNode, System.err::println));
                 Thread.sleep(STEP);
             }
-            overload(limits, seconds);
-            return Math.round(100 * overload(limits, seconds));
+            long startNanos = System.nanoTime();
+            Await.until(
+                    TIMEOUT,
+                    () -> "every key has its shares",
+                    () -> overload(limits, /* seconds= */ 3) >= NEGOTIATED_PART);
+            long negotiationMillis = Math.round(1_000 * secondsSince(startNanos));
+            return new LimitResult(negotiationMillis, Math.round(100 * overload(limits, seconds)));
         } finally {
             closeAll(followers, ShareFollower::close);
         }

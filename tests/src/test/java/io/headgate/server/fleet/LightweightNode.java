@@ -16,6 +16,7 @@ import io.headgate.fleet.SharedConfigSource;
 import io.headgate.fleet.membership.NodeReport;
 import io.headgate.fleet.store.StoreAddress;
 import io.headgate.telemetry.EventLog;
+import io.headgate.telemetry.NodeEvent;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -70,6 +71,15 @@ final class LightweightNode implements AutoCloseable {
 
     List<NodeReport> nodes() {
         return source.nodes();
+    }
+
+    /** Returns the messages about failed attempts to synchronize with the store. */
+    List<String> outages() {
+        return events.since(0).stream()
+                .map(NodeEvent::message)
+                .filter(message -> message.contains("is unavailable"))
+                .map(message -> message.substring(message.indexOf("is unavailable")))
+                .toList();
     }
 
     long revision() {
