@@ -79,6 +79,10 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
     private boolean encodeChunks;
     private boolean rawChunks;
     private boolean reusable;
+
+    /** Whether the response was ever paused, so that a FIN may have been waiting behind it. */
+    private boolean wasPaused;
+
     /** The idle time that the endpoint's last response allows. */
     private long announcedIdleNanos = Long.MAX_VALUE;
 
@@ -244,6 +248,7 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
     public void pauseResponse() {
         if (!responsePaused) {
             responsePaused = true;
+            wasPaused = true;
             requireContext().channel().config().setAutoRead(false);
         }
     }
@@ -537,7 +542,10 @@ public final class Http1Upstream extends ChannelInboundHandlerAdapter
             responsePaused = false;
             handlerContext.channel().config().setAutoRead(true);
         }
+        boolean hasUnreadEnd = wasPaused && worker.pools().deadPeerDetector().isClosedByPeer(handlerContext.channel());
+        wasPaused = false;
         if (reusable
+                && !hasUnreadEnd
                 && requestEnded
                 && !leftover
                 && !inputEnded

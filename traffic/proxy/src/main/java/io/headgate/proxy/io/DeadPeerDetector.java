@@ -24,6 +24,8 @@ public final class DeadPeerDetector extends TimerWheel.Timer {
     /** Longer than a round trip around the world. */
     private static final int RECENT_ACK_MILLIS = 500;
 
+    private static final int TCP_ESTABLISHED = 1;
+
     private final TimerWheel wheel;
     private final Set<EpollSocketChannel> watched = new LinkedHashSet<>();
     private final EpollTcpInfo info = new EpollTcpInfo();
@@ -56,6 +58,11 @@ public final class DeadPeerDetector extends TimerWheel.Timer {
     /** Takes one system call. Returns false if the state is unknown. */
     public boolean lacksRecentAck(Channel connection) {
         return readInfo(connection) && info.lastAckRecv() >= RECENT_ACK_MILLIS;
+    }
+
+    /** Returns whether a FIN or a reset has arrived, even if it is still unread. Takes one system call. */
+    public boolean isClosedByPeer(Channel connection) {
+        return readInfo(connection) && info.state() != TCP_ESTABLISHED;
     }
 
     private boolean readInfo(Channel connection) {

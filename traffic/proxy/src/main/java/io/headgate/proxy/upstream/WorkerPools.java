@@ -234,7 +234,7 @@ public final class WorkerPools {
         return bootstrap.connect();
     }
 
-    DeadPeerDetector deadPeerDetector() {
+    public DeadPeerDetector deadPeerDetector() {
         return deadPeerDetector;
     }
 

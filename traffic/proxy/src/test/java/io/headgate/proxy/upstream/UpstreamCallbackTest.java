@@ -154,6 +154,28 @@ class UpstreamCallbackTest {
         }
     }
 
+    @Test
+    void connectionThatClosesBehindAPausedResponseIsNotReused() throws Exception {
+        try (var endpoint = new TcpEndpoint()) {
+            adopt(pool(endpoint.address(), Pool.Protocol.HTTP1, 1));
+            Sender slow = new Sender(worker, "slow").start();
+            try (var wire = new RawHttp1Connection(endpoint.take())) {
+                wire.read();
+                new Sender(worker, "queued").start();
+                onLoop(() -> slow.stream().pauseResponse());
+                runTasks();
+                wire.send("HTTP/1.1 200 OK\r\ncontent-length: 4\r\n\r\ndone");
+            }
+
+            onLoop(() -> slow.stream().resumeResponse());
+
+            assertThat(slow.response()).isEqualTo("200 done");
+            try (var next = new RawHttp1Connection(endpoint.take())) {
+                assertThat(next.read().body()).isEqualTo("queued");
+            }
+        }
+    }
+
     /** Returns the endpoint's side of the only connection allowed, on which {@link #worker} has used stream 1. */
     private RawHttp2Connection openOnlyConnection(TcpEndpoint endpoint) throws Exception {
         adopt(pool(endpoint.address(), Pool.Protocol.HTTP2, 1));
