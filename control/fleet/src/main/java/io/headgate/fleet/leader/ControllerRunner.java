@@ -74,10 +74,9 @@ public final class ControllerRunner<D> {
 
     /** Releases the leader lease. A later iteration may acquire it again. */
     public void releaseLeadership() {
-        LeaderLease last = leaderLease;
-        leaderLease = null;
-        if (last != null) {
-            last.resign();
+        if (leaderLease != null) {
+            leaderLease.resign();
+            leaderLease = null;
         }
     }
 }
