@@ -40,7 +40,6 @@ final class UsageAggregator {
         }
         if (inbox.isEmpty()) {
             policy.observeEmptyInbox(nowNanos);
-            follower.observeEmptyInbox();
             return;
         }
         for (int attempts = 0; attempts < UsageLog.MAX_CONFLICTS && policy.lacksAggregator(nowNanos); attempts++) {
@@ -51,24 +50,10 @@ final class UsageAggregator {
     /** Merges the waiting batches, until another aggregator gets ahead. */
     void merge(long nowNanos) throws IOException {
         for (int pages = 0; pages < MAX_PAGES; pages++) {
-            if (!restartIfSuspect(nowNanos) || !mergePage(nowNanos)) {
+            if (!mergePage(nowNanos)) {
                 return;
             }
         }
-    }
-
-    /** Restarts the log before batches from a backup can enter it. Returns false if another aggregator took over. */
-    private boolean restartIfSuspect(long nowNanos) throws IOException {
-        if (follower.isInboxSuspect() && inbox.isEmpty()) {
-            follower.observeEmptyInbox();
-        }
-        for (int conflicts = 0; follower.isInboxSuspect() && policy.isAggregator(); conflicts++) {
-            if (conflicts == UsageLog.MAX_CONFLICTS) {
-                throw UsageLog.contended();
-            }
-            follower.restartLog(nowNanos);
-        }
-        return policy.isAggregator();
     }
 
     /** Returns whether to continue with another page. */

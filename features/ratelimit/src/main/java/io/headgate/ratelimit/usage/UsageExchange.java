@@ -95,12 +95,11 @@ final class UsageExchange {
         return policy.isAggregator();
     }
 
-    void observeFailure() {
+    void suspectRestore() {
         follower.suspectRestore();
-        policy.observeFailure();
     }
 
-    void suspectInbox() {
-        follower.suspectInbox();
+    void observeFailure() {
+        policy.observeFailure();
     }
 }

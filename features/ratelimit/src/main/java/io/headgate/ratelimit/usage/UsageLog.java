@@ -97,22 +97,6 @@ final class UsageLog {
         return replace(period, head, head.next(), values);
     }
 
-    /**
-     * Replaces the log with a checkpoint at a later position and one entry, if it still has this head. Every reader
-     * then starts from that checkpoint. No other call may use the same position.
-     */
-    void restart(UsagePeriod period, UsageHead head, UsageCheckpoint checkpoint, UsageEntry first) throws IOException {
-        long position = checkpoint.position();
-        byte[] whole = UsageCodec.encode(checkpoint);
-        putParts(period, position, whole);
-        var next = new UsageHead(position + 1, position, whole.length, /* trimmed= */ position);
-        if (replace(period, head, next, Map.of(entry(period, next.position()), UsageCodec.encode(first)))) {
-            trim(period, next);
-        } else if (head(period).checkpoint() != position) {
-            storage.delete(checkpoint(period, position), checkpoint(period, position + 1));
-        }
-    }
-
     UsageInbox inbox(UsagePeriod period) {
         return new UsageInbox(storage, this, period);
     }
@@ -123,7 +107,11 @@ final class UsageLog {
      */
     void write(UsagePeriod period, UsageCheckpoint checkpoint) throws IOException {
         byte[] whole = UsageCodec.encode(checkpoint);
-        putParts(period, checkpoint.position(), whole);
+        for (int from = 0; from < whole.length; from += PART_BYTES) {
+            storage.put(
+                    checkpoint(period, checkpoint.position()) + digits(from),
+                    Arrays.copyOfRange(whole, from, Math.min(whole.length, from + PART_BYTES)));
+        }
         for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
             UsageHead head = head(period);
             if (head.checkpoint() >= checkpoint.position() || head.position() < checkpoint.position()) {
@@ -131,24 +119,12 @@ final class UsageLog {
             }
             UsageHead next = head.withCheckpoint(checkpoint.position(), whole.length);
             if (replace(period, head, next, Map.of())) {
-                trim(period, next);
+                storage.delete(entry(period, 0), entry(period, next.trimmed() + 1));
+                storage.delete(checkpoint(period, 0), checkpoint(period, next.checkpoint()));
                 return;
             }
         }
         throw contended();
-    }
-
-    private void putParts(UsagePeriod period, long position, byte[] whole) throws IOException {
-        for (int from = 0; from < whole.length; from += PART_BYTES) {
-            storage.put(
-                    checkpoint(period, position) + digits(from),
-                    Arrays.copyOfRange(whole, from, Math.min(whole.length, from + PART_BYTES)));
-        }
-    }
-
-    private void trim(UsagePeriod period, UsageHead head) throws IOException {
-        storage.delete(entry(period, 0), entry(period, head.trimmed() + 1));
-        storage.delete(checkpoint(period, 0), checkpoint(period, head.checkpoint()));
     }
 
     /** Returns the position of the last entry of every period that has a log. Skips unparsable heads. */

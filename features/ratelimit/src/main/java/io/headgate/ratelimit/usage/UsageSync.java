@@ -8,14 +8,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the counts of a process's ledgers with their logs. It has no thread or clock, and its only I/O is the
@@ -23,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * and the methods that open and close series and ledgers; the others are confined to one thread.
  */
 final class UsageSync {
-    /** An outage of this length may hide both a backup and its restore. One or two timeouts are shorter. */
-    private static final long LONG_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private static final long TIMEOUT_NANOS = StoreUsageStorage.TIMEOUT.toNanos();
 
@@ -41,9 +37,6 @@ final class UsageSync {
 
     /** Written by the synchronising thread, read by event loops. */
     private volatile UsageSecret secret;
-
-    /** The start of the first of the rounds in a row that got no response at all; null if the last round got one. */
-    private @Nullable Long outageStartNanos;
 
     private boolean hasFailed;
     private long roundStartNanos;
@@ -142,24 +135,31 @@ final class UsageSync {
         long previousNanos = roundNanos;
         roundNanos = 0;
         try {
-            readSecret(nowNanos);
+            readSecret();
             exchangeAll(epochMillis, nowNanos, previousNanos);
             hasFailed = false;
         } catch (IOException e) {
             hasFailed = true;
+            exchanges.values().forEach(UsageExchange::suspectRestore);
+            throw e;
+        }
+    }
+
+    private void readSecret() throws IOException {
+        try {
+            secret = log.agree(secret);
+        } catch (IOException e) {
             exchanges.values().forEach(UsageExchange::observeFailure);
             throw e;
         }
     }
 
-    /** As the first request of a round, this also measures outages. */
-    private void readSecret(long nowNanos) throws IOException {
-        long sinceNanos = outageStartNanos == null ? nowNanos : outageStartNanos;
-        outageStartNanos = sinceNanos;
-        secret = log.agree(secret);
-        outageStartNanos = null;
-        if (nowNanos - sinceNanos >= LONG_OUTAGE_NANOS) {
-            exchanges.values().forEach(UsageExchange::suspectInbox);
+    private static void run(UsageExchange exchange, long nowNanos, long previousNanos) throws IOException {
+        try {
+            exchange.round(nowNanos, previousNanos);
+        } catch (IOException e) {
+            exchange.observeFailure();
+            throw e;
         }
     }
 
@@ -180,7 +180,7 @@ final class UsageSync {
                 .distinct()
                 .filter(ledger -> ledger.secret().equals(secret))
                 .map(ledger -> exchange(ledger, nowNanos))
-                .<UsageStorage.Job>map(exchange -> () -> exchange.round(nowNanos, previousNanos))
+                .<UsageStorage.Job>map(exchange -> () -> run(exchange, nowNanos, previousNanos))
                 .toList());
         Set<String> configured =
                 current.stream().map(ledger -> ledger.period().series()).collect(Collectors.toSet());

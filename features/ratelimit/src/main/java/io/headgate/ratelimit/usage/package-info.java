@@ -35,11 +35,6 @@
  * transaction lists them in the <i>manifest</i>, and they are deleted before the next sum. A batch records how far its
  * writer had read the log, so the aggregator can apply later resets to it.
  *
- * <p><b>Restores.</b> A backup can bring back batches whose sum a running process has applied. A release without an
- * inbox notices a restore only if its position lies outside the log. So an aggregator that has just started, has seen
- * the log go back or returns from a long outage first <i>restarts</i> the log, with a checkpoint at a distant position.
- * Every process has to read that checkpoint, so a timeout or a takeover alone causes no restart.
- *
  * <p><b>No lease.</b> The writer of the last sum is the aggregator, and any process claims the role when sums stop. The
  * head fences every sum, so the timeout can be much shorter than a lease of the store.
  *

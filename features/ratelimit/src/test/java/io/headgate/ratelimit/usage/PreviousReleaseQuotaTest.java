@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shares a log with the code of a release without an inbox, whose built checkout {@code -Dheadgate.previous} names. */
@@ -52,15 +51,6 @@ class PreviousReleaseQuotaTest {
                 QuotaScaleTest.assertBounds(fleet);
             }
             fleet.assertEveryRequestIsCountedOnce();
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void theOlderReleaseCountsARestoredInboxOnce(UsageRestoreTest.Successor successor) throws IOException {
-        try (URLClassLoader release = load()) {
-            UsageRestoreTest.assertCountedOnce(
-                    successor, /* keys= */ 1, (storage, number) -> new PreviousUsageProcess(release, storage, number));
         }
     }
 
