@@ -82,6 +82,14 @@ public record ShareGrant(
                         .anyMatch(share -> !share.yielded().isEmpty());
     }
 
+    /**
+     * Returns whether an older divider has numbered this grant from a restored backup. A node ignores such a version,
+     * and that divider takes the node's higher one for a confirmation.
+     */
+    boolean isNumberedBehind(ShareGrant adopted) {
+        return !knowsYieldedKeys && version <= adopted.version && !equals(adopted);
+    }
+
     /** Returns the next version, which records the earlier shares that the node may still be using. */
     ShareGrant followedBy(
             SortedMap<String, LimitShare> next, SortedMap<String, ShareDelivery> delivered, long confirmed, long with) {

@@ -52,6 +52,9 @@ public final class ShareHolder {
         /** The node has released or lost its lease. */
         record Unleased() implements Input {}
 
+        /** The node has no lease, and the versions of its grants continue from this one. */
+        record Renumbered(long version) implements Input {}
+
         /** The write of the last report has an unknown outcome. */
         record Untold() implements Input {}
 
@@ -145,6 +148,14 @@ public final class ShareHolder {
                     effects.add(use(nowNanos));
                 }
             }
+            case Input.Renumbered(var version) ->
+                given = new ShareGrant(
+                        version,
+                        given.lease(),
+                        given.limits(),
+                        given.before(),
+                        given.deliveries(),
+                        given.knowsYieldedKeys());
             case Input.Untold _ -> lastReport = null;
             case Input.Given(var newest) -> {
                 if (newest.version() > given.version()) {

@@ -180,11 +180,13 @@ public final class ShareSync implements AutoCloseable {
     }
 
     private void receive(ShareGrant grant) {
-        if (!grant.overlooksYieldedKeysOf(memory.node.given())) {
+        ShareGrant adopted = memory.node.given();
+        if (!grant.overlooksYieldedKeysOf(adopted) && !grant.isNumberedBehind(adopted)) {
             step(new Input.Given(grant));
         } else if (lease != null && lease.id() == grant.lease()) {
             // The divider replaces the grant when the node reports under a new lease.
             close();
+            step(new Input.Renumbered(Math.min(grant.version(), adopted.version())));
             report();
         }
     }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.headgate.limit.RateShare;
 import io.headgate.limit.TokenBuckets;
 import io.headgate.ratelimit.share.ShareTestbed.Client;
+import io.headgate.store.Bytes;
+import io.headgate.store.KeyRange;
+import io.headgate.store.KeyValue;
 import io.headgate.store.WatchRequest;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the share classes of the built checkout that {@code -Dheadgate.previous} names beside the current ones. */
 @Tag("exhaustive")
@@ -93,6 +97,35 @@ class PreviousReleaseSharesTest {
             assertThat(fleet.divider()).isEqualTo(divider);
             assertThat(fleet.grantsYielding(busy.getFirst())).isZero();
             assertThat(fleet.worstUse(busy, 10)).isGreaterThanOrEqualTo(0.9);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodesGetSharesAgainAfterARestore(boolean isDividerOlder) throws IOException {
+        try (URLClassLoader classes = previousClasses();
+                var fleet = new ShareTestbed(new RateShare(20, 100), 1)) {
+            fleet.addNodes(8);
+            fleet.run(6);
+            List<KeyValue> backup =
+                    fleet.store.contents(KeyRange.prefix(Bytes.of(ShareRecords.GIVEN_ROOT)), Long.MAX_VALUE);
+            Client client = fleet.addClient(2, 1);
+            for (int move = 0; move < 40; move++) {
+                client.nodes = fleet.threeOf(1, 8);
+                fleet.run(3);
+            }
+            fleet.hosts.forEach(host -> host.connection.cut(true));
+            fleet.run(15);
+
+            fleet.store.restore(backup);
+            fleet.start(
+                    0, isDividerOlder ? host -> new PreviousInstance(classes, fleet, host) : fleet.currentRelease());
+            fleet.run(2);
+            fleet.hosts.forEach(host -> host.connection.cut(false));
+            fleet.runChecked(20);
+
+            assertThat(fleet.divider()).isZero();
+            assertThat(fleet.worstUse(List.of(client), 10)).isGreaterThanOrEqualTo(0.9);
         }
     }
 

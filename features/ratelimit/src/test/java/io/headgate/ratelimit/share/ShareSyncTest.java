@@ -94,6 +94,34 @@ class ShareSyncTest {
     }
 
     @Test
+    void aNodeFollowsAnOlderDividerThatNumbersGrantsFromABackup() {
+        Node one = new Node("one");
+        for (int round = 0; round < 5; round++) {
+            one.look();
+            one.admitted(150);
+            pass();
+        }
+        Bytes key = ShareSync.given("one").from();
+        ShareGrant held = ShareGrant.of(store.get(key).orElseThrow().value());
+        var restored = new ShareGrant(
+                held.version() - 1,
+                held.lease(),
+                held.limits(),
+                held.before(),
+                held.deliveries(),
+                /* knowsYieldedKeys= */ false);
+        store.put(key, restored.value());
+
+        one.visit.readGrantAndBans();
+        pass();
+        one.visit.report();
+
+        KeyValue report = store.range(ShareRecords.ALL_WANTED, 0).getFirst();
+        assertThat(report.lease()).isNotEqualTo(held.lease());
+        assertThat(ShareDemand.of(report.value()).confirmed()).isEqualTo(restored.version());
+    }
+
+    @Test
     void aClientThatKeepsToOneNodeGetsItsWholeLimitThere() {
         Node one = new Node("one");
         Node other = new Node("other");

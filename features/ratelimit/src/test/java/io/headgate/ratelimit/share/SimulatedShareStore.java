@@ -97,6 +97,14 @@ final class SimulatedShareStore {
         return found;
     }
 
+    /** Writes back earlier {@link #contents} without leases, as the restore of a backup does. */
+    void restore(List<KeyValue> backup) {
+
+        revision++;
+        backup.forEach(each -> publish(
+                new Event.Put(new KeyValue(each.key(), each.value(), each.createRevision(), revision, 1, 0), null)));
+    }
+
     private Collection<NavigableMap<Long, Optional<KeyValue>>> versions(KeyRange range) {
         return (range.to() == null ? history.tailMap(range.from()) : history.subMap(range.from(), range.to())).values();
     }
