@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the JVM options and AOT caches that both launchers select, such as those of the {@code store} commands. */
 @Tag("slow")
@@ -109,6 +111,27 @@ final class StoreOptionsTest {
             write("jdk/release", "JAVA_VERSION=\"26\"\n");
             assertThat(run(launcher, "run")).noneMatch(word -> word.isEmpty() || word.contains("ProfileDelayFactor"));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0::/, memory.max, 268435456, small",
+        "0::/, memory.max, 536870912, large",
+        "0::/, memory.max, max, large",
+        "0::/edge.slice/headgate.service, edge.slice/memory.max, 268435456, small",
+        "0::/edge.slice/headgate.service, other.slice/memory.max, 268435456, large",
+        "4:memory:/docker/1, memory/memory.limit_in_bytes, 268435456, small",
+        "4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, large"
+    })
+    void aSmallMemoryLimitIsFoundInBothVersionsOfCgroups(String group, String file, String limit, String expected)
+            throws Exception {
+        copy("release/find-java", "find-java");
+        write("cgroup", "1:cpu:/\n" + group + "\n");
+        write("mount/" + file, limit + "\n");
+        String script = ". ./find-java; if has_little_memory cgroup mount; then echo small; else echo large; fi";
+
+        assertThat(Shell.run(home, Map.of(), List.of("sh", "-euc", script)).ok())
+                .isEqualToIgnoringNewLines(expected);
     }
 
     @Test
