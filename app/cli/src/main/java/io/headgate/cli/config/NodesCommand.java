@@ -49,7 +49,7 @@ public final class NodesCommand implements Callable<Integer> {
         return client.withStore(store -> {
             Consumer<Bytes> warn = key -> client.warn(UnparsableRecordException.describe(key));
             List<NodeReport> nodes = NodeReport.withPlaceholders(store, warn);
-            List<NodeRegistry.Entry> absent = NodeRegistry.absent(store, warn);
+            List<NodeRegistry.Entry> absent = NodeRegistry.absentBeside(nodes, store, warn);
             ConfigRevision newest = nodes.isEmpty() ? ConfigRevision.NONE : new ConfigRepository(store).newest();
             Relation<NodeReport> present = NodeRow.present(newest, Instant.now());
             List<RowCells> rows = new ArrayList<>();

@@ -393,7 +393,7 @@ public final class ConfigApi implements NodeComponent {
     private static Nodes nodes(Store store, List<RolloutStatus.NodeAnswer> results, long revision) {
         List<NodeReport> nodes =
                 results.stream().map(RolloutStatus.NodeAnswer::node).toList();
-        return new Nodes(revision, isServed(results), nodes, NodeRegistry.absent(store));
+        return new Nodes(revision, isServed(results), nodes, NodeRegistry.absentBeside(nodes, store, _ -> {}));
     }
 
     private static Nodes await(Store store, Request request) throws InterruptedException {

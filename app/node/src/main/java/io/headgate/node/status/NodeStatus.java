@@ -211,7 +211,7 @@ public record NodeStatus(
                     count("workers", "Number of event loops.", NodeStatus::workers, gauge("headgate_workers")),
                     count(
                             "connectionErrors",
-                            "Client or endpoint connections that ended in an unexpected error.",
+                            "Client or endpoint connections that ended in an error, such as a reset.",
                             row -> row.stats.connectionErrors(),
                             counter("headgate_connection_errors_total"),
                             notInJson()),

@@ -201,6 +201,16 @@ public final class NodeRegistry implements AutoCloseable {
                 .toList();
     }
 
+    /**
+     * Like {@link #absent(Store, Consumer)}, but omits nodes whose reports the caller read just before they expired.
+     */
+    public static List<Entry> absentBeside(List<NodeReport> listed, Store store, Consumer<Bytes> unparsable) {
+        Set<String> names = listed.stream().map(NodeReport::node).collect(Collectors.toSet());
+        return absent(store, unparsable).stream()
+                .filter(entry -> !names.contains(entry.node()))
+                .toList();
+    }
+
     /** Returns whether all nodes can read a format of SQL tables, including lost and stopped ones, which may return. */
     public static boolean allReadSqlFormat(Store store, int format) {
         var formats = new HashMap<String, @Nullable Integer>();

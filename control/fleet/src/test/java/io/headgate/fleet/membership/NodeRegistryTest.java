@@ -141,9 +141,12 @@ class NodeRegistryTest {
                 for (String name : left) {
                     world.happens(Happening.LOOKS, name);
                 }
+                List<NodeReport> before = NodeReport.all(world.store);
                 for (String name : left.subList(1, left.size())) {
                     world.happens(Happening.DIES, name);
                 }
+                assertThat(NodeRegistry.absentBeside(before, world.store, _ -> {}))
+                        .noneMatch(entry -> left.contains(entry.node()));
                 Instant looked = world.now.plusSeconds(1);
                 world.happens(Happening.LOOKS, left.getFirst());
                 assertThat(NodeRegistry.absent(world.store))
