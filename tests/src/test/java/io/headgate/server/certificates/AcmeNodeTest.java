@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.server.testing.RunningStore.Run;
 import io.headgate.testkit.Await;
+import io.headgate.testkit.acme.AcmeStandIn;
 import io.headgate.testkit.acme.Pebble;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +26,7 @@ class AcmeNodeTest {
 
     private CertificateNode node;
     private Pebble pebble;
+    private AcmeStandIn ca;
 
     @BeforeEach
     void startPebble() throws Exception {
@@ -34,17 +36,19 @@ class AcmeNodeTest {
                 .tlsPort(node.httpsPort)
                 .dnsServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.dnsPort))
                 .start(directory);
+        ca = AcmeStandIn.start(pebble);
     }
 
     @AfterEach
     void stop() {
         node.close();
+        ca.close();
         pebble.close();
     }
 
     /** The issuers are named after their only challenge. The allow check accepts one name, and is a route. */
     private void configure(String hosts) throws Exception {
-        String pebbleIssuer = "acme: \"%s\", ca: \"%s\"".formatted(pebble.directoryUrl(), pebble.directoryCaFile());
+        String pebbleIssuer = "acme: \"%s\", ca: \"%s\"".formatted(ca.directoryUrl(), pebble.directoryCaFile());
         node.configure(node.listeners() + """
                 dns:
                   bind: ["127.0.0.1:%d"]
@@ -95,7 +99,7 @@ class AcmeNodeTest {
                         "headgate_listener_handshake_failures_total{listener=\"https\",reason=\"unrecognized-name\"} 1")
                 .doesNotContain("customer.example.test");
 
-        pebble.close();
+        ca.close();
         node.close();
         node.start();
         assertEveryHostIsServed();
@@ -124,7 +128,7 @@ class AcmeNodeTest {
         // The orders need more processor time than a busy machine provides within the default limit.
         Await.until(
                 Duration.ofMinutes(5),
-                () -> "all certificates",
+                () -> "all certificates in " + node.process().said(),
                 () -> node.headgate("status").out().contains("\n150 valid\n"));
         assertThat(node.process().said()).doesNotContain("http-01 failed");
 

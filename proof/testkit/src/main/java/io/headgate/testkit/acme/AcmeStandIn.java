@@ -25,6 +25,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -107,6 +110,7 @@ public final class AcmeStandIn implements AutoCloseable {
     private final Map<Step, Hold> heldRequests = new ConcurrentHashMap<>();
     private final Map<Step, Hold> heldResponses = new ConcurrentHashMap<>();
     private final AtomicInteger responses = new AtomicInteger();
+    private final ReadWriteLock forwarding = new ReentrantReadWriteLock();
     private volatile boolean isDown;
     private volatile int timeoutPeriod;
     private volatile boolean timesOutAfterPebble;
@@ -234,8 +238,7 @@ public final class AcmeStandIn implements AutoCloseable {
             var timeout = new Reply(504, Map.of(), "");
             Reply reply = timesOut && !timesOutAfterPebble ? timeout : replies.get(step);
             if (reply == null) {
-                int port = pebble.directoryUrl().getPort();
-                reply = pebble.tls().send(port, exchange.getRequestMethod(), authority(), path, body);
+                reply = forward(step, exchange.getRequestMethod(), path, body);
                 reply = reply.withBody(
                         edits.getOrDefault(step, UnaryOperator.identity()).apply(reply.body()));
             }
@@ -243,6 +246,21 @@ public final class AcmeStandIn implements AutoCloseable {
             if (reply.body().contains("error:badNonce") || passes(heldResponses.remove(step))) {
                 send(exchange, timesOut ? timeout : reply);
             }
+        }
+    }
+
+    /**
+     * Sends a request to Pebble. One for an authorization overlaps no other, because Pebble 2.6 can deadlock: its
+     * {@code Authz} handler locks the authorization and then the database, while {@code FindValidAuthorization}, which
+     * each new order calls, locks the database and then every authorization.
+     */
+    private Reply forward(Step step, String method, String path, String body) throws IOException {
+        Lock lock = step == Step.AUTHORIZATION ? forwarding.writeLock() : forwarding.readLock();
+        lock.lock();
+        try {
+            return pebble.tls().send(pebble.directoryUrl().getPort(), method, authority(), path, body);
+        } finally {
+            lock.unlock();
         }
     }
 

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running Pebble, Let's Encrypt's ACME CA for tests. It listens on loopback, never queries the system's resolver, and
  * validates every order without delay. Thread-safe.
+ *
+ * <p>Concurrent orders can deadlock Pebble unless they pass through an {@link AcmeStandIn}.
  */
 public final class Pebble implements AutoCloseable {
     /** The settings of a Pebble that is yet to be started. */
