@@ -13,6 +13,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.unix.RawUnixChannelOption;
@@ -136,6 +137,19 @@ public final class Http2Endpoint implements AutoCloseable {
      */
     public void loseConnections() {
         dropPackets(connections);
+    }
+
+    /** Waits until the endpoint has nothing to retransmit, which would show that a lost connection is alive. */
+    public void awaitAcknowledgements() {
+        awaitAcknowledgements(connections);
+    }
+
+    static void awaitAcknowledgements(Iterable<Channel> connections) {
+        for (Channel connection : connections) {
+            RunningProxy.await(
+                    "the proxy's ACK",
+                    () -> ((EpollSocketChannel) connection).tcpInfo().unacked() == 0);
+        }
     }
 
     /** Makes the kernel drop all packets for these epoll channels. */

@@ -60,6 +60,7 @@ public final class NettyHttp1Endpoint implements AutoCloseable {
 
     /** See {@link Http2Endpoint#loseConnections}. Needs Linux. */
     public void loseConnections() {
+        Http2Endpoint.awaitAcknowledgements(connections);
         Http2Endpoint.dropPackets(connections);
     }
 

@@ -293,6 +293,7 @@ class UpstreamCallbackTest {
     void droppedConnectionsDelayOnlyOneWorker(Pool.Protocol protocol) throws Exception {
         connectBothWorkers(protocol);
         http1.loseConnections();
+        http2.awaitAcknowledgements();
         http2.loseConnections();
         new Sender(worker, "delayed").start();
         // TCP keep-alive would take longer than this waits.
