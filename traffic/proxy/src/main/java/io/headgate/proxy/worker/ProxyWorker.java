@@ -144,12 +144,6 @@ public final class ProxyWorker {
     private final AtomicLong nextSampleNanos;
 
     private @Nullable RoundTripObserver roundTripObserver;
-    /**
-     * The connections to skip before the next RTT sample. Random, so that sampling cannot align with a client's
-     * connection pattern.
-     */
-    private int untilMeasured;
-
     /** A client connection that takes part in a graceful shutdown. */
     public interface Drainable {
         /** Closes the connection as soon as its requests in flight have completed. */
@@ -555,8 +549,9 @@ public final class ProxyWorker {
     /** Reports the handshake RTT of a newly accepted connection, if it is sampled. */
     public void accepted(Channel channel) {
         RoundTripObserver rttObserver = roundTripObserver;
-        if (rttObserver != null && channel instanceof EpollSocketChannel socket && --untilMeasured < 0) {
-            untilMeasured = (int) (random() & 2 * RoundTripObserver.SAMPLED - 1);
+        if (rttObserver != null
+                && channel instanceof EpollSocketChannel socket
+                && random() % RoundTripObserver.SAMPLED == 0) {
             int micros = (int) socket.tcpInfo().rtt();
             if (micros > 0) {
                 rttObserver.onSample(socket.remoteAddress().getAddress(), micros);

@@ -24,15 +24,17 @@ class RoundTripObserverTest {
         List<Integer> times = new CopyOnWriteArrayList<>();
         try (ScriptedEndpoint endpoint = ScriptedEndpoint.saying("here")) {
             proxy.serve(SnapshotBuilder.to(endpoint));
-            int connections = 20 * RoundTripObserver.SAMPLED;
+            int connections = 5 * RoundTripObserver.SAMPLED;
             get(connections);
             assertThat(times).isEmpty();
             proxy.proxy().measureHandshakes((client, micros) -> {
                 clients.add(client);
                 times.add(micros);
             });
-            get(connections);
-            assertThat(times).hasSizeBetween(10, 40).allMatch(micros -> micros > 0);
+            get(16 * connections);
+
+            // The mean is 80, and the standard deviation below 9.
+            assertThat(times).hasSizeBetween(40, 160).allMatch(micros -> micros > 0);
             assertThat(clients).containsOnly(InetAddress.getLoopbackAddress());
             proxy.proxy().measureHandshakes(null);
             int measured = times.size();
