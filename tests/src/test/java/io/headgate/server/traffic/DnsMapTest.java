@@ -29,6 +29,7 @@ import io.headgate.property.Generator;
 import io.headgate.property.HegelTest;
 import io.headgate.property.TestCase;
 import io.headgate.proxy.io.IoTransport;
+import io.headgate.proxy.stats.RoundTripObserver;
 import io.headgate.server.Main;
 import io.headgate.server.testing.QuickJava;
 import io.headgate.testkit.Await;
@@ -265,10 +266,13 @@ class DnsMapTest {
         Process node = command.start();
         try {
             Await.until(() -> "ready: in " + said(log), () -> said(log).contains("ready:"));
-            try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
-                assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
-                        .endsWith("here");
+            // Handshakes are sampled at random. The probability of no sample is below 1e-13.
+            for (int i = 0; i < 30 * RoundTripObserver.SAMPLED; i++) {
+                try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                    socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+                    assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
+                            .endsWith("here");
+                }
             }
             node.destroy();
             assertThat(node.waitFor(60, TimeUnit.SECONDS)).as(said(log)).isTrue();
@@ -277,7 +281,7 @@ class DnsMapTest {
         }
         assertThat(Files.readString(report))
                 .startsWith("headgate-round-trips 1 west-1 west ")
-                .contains("\n127.0.0.0/24 1.00 ");
+                .containsPattern("\n127.0.0.0/24 [1-9][0-9]*\\.[0-9]{2} ");
     }
 
     private static String said(Path log) {
