@@ -21,8 +21,9 @@ final class FleetClientProcess implements AutoCloseable {
     /** @param launcher takes JVM options and a main class, and must become the JVM by exec */
     FleetClientProcess(List<String> launcher, String prefix, Path directory, List<Integer> ports) throws IOException {
         var command = new ArrayList<>(launcher);
-        // Background collection would compete with the store for the cores.
-        command.addAll(List.of("-XX:+UseSerialGC", "-Xms2g", "-Xmx3g", MAIN, prefix, directory.toString()));
+        // A collection pauses all nodes and their load at once, so the young generation is small.
+        command.addAll(
+                List.of("-XX:+UseParallelGC", "-Xmn384m", "-Xms2g", "-Xmx3g", MAIN, prefix, directory.toString()));
         ports.forEach(port -> command.add("http://127.0.0.1:" + port));
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)

@@ -29,7 +29,7 @@ final class LightweightLimits {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int KEYS = 1_000;
     private static final RateShare LIMIT = new RateShare(100, 100);
-    private static final double NEGOTIATED_PART = 0.8;
+    private static final double NEGOTIATED_PART = 0.9;
     private static final Duration STEP = Duration.ofMillis(50);
 
     private LightweightLimits() {}
