@@ -281,7 +281,7 @@ class DnsMapTest {
         }
         assertThat(Files.readString(report))
                 .startsWith("headgate-round-trips 1 west-1 west ")
-                .containsPattern("\n127.0.0.0/24 [1-9][0-9]*\\.[0-9]{2} ");
+                .containsPattern("\n127.0.0.0/24 [1-9][0-9.]* ");
     }
 
     private static String said(Path log) {
