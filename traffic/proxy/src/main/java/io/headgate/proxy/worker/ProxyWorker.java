@@ -144,6 +144,7 @@ public final class ProxyWorker {
     private final AtomicLong nextSampleNanos;
 
     private @Nullable RoundTripObserver roundTripObserver;
+
     /** A client connection that takes part in a graceful shutdown. */
     public interface Drainable {
         /** Closes the connection as soon as its requests in flight have completed. */
