@@ -92,6 +92,21 @@ public final class BucketAllowance {
                 : shifted.until(now.untilNanos, shifted.followedBy(now.next.share, now.untilNanos));
     }
 
+    /**
+     * The state of the buckets at the end of a lease.
+     *
+     * @param full the mark of a bucket that was full under the lease
+     * @param fitting the mark of a bucket that held exactly the burst that followed it
+     */
+    record Expiry(long full, long fitting) {}
+
+    /** Makes the end of an expired lease final, even for threads that have an earlier time. Null if there is none. */
+    synchronized @Nullable Expiry expire(long nowNanos) {
+        Terms leased = terms;
+        terms = leased.at(nowNanos);
+        return terms.equals(leased) ? null : new Expiry(terms.floor, terms.refilled - terms.burst);
+    }
+
     /** What each bucket gets at a time. */
     public RateShare share(long nowNanos) {
         return at(nowNanos).share;

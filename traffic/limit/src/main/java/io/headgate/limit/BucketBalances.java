@@ -1,5 +1,7 @@
 package io.headgate.limit;
 
+import java.util.function.LongToDoubleFunction;
+
 /**
  * Reads and adjusts the token balances in {@link TokenBuckets}, to save them or move them to another node. One thread
  * at a time may use it, while any thread takes tokens for requests.
@@ -86,6 +88,24 @@ public final class BucketBalances {
                 usual, buckets.keysBeyond(terms().refilled(nowNanos)), key -> Math.clamp(usual + of(key), 0, usual));
         taken.keys().forEach(key -> add(key, usual - taken.get(key)));
         return taken;
+    }
+
+    /**
+     * Returns the tokens that no longer fitted when a lease expired, once, and only until the allowance is changed.
+     * Keys that were used since then may get less, but none gets more than it has lost.
+     */
+    public TokenAmounts recoverExpired() {
+        BucketAllowance.Expiry expiry = buckets.allowance().expire(nowNanos);
+        if (expiry == null || expiry.fitting() <= expiry.full()) {
+            return TokenAmounts.NONE;
+        }
+        LongToDoubleFunction lostAt = mark -> tokens(Math.max(0, expiry.fitting() - Math.max(expiry.full(), mark)));
+        TokenAmounts lost = TokenAmounts.of(
+                lostAt.applyAsDouble(expiry.full()),
+                buckets.keysBeyond(expiry.full()),
+                key -> lostAt.applyAsDouble(buckets.markOf(key)));
+        // A used bucket is full under a smaller burst, so a new key may have taken its place before or during the scan.
+        return lost.min(TokenAmounts.of(lostAt.applyAsDouble(buckets.greatestEvictedMark())));
     }
 
     /** Lowers each key to its amount, if it holds more. The default is ignored. */

@@ -2,6 +2,7 @@ package io.headgate.limit;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ public final class TokenBuckets {
     private final int shared;
     private final Object[] locks;
     private final LongAdder crowdedOut = new LongAdder();
+    private final LongAccumulator greatestEvictedMark = new LongAccumulator(Math::max, Long.MIN_VALUE);
 
     /** @param keys how many can be told apart, {@code 1..MOST_KEYS}; 0: all keys share a single bucket */
     public TokenBuckets(BucketAllowance allowance, int keys) {
@@ -134,6 +136,11 @@ public final class TokenBuckets {
         return Long.MIN_VALUE;
     }
 
+    /** Returns the greatest mark of the buckets whose places went to other keys; {@link Long#MIN_VALUE} for none. */
+    long greatestEvictedMark() {
+        return greatestEvictedMark.get();
+    }
+
     int placeOrOverflow(long hash, long full) {
         return hash == BucketBalances.OVERFLOW ? shared : place(hash, full);
     }
@@ -208,8 +215,12 @@ public final class TokenBuckets {
                 if (key(place) == key) {
                     return place;
                 }
-                // Somebody may use the last owner's bucket at this moment: then it is not free.
-                if ((key(place) == NOBODY || mark < full) && move(place, mark, MOVING)) {
+                boolean evicts = key(place) != NOBODY && mark < full;
+                if (evicts) {
+                    greatestEvictedMark.accumulate(mark);
+                }
+                // The move fails if another thread has just used the last owner's bucket.
+                if ((evicts || key(place) == NOBODY) && move(place, mark, MOVING)) {
                     WORD.setRelease(words, place, key);
                     WORD.setVolatile(words, place + 1, full);
                     return place;

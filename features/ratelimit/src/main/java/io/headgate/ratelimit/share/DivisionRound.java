@@ -236,7 +236,7 @@ public final class DivisionRound {
             List<ShareFraction> fair) {
         List<ShareFraction> used =
                 among.stream().map(NodeShare::inUse).map(part).toList();
-        if (!limit.outlastsLease()) {
+        if (!limit.away().outlastsLease()) {
             return step(among, whole, used, fair);
         }
         List<ShareFraction> last = among.stream().map(NodeShare::last).map(part).toList();

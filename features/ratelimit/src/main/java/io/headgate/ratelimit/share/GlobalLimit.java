@@ -1,5 +1,6 @@
 package io.headgate.ratelimit.share;
 
+import io.headgate.limit.BucketBalances;
 import io.headgate.limit.KeyBans;
 import io.headgate.limit.RateShare;
 import io.headgate.limit.SecretHash;
@@ -55,7 +56,12 @@ public final class GlobalLimit {
         /** It admits everything. */
         OPEN,
         /** It admits nothing. */
-        CLOSED
+        CLOSED;
+
+        /** Returns whether a node without a lease admits more than its floor. */
+        boolean outlastsLease() {
+            return this == LAST || this == OPEN;
+        }
     }
 
     /** The keys with a quota of their own. */
@@ -124,6 +130,7 @@ public final class GlobalLimit {
 
     /** Applies the configuration, with keys hashed by {@code hash}. {@link #use} must follow. */
     void configure(SecretHash hash, long nowNanos) {
+        saveExpired(nowNanos);
         Settings now = settings;
         var quotas = new GlobalQuotas(now.whole, Collections.unmodifiableSortedMap(now.overrides.by(hash)));
         buckets.configure(quotas, now.keys, nowNanos);
@@ -217,6 +224,7 @@ public final class GlobalLimit {
      * @param untilNanos when its lease ends
      */
     void use(@Nullable LimitShare given, long untilNanos, long nowNanos) {
+        saveExpired(nowNanos);
         LimitShare next = given == null && share != null ? LimitShare.NOTHING : given;
         if (next == null) {
             buckets.separate(LongStream.empty(), nowNanos);
@@ -239,6 +247,7 @@ public final class GlobalLimit {
      * @return the tokens that the node gives up, together with the part by which its buckets shrink
      */
     TokenTransfer adopt(LimitShare next, ShareDelivery delivery, boolean mayRelease, long untilNanos, long nowNanos) {
+        saveExpired(nowNanos);
         separateAlso(next, nowNanos);
         TokenAmounts before = buckets.capacity(nowNanos);
         TokenAmounts after = buckets.quotas().capacity(next);
@@ -301,6 +310,13 @@ public final class GlobalLimit {
         TokenAmounts excess = buckets.level(nowNanos).minus(level);
         if (!excess.isEmpty() && !isBorrowing(nowNanos)) {
             save(buckets.withdraw(excess, nowNanos), nowNanos);
+        }
+    }
+
+    /** Saves the tokens that a paused process could not save ahead. Must precede any change of the buckets. */
+    private void saveExpired(long nowNanos) {
+        if (share != null && leaseEndNanos - nowNanos <= 0) {
+            restore(buckets.recoverExpired(nowNanos), nowNanos - leaseEndNanos, nowNanos);
         }
     }
 
@@ -387,10 +403,12 @@ public final class GlobalLimit {
     }
 
     void refill(long key, long nowNanos) {
+        saveExpired(nowNanos);
         buckets.refill(key, nowNanos);
     }
 
-    void discardSavings() {
+    void discardSavings(long nowNanos) {
+        saveExpired(nowNanos);
         savings.clear();
     }
 
@@ -441,7 +459,8 @@ public final class GlobalLimit {
     }
 
     /** Returns the rest of this node's report, as of the last {@link #wanted}. */
-    ShareActivity activity() {
+    ShareActivity activity(long nowNanos) {
+        saveExpired(nowNanos);
         SortedSet<String> busy = new TreeSet<>();
         SortedSet<String> quiet = new TreeSet<>();
         demands.forEach((key, demand) -> {
@@ -456,6 +475,14 @@ public final class GlobalLimit {
         if (its != null) {
             its.tallies().forEach((key, tally) -> tallies.put(text(key), tally));
         }
-        return new ShareActivity(busy, quiet, savings.hasToken(buckets.quotas()), tallies);
+        return new ShareActivity(busy, quiet, savings.hasToken(buckets.quotas()) || hasKeptToken(nowNanos), tallies);
+    }
+
+    /** Returns whether the buckets have outlasted the lease with a token, which makes them count as savings. */
+    private boolean hasKeptToken(long nowNanos) {
+        return settings.away.outlastsLease()
+                && share != null
+                && leaseEndNanos - nowNanos <= 0
+                && new BucketBalances(buckets.common(), nowNanos).unused() >= 1;
     }
 }

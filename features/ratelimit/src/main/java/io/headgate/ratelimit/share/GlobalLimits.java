@@ -78,7 +78,7 @@ public final class GlobalLimits {
     /** Savings under another secret belong to another store. Buckets are ready before requests use the new secret. */
     synchronized void secret(byte[] next, long nowNanos) {
         if (!Arrays.equals(secret, next)) {
-            limits.values().forEach(GlobalLimit::discardSavings);
+            limits.values().forEach(limit -> limit.discardSavings(nowNanos));
             configure(next, nowNanos);
             secret = next;
         }
@@ -174,7 +174,7 @@ public final class GlobalLimits {
             if (!keys.isEmpty()) {
                 wanted.put(name, keys);
             }
-            activity.put(name, limit.activity());
+            activity.put(name, limit.activity(nowNanos));
         });
         return new ShareHolder.Input.Wanted(wanted, activity);
     }

@@ -11,7 +11,8 @@ import java.util.SortedSet;
  *
  * @param busy the keys that are sending a run of requests to this node now; if not negotiated, of rejected ones
  * @param quiet the keys that have stopped sending, although their mean rate has not fallen yet
- * @param hasSavings whether the node has saved tokens with which to fill a larger share
+ * @param hasSavings whether the node has tokens with which to fill a larger share: saved ones, or those that its
+ *     buckets have kept without a lease
  * @param tallies its contributions to audits, by key
  */
 public record ShareActivity(

@@ -162,6 +162,14 @@ final class ShareBuckets {
         });
     }
 
+    /** Returns the tokens that no longer fitted when the lease expired; see {@link BucketBalances#recoverExpired}. */
+    TokenAmounts recoverExpired(long nowNanos) {
+        return merged(
+                new BucketBalances(common, nowNanos).recoverExpired(),
+                key -> new BucketBalances(of(key), nowNanos).recoverExpired().get(BucketBalances.OVERFLOW)
+                        / quotas.of(key).burst());
+    }
+
     /** Combines token counts of the common table with the fractions of the separate buckets. */
     private TokenAmounts merged(TokenAmounts inCommon, LongToDoubleFunction ofSeparate) {
         double burst = quotas.whole().burst();

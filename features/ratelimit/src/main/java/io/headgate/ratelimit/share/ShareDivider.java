@@ -62,11 +62,6 @@ public final class ShareDivider {
      * @param ban null if keys are not banned
      */
     public record Limit(String name, GlobalQuotas quotas, KeyBans.@Nullable Policy ban, GlobalLimit.Away away) {
-        /** Returns whether a node without a lease admits more than its floor. */
-        boolean outlastsLease() {
-            return away == GlobalLimit.Away.LAST || away == GlobalLimit.Away.OPEN;
-        }
-
         /** Returns one token as a part of the burst, rounded up: a smaller part admits nothing. */
         long token() {
             return token(quotas.whole());

@@ -267,6 +267,7 @@ final class ShareTestbed implements AutoCloseable {
         final SimulatedShareStore.Connection connection = store.connect();
         final Instance instance;
         private boolean hasCrashed;
+        private boolean isPaused;
         private boolean isRunning;
         private boolean isWoken;
         private long pollNanos;
@@ -282,13 +283,19 @@ final class ShareTestbed implements AutoCloseable {
             connection.close();
         }
 
+        /** Stops or continues the node's timers and its connection, as SIGSTOP and SIGCONT would. */
+        void pause(boolean isNow) {
+            isPaused = isNow;
+            connection.cut(isNow);
+        }
+
         void watch(WatchRequest request, Consumer<List<Event>> listener) {
             connection.listen(request, listener.andThen(_ -> wake()));
         }
 
         private void tick(int count) {
             if (!hasCrashed) {
-                if (count % (SECOND / TICK) == 0) {
+                if (count % (SECOND / TICK) == 0 && !isPaused) {
                     instance.tick();
                 }
                 wake();
@@ -305,7 +312,7 @@ final class ShareTestbed implements AutoCloseable {
         }
 
         private void follow() {
-            while (isWoken && !hasCrashed) {
+            while (isWoken && !hasCrashed && !isPaused) {
                 isWoken = false;
                 boolean isPoll = threads.nowNanos() >= pollNanos;
                 pollNanos = isPoll ? threads.nowNanos() + SECOND : pollNanos;
