@@ -168,7 +168,9 @@ record GradientLimit(State state, double limit, long bestNanos, double cutFrom, 
             return new GradientLimit(
                     State.DOUBT, range.clamp(seen.peak * SEARCH_CUT), bestNanos, cutFrom, cutFromNanos, windows);
         }
-        double most = most(cutFrom * seen.nanos / cutFromNanos) * seen.peak / seen.live;
+        // A pool that has slowed down during the cuts has not shown that it can work on more requests than before.
+        double working = cutFrom * Math.min(seen.nanos, cutFromNanos) / cutFromNanos;
+        double most = most(working) * seen.peak / seen.live;
         return new GradientLimit(State.FOLLOW, range.clamp(most), seen.nanos, 0, 0, 0);
     }
 
@@ -200,8 +202,9 @@ record GradientLimit(State state, double limit, long bestNanos, double cutFrom, 
     private GradientLimit follow(Seen seen, Range range) {
         double most = seen.most(bestNanos);
         boolean isGood = seen.live <= most;
-        if (limit < range.least + 1 && (state == State.SEARCH || !isGood)) {
-            // There is no smaller limit to try.
+        if (limit < range.least + 1 && (state == State.SEARCH || seen.nanos > GOOD * bestNanos)) {
+            // There is no smaller limit to try. The allowed queue is ignored, because it would excuse a stale best
+            // latency, and the limit would stay near its minimum until the next search.
             return new GradientLimit(State.FOLLOW, range.clamp(seen.most(seen.nanos)), seen.nanos, 0, 0, 0);
         }
         return switch (state) {

@@ -40,16 +40,32 @@ class OverloadSimulationTest {
     /** First it has too few servers for its load, then half of them, then each request takes four times as long. */
     @HegelTest(testCases = 15)
     void aPoolThatSlowsDownServesWhatItCanAndStaysQuick(TestCase tc) {
-        int servers = tc.draw(integers(16, 60), "servers");
-        long workNanos = tc.draw(integers(20, 50), "workMillis") * MILLI;
-        double load = servers * 1e9 / workNanos * tc.draw(integers(12, 30), "loadTenths") / 10;
+        assertFollowsSlowdowns(
+                tc.draw(integers(16, 60), "servers"),
+                tc.draw(integers(20, 50), "workMillis"),
+                tc.draw(integers(12, 30), "loadTenths"),
+                tc.draw(integers(0, 1_000), "seed"));
+    }
+
+    @Test
+    void aSlowdownAtTheMinimumDoesNotKeepTheLimitLow() {
+        assertFollowsSlowdowns(/* servers= */ 16, /* workMillis= */ 20, /* loadTenths= */ 30, /* seed= */ 1_000);
+    }
+
+    @Test
+    void aSlowdownDuringCutsDoesNotRaiseTheLimit() {
+        assertFollowsSlowdowns(/* servers= */ 23, /* workMillis= */ 50, /* loadTenths= */ 16, /* seed= */ 333);
+    }
+
+    private static void assertFollowsSlowdowns(int servers, int workMillis, int loadTenths, int seed) {
+        long workNanos = workMillis * MILLI;
+        double load = servers * 1e9 / workNanos * loadTenths / 10;
         List<Phase> phases = List.of(
                 new Phase(0, servers, workNanos, normal(load), 0),
                 new Phase(30, servers / 2, workNanos, normal(load), 0),
                 new Phase(60, servers, 4 * workNanos, normal(load), 0),
                 new Phase(90, servers, workNanos, normal(load), 0));
-        List<Second> seconds =
-                new SimulatedPool(adaptive(PriorityPolicy.NONE), phases, tc.draw(integers(0, 1_000), "seed")).run(120);
+        List<Second> seconds = new SimulatedPool(adaptive(PriorityPolicy.NONE), phases, seed).run(120);
         for (Phase phase : phases) {
             int from = phase.fromSecond() + 10;
             int to = phase.fromSecond() + 30;
