@@ -18,6 +18,7 @@ import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("exhaustive")
 class QuotaInboxTest {
     private static final int PROCESSES = 30;
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final UsagePeriod PERIOD = new UsagePeriod("api", 0, 10_000_000_000L);
     private static final String DATA = "/headgate/usage/data/api/0/10000000000/";
     private static final UsageKey KEY = new UsageKey(1, 1);
@@ -51,7 +53,7 @@ class QuotaInboxTest {
                 for (int i = 0; i < PROCESSES; i++) {
                     start(address);
                 }
-                Await.until("all processes use the inbox", () -> {
+                Await.until(TIMEOUT, () -> "all processes use the inbox, not just " + values(store, "receipt/"), () -> {
                     series.forEach(this::count);
                     return values(store, "receipt/") == PROCESSES;
                 });
