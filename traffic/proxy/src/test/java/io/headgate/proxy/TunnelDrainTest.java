@@ -8,6 +8,7 @@ import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
 import io.headgate.proxy.testing.TestClient;
+import io.headgate.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -84,8 +85,16 @@ class TunnelDrainTest {
             assertThat(idle.readRest()).isEmpty();
             assertThat(endpoint.awaitRequest().body()).isEqualTo(TEXT + GOING_AWAY);
 
-            inFrame.send(TEXT.substring(4) + TEXT).halfClose();
-            assertThat(inFrame.readRest()).isEqualTo(TEXT.substring(4) + GOING_AWAY);
+            // The drain may reach this connection's worker later than the others.
+            Await.until("a Close frame follows a complete frame", () -> {
+                String rest = TEXT.substring(4);
+                String next = TEXT.substring(0, 4);
+                String received = inFrame.send(rest + next).read(TEXT.length());
+                assertThat(received).isIn(rest + next, rest + GOING_AWAY);
+                return received.endsWith(GOING_AWAY);
+            });
+            inFrame.halfClose();
+            assertThat(inFrame.readRest()).isEmpty();
 
             closing.halfClose();
             assertThat(closing.readRest()).isEmpty();
