@@ -15,12 +15,13 @@ public final class OutputConfig {
     private final Map<String, UniqueNames> names = new HashMap<>();
     private final Map<OutputMap, String> issuers = new HashMap<>();
     private final Map<OutputMap, String> authenticators = new HashMap<>();
+    private final Map<OutputMap, String> maps = new HashMap<>();
     private final Map<Object, String> usersFiles = new HashMap<>();
     private final UniqueNames usersFileNames = new UniqueNames();
 
     public OutputConfig() {
         // Fixes the order of the sections; those that stay empty are not written.
-        List.of("listeners", "hosts", "authenticators", "issuers", "pools", "limits")
+        List.of("listeners", "hosts", "authenticators", "issuers", "pools", "limits", "maps")
                 .forEach(document::map);
     }
 
@@ -42,6 +43,17 @@ public final class OutputConfig {
     /** Adds a limit, and returns its name. */
     public String addLimit(String preferredName, OutputMap limit) {
         return add("limits", preferredName, limit);
+    }
+
+    /**
+     * Returns the variable {@code map.NAME} for the map with these settings, which is declared once.
+     *
+     * @param map from {@link OutputTable#build}; it must not change afterwards
+     */
+    public ValueTemplate addMap(String preferredName, OutputMap map) {
+        // In a variable, a dot would look like another level.
+        String name = maps.computeIfAbsent(map, _ -> add("maps", preferredName.replace('.', '-'), map));
+        return ValueTemplate.variable("map." + name);
     }
 
     /** Returns the name of the authenticator with these settings, which is declared once. */
