@@ -19,6 +19,7 @@ import io.headgate.importer.source.Verdict;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
 /**
  * An imported configuration with its report.
  *
- * @param yaml the configuration, with the findings as comments
+ * @param yaml the configuration, with the findings that need attention as comments
  * @param directives the number of directives in the source
  * @param findings the directives that were not simply translated, in source order
  * @param problems the errors and warnings of {@code headgate check} for the configuration
@@ -65,21 +66,18 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
         section(yaml, findings, Verdict.UNSUPPORTED, "Not translated:");
         section(yaml, findings, Verdict.DIFFERS, "Translated with a difference:");
         yaml.append('\n').append(YamlWriter.document(config.document()));
-        if (findings.stream().anyMatch(finding -> finding.verdict() == Verdict.UNNECESSARY)) {
-            yaml.append('\n');
-            section(yaml, findings, Verdict.UNNECESSARY, "Unnecessary in Headgate:");
-        }
         return new ImportResult(yaml.toString(), ledger.size(), findings, check(yaml.toString()));
     }
 
     private static void section(StringBuilder yaml, List<Finding> findings, Verdict verdict, String title) {
-        List<Finding> matching = findings.stream()
-                .filter(finding -> finding.verdict() == verdict)
-                .toList();
-        if (!matching.isEmpty()) {
+        Collection<List<Finding>> groups = ImportReport.grouped(findings, verdict);
+        if (!groups.isEmpty()) {
             yaml.append("#\n").append(YamlWriter.comment(title));
-            matching.forEach(finding -> yaml.append(
-                    YamlWriter.comment("- " + finding.at() + ": " + finding.directive() + ": " + finding.message())));
+        }
+        for (List<Finding> group : groups) {
+            Finding first = group.getFirst();
+            yaml.append(YamlWriter.comment("- " + first.at() + ": " + first.directive() + ": " + first.message()
+                    + ImportReport.repetitions(group)));
         }
     }
 
@@ -123,6 +121,11 @@ public record ImportResult(String yaml, int directives, List<Finding> findings, 
     /** Whether the configuration is valid and no route denies requests in place of an untranslated restriction. */
     public boolean isSuccess() {
         return isValid() && findings.stream().noneMatch(finding -> finding.verdict() == Verdict.DENIED);
+    }
+
+    /** Whether the configuration is valid, and every directive is either translated or unnecessary. */
+    public boolean isExact() {
+        return isValid() && findings.stream().allMatch(finding -> finding.verdict() == Verdict.UNNECESSARY);
     }
 
     /** Returns the number of directives with this verdict. */

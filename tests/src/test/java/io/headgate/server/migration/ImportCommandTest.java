@@ -42,6 +42,41 @@ final class ImportCommandTest {
         assertThat(check(run)).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "sendfile on, 'complete. Only', 0",
+        "merge_slashes off, 'complete, with differences. Review 1 directive.', 1",
+        "limit_rate 1k, incomplete. 1 directive was, 1",
+        "secure_link $arg_s, blocked. 1 restriction was, 1"
+    })
+    void theReportBeginsWithAVerdictAndStrictFailsOnAnyDifference(String directive, String verdict, int exitCode)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("site.conf"), "server { " + directive + "; return 204; }");
+
+        Run run = headgate("import", "nginx", "--strict", file.toString());
+
+        assertThat(run.err()).startsWith("Verdict: " + verdict);
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+        assertThat(check(run)).isZero();
+    }
+
+    @Test
+    void repeatedFindingsAndWarningsTakeOneLineEach() throws IOException {
+        String location = "location /%d/ { limit_rate 1k; }\n";
+        Run run = imported("server { root /missing/root;\n" + location.formatted(1) + location.formatted(2)
+                + location.formatted(3) + "}");
+
+        assertThat(run.err().lines().filter(line -> line.contains("limit_rate")))
+                .singleElement()
+                .asString()
+                .contains("site.conf:2: unsupported")
+                .endsWith("site.conf:3, 4)");
+        assertThat(run.err().lines().filter(line -> line.contains("root was not found")))
+                .singleElement()
+                .asString()
+                .endsWith("(and in 3 other places)");
+    }
+
     @Test
     void aDeniedRouteFailsTheImportButIsPrinted() throws IOException {
         Run run = imported("location / { auth_basic staff; proxy_pass http://10.0.0.1; }");

@@ -1,21 +1,19 @@
 package io.headgate.cli.config;
 
 import io.headgate.cli.CommandError;
+import io.headgate.importer.ImportReport;
 import io.headgate.importer.ImportResult;
 import io.headgate.importer.SourceFormat;
 import io.headgate.importer.caddy.CaddyImporter;
 import io.headgate.importer.haproxy.HaproxyImporter;
 import io.headgate.importer.nginx.NginxImporter;
 import io.headgate.importer.ratelimit.RateLimitImporter;
-import io.headgate.importer.source.Finding;
 import io.headgate.importer.source.SourceException;
 import io.headgate.importer.source.SourceFiles;
-import io.headgate.importer.source.Verdict;
 import io.headgate.telemetry.DisplayText;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -24,6 +22,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -32,8 +31,8 @@ import picocli.CommandLine.Spec;
         name = "import",
         description = {
             "Translate an nginx, HAProxy, Caddy or Envoy ratelimit configuration, or check Ingresses.",
-            "Prints the Headgate configuration to standard output, and the directives that it did not translate to"
-                    + " standard error. If it cannot translate an access restriction, the affected routes deny every"
+            "Prints the Headgate configuration to standard output, and a verdict with the directives that it did not"
+                    + " translate to standard error. If it cannot translate an access restriction, the affected routes deny every"
                     + " request and the exit code is 1.",
             "Ingresses need no translation. For the format ingress, it prints what would work with run --kubernetes"
                     + " and what would not, and changes nothing."
@@ -58,16 +57,20 @@ public final class ImportCommand implements Callable<Integer> {
                     + " and ingress also takes directories, and - for standard input.")
     private List<Path> sources = List.of();
 
+    @Option(names = "--strict", description = "Exit with 1 on any difference, also if a directive is unsupported.")
+    private boolean isStrict;
+
     @Mixin
     private IngressImport ingresses = new IngressImport();
 
     @Override
     public Integer call() throws InterruptedException {
         if (format == SourceFormat.INGRESS) {
-            return ingresses.run(spec, sources);
+            return ingresses.run(spec, sources, isStrict);
         }
         if (ingresses.hasOptions()) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "Only the format ingress takes options.");
+            throw new CommandLine.ParameterException(
+                    spec.commandLine(), "Only the format ingress takes options other than --strict.");
         }
         if (sources.isEmpty()) {
             throw new CommandLine.ParameterException(spec.commandLine(), "Missing required parameter: 'FILE'");
@@ -93,8 +96,12 @@ public final class ImportCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.print(result.yaml());
         out.flush();
-        report(result, spec.commandLine().getErr());
-        return result.isSuccess() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
+        PrintWriter err = spec.commandLine().getErr();
+        ImportReport.lines(result).forEach(line -> err.println(DisplayText.text(line)));
+        err.flush();
+        return (isStrict ? result.isExact() : result.isSuccess())
+                ? CommandLine.ExitCode.OK
+                : CommandLine.ExitCode.SOFTWARE;
     }
 
     private void rejectOtherFormat(Path file) {
@@ -112,26 +119,5 @@ public final class ImportCommand implements Callable<Integer> {
                             likely.name().toLowerCase(Locale.ROOT),
                             file));
         }
-    }
-
-    /** Prints the most serious findings last, where a terminal still shows them. */
-    private static void report(ImportResult result, PrintWriter err) {
-        result.findings().stream()
-                .sorted(Comparator.comparing(Finding::verdict))
-                .forEach(finding -> err.println(DisplayText.text(finding.toString())));
-        result.problems().forEach(err::println);
-        err.println(result.directives() + (result.directives() == 1 ? " directive: " : " directives: ")
-                + result.count(Verdict.TRANSLATED) + " translated, "
-                + result.count(Verdict.UNNECESSARY) + " unnecessary, "
-                + result.count(Verdict.DIFFERS) + " with a difference, "
-                + result.count(Verdict.UNSUPPORTED) + " unsupported, "
-                + result.count(Verdict.DENIED) + " denied");
-        if (result.count(Verdict.DENIED) > 0) {
-            err.println("Some access restrictions were not translated. The routes marked DENIED reject every request.");
-        }
-        if (!result.isValid()) {
-            err.println("The output does not pass headgate check. Correct the errors above before you use it.");
-        }
-        err.flush();
     }
 }

@@ -110,7 +110,7 @@ final class IngressImport {
         return kubeconfig != null || context != null;
     }
 
-    int run(CommandSpec spec, List<Path> sources) throws InterruptedException {
+    int run(CommandSpec spec, List<Path> sources, boolean isStrict) throws InterruptedException {
         if (sources.isEmpty() != readsCluster()) {
             throw new ParameterException(
                     spec.commandLine(), "Specify either manifests, or a cluster with --kubeconfig or --context.");
@@ -138,7 +138,7 @@ final class IngressImport {
         if (review.notices().isEmpty()) {
             return CommandError.say(spec, "Found no Ingress of networking.k8s.io/v1.");
         }
-        return report(review, spec.commandLine().getOut());
+        return report(review, isStrict, spec.commandLine().getOut());
     }
 
     private List<CidrBlock> trustedProxies(CommandSpec spec) {
@@ -247,7 +247,7 @@ final class IngressImport {
     }
 
     /** Prints the most serious findings last, where a terminal still shows them. Returns the exit code. */
-    private static int report(IngressReview review, PrintWriter out) {
+    private static int report(IngressReview review, boolean isStrict, PrintWriter out) {
         review.assumed().forEach(id -> out.println(DisplayText.text(id + ": not checked: it was not in the input")));
         review.common().forEach(text -> out.println("All Ingresses: " + Verdict.DIFFERS.label() + ": " + text));
         review.settings().forEach(notice -> out.println(line(notice)));
@@ -284,7 +284,10 @@ final class IngressImport {
             out.println("Headgate would not serve the denied Ingresses. Change them before you switch to it.");
         }
         out.flush();
-        return hasDenied ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
+        boolean differs = count.apply(Verdict.TRANSLATED) < total
+                || !review.common().isEmpty()
+                || !review.settings().isEmpty();
+        return hasDenied || (isStrict && differs) ? CommandLine.ExitCode.SOFTWARE : CommandLine.ExitCode.OK;
     }
 
     private static String line(ObjectNotice notice) {

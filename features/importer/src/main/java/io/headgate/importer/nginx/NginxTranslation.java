@@ -4,6 +4,7 @@ import io.headgate.importer.match.SearchRegex;
 import io.headgate.importer.nginx.syntax.NginxDirective;
 import io.headgate.importer.nginx.syntax.NginxScope;
 import io.headgate.importer.output.OutputConfig;
+import io.headgate.importer.source.OutsideLinks;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +33,7 @@ final class NginxTranslation {
     final NginxAccess access = new NginxAccess();
 
     private final Path prefix;
+    private final Map<String, Optional<String>> outsideLinks = new HashMap<>();
     private final Map<String, NginxDirective> tables = new HashMap<>();
     private final Set<String> readVariables = new HashSet<>(Set.of("$args", "$limit_rate"));
     private final Map<String, Optional<SearchRegex>> regexes = new HashMap<>();
@@ -68,6 +70,11 @@ final class NginxTranslation {
     /** Returns the absolute name of a file, so that the output works in any directory. */
     String file(String name) {
         return name.startsWith("/") ? name : prefix + "/" + name;
+    }
+
+    /** Describes the links that lead out of a root, if it has any. */
+    Optional<String> outsideLinks(String root) {
+        return outsideLinks.computeIfAbsent(root, _ -> OutsideLinks.describe(Path.of(root)));
     }
 
     /** Returns the map or geo block that defines a variable. */

@@ -97,6 +97,7 @@ final class StaticContent {
             types.resolveSentType();
         }
         reportHiddenFiles();
+        reportLinks(String.valueOf(files.get("root")));
         return OutputMap.of("files", files.entries().size() == 1 ? Objects.requireNonNull(files.get("root")) : files);
     }
 
@@ -224,6 +225,13 @@ final class StaticContent {
     /** Returns the type of a body that {@code return} sends. */
     String contentType(NginxDirective response) {
         return new FileTypes(request).ofBody(response);
+    }
+
+    private void reportLinks(String root) {
+        request.server
+                .translation
+                .outsideLinks(root)
+                .ifPresent(DocumentRoot.of(request).directive().entry()::differs);
     }
 
     private void reportHiddenFiles() {

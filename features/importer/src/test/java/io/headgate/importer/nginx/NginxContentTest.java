@@ -56,6 +56,21 @@ final class NginxContentTest {
     }
 
     @Test
+    void linksThatLeadOutOfARootAreNamed() throws IOException {
+        Path root = Files.createDirectories(directory.resolve("public/theme")).resolveSibling("");
+        Path uploads = Files.createDirectory(directory.resolve("uploads"));
+        Files.createSymbolicLink(root.resolve("theme/storage"), uploads);
+        Files.createSymbolicLink(root.resolve("inside"), Path.of("theme"));
+        Path current = Files.createSymbolicLink(directory.resolve("current"), root);
+
+        assertThat(imported("server { root " + current + "; }").findings())
+                .singleElement()
+                .extracting(Finding::message)
+                .asString()
+                .contains("get 404: theme/storage -> " + uploads.toRealPath() + ". List");
+    }
+
+    @Test
     void aHeaderOfMostRoutesMovesToTheHost() throws IOException {
         assertThat(output(THREE_DIRECTORIES + "location /c/ { add_header X-Other 1; }"))
                 .containsOnlyOnce("x-frame-options: DENY")

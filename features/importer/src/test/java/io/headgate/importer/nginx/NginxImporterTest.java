@@ -100,10 +100,6 @@ final class NginxImporterTest {
                 pools:
                   # nginx.conf:5: proxy_pass http://127.0.0.1:3000
                   localhost-3000: { timeouts: { connect: 1m }, endpoints: ["127.0.0.1:3000"] }
-
-                #
-                # Unnecessary in Headgate:
-                # - nginx.conf:3: sendfile on: Headgate streams bodies, and manages its own buffers and sockets.
                 """);
         assertThat(result.isSuccess()).isTrue();
     }
