@@ -145,6 +145,7 @@ hosts:
             issuer: { exact: CN=Example clients }
             san: ["DNS:billing.example.com", { regex: "URI:spiffe://example/.*" }]
         split: { api: 90, api-next: 10 }
+        persistence: { cookie: release, ttl: 24h }
         limits: [per-key, logins]
         cost: 2
         priority: { header: x-priority, from: ["10.0.0.0/8"], otherwise: high }
@@ -413,7 +414,7 @@ pools:
       method: OPTIONS
       headers: { x-check: headgate }
       port: 8008
-      tls: { verify: true }
+      tls: { verify: true, uri-sans: ["spiffe://example.com/patroni"] }
       proxy-protocol: false
     close-when-down: true
     follows: { data-store: orders, elsewhere: reject }

@@ -1,5 +1,7 @@
 package io.headgate.member;
 
+import io.headgate.base.AddressText;
+import io.headgate.base.WildcardAddresses;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.read.AddressReader;
 import java.net.InetAddress;
@@ -30,8 +32,12 @@ public record StoreEndpoint(String host, int port, boolean isTls) {
         if (!parts.matches() || !EndpointAddress.PORT.contains(Integer.parseInt(parts.group(3)))) {
             return Optional.empty();
         }
+        String host = parts.group(2).replaceAll("[\\[\\]]", "");
+        InetAddress literal = AddressReader.unbracketed(host);
         return Optional.of(new StoreEndpoint(
-                parts.group(2).replaceAll("[\\[\\]]", ""),
+                literal != null && literal.isAnyLocalAddress()
+                        ? AddressText.of(WildcardAddresses.toLoopback(literal))
+                        : host,
                 Integer.parseInt(parts.group(3)),
                 "https://".equals(parts.group(1))));
     }

@@ -2,6 +2,7 @@ package io.headgate.probe;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.headgate.base.WildcardAddresses;
 import io.headgate.http.BodyFraming;
 import io.headgate.http.ChunkedScanner;
 import io.headgate.http.HeadLimits;
@@ -91,7 +92,9 @@ final class PinnedHttpExchange {
                 Thread watchdog = Thread.ofVirtual().start(() -> closeLate(socket));
                 try {
                     // An address where nobody answers leaves time for those after it.
-                    socket.connect(addresses.get(i), Math.max(1, leftMillis() / (addresses.size() - i)));
+                    socket.connect(
+                            WildcardAddresses.toLoopback(addresses.get(i)),
+                            Math.max(1, leftMillis() / (addresses.size() - i)));
                     return exchange(socket, trust);
                 } catch (IOException e) {
                     if (socket.isConnected()) {

@@ -1,6 +1,7 @@
 package io.headgate.replica;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.WildcardAddresses;
 import io.headgate.pki.CertificateHostMatcher;
 import io.headgate.pki.ConnectionFailure;
 import io.headgate.replica.policy.WarningThrottle;
@@ -320,7 +321,7 @@ final class PeerNetwork implements AutoCloseable {
                                     .addLast(new OutboundHandler(Peer.this));
                         }
                     })
-                    .connect(target);
+                    .connect(WildcardAddresses.toLoopback(target));
             future.addListener(done -> connected(future));
         }
 

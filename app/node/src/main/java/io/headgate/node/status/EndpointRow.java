@@ -187,7 +187,7 @@ record EndpointRow(
                             EndpointRow::hostName),
                     count(
                             "boundClients",
-                            "Clients with dedicated connections, for NTLM or Negotiate.",
+                            "Clients with dedicated connections, for NTLM, Negotiate or the PROXY protocol.",
                             row -> row.counted.boundClients(),
                             gauge("headgate_endpoint_bound_clients")),
                     count(

@@ -9,6 +9,7 @@ import io.headgate.balance.EndpointLimits;
 import io.headgate.balance.EndpointSpec;
 import io.headgate.balance.HealthPolicy;
 import io.headgate.balance.NewWorkPolicy;
+import io.headgate.base.WildcardAddresses;
 import io.headgate.configuration.model.BalancingPolicyConfig;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
@@ -194,7 +195,8 @@ final class PoolCompiler {
         InetAddress ip = AddressReader.unbracketed(address.host());
         return ip == null || endpoint.isUntrusted()
                 ? named.apply(endpoint)
-                : new EndpointDestination.Fixed(new InetSocketAddress(ip, address.port()));
+                : new EndpointDestination.Fixed(
+                        new InetSocketAddress(WildcardAddresses.toLoopback(ip), address.port()));
     }
 
     /** Source and header persistence are consistent hashing by that key: nothing to remember, nothing to replicate. */

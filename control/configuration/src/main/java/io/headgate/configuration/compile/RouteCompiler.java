@@ -164,11 +164,7 @@ final class RouteCompiler {
     private static RouteAction action(ActionConfig action) {
         return switch (action) {
             case ActionConfig.ToPool(var pool, var _) -> new RouteAction.ToPool(pool);
-            case ActionConfig.Split(var split, var _, var isSticky) ->
-                new RouteAction.Split(
-                        split.stream().map(ActionConfig.WeightedPool::pool).toList(),
-                        split.stream().map(ActionConfig.WeightedPool::weight).toList(),
-                        isSticky);
+            case ActionConfig.Split split -> SplitCompiler.compile(split);
             case ActionConfig.RedirectTo(var redirect) -> redirect(redirect);
             case ActionConfig.Respond(var status, var body, var contentType, var reason) ->
                 reason == null

@@ -20,8 +20,13 @@ public sealed interface ActionConfig {
      * Forwards to one of several pools, in proportion to their weights; at least one weight is not 0.
      *
      * @param isSticky whether a pool's persistence cookie selects that pool, unless its weight is 0. Has no YAML key.
+     * @param persistence keeps a client in its pool; null: each request is assigned at random
      */
-    record Split(List<WeightedPool> pools, Forwarding forwarding, boolean isSticky) implements ActionConfig {
+    record Split(
+            List<WeightedPool> pools,
+            Forwarding forwarding,
+            boolean isSticky,
+            @Nullable PersistenceConfig persistence) implements ActionConfig {
         public Split {
             pools = List.copyOf(pools);
             if (pools.stream().allMatch(pool -> pool.weight() == 0)) {
@@ -31,6 +36,10 @@ public sealed interface ActionConfig {
 
         public Split(List<WeightedPool> pools, Forwarding forwarding) {
             this(pools, forwarding, /* isSticky= */ false);
+        }
+
+        public Split(List<WeightedPool> pools, Forwarding forwarding, boolean isSticky) {
+            this(pools, forwarding, isSticky, /* persistence= */ null);
         }
     }
 

@@ -202,7 +202,7 @@ public record PoolConfig(
      * @param certificate presented to endpoints that ask for one; null: none, or for a health check the pool's
      * @param authorities trusted instead of those in {@code ca}, unless empty. Has no YAML key.
      * @param sans unless empty, the certificate must have one of these names instead of {@code serverName}, which is
-     *     then only sent. Each starts with {@code DNS:} or {@code URI:}. Has no YAML key.
+     *     then only sent. Each starts with {@code DNS:} or {@code URI:}.
      */
     public record Tls(
             Path ca,

@@ -117,7 +117,7 @@ public record RouteConfig(
 
     /** Returns the pools of its action, except those of weight 0. */
     public List<String> reachablePools() {
-        return action instanceof ActionConfig.Split(var shares, var _, var _)
+        return action instanceof ActionConfig.Split(var shares, var _, var _, var _)
                 ? shares.stream()
                         .filter(share -> share.weight() > 0)
                         .map(ActionConfig.WeightedPool::pool)
@@ -129,7 +129,7 @@ public record RouteConfig(
     public List<String> pools() {
         return switch (action) {
             case ActionConfig.ToPool(var pool, var _) -> List.of(pool);
-            case ActionConfig.Split(var shares, var _, var _) ->
+            case ActionConfig.Split(var shares, var _, var _, var _) ->
                 shares.stream().map(ActionConfig.WeightedPool::pool).toList();
             case ActionConfig.RedirectTo _, ActionConfig.Respond _, ActionConfig.ByFilter _ -> List.of();
         };

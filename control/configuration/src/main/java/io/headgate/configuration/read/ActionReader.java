@@ -55,6 +55,12 @@ final class ActionReader {
     @Nullable
     ActionConfig read(YamlSection section, @Nullable MatchConfig match) {
         boolean forwards = forwards(section);
+        var persistence = section.read("persistence", value -> value.object(PersistenceReader::persistence));
+        if (!section.has("split")) {
+            section.conflict(
+                    "persistence",
+                    "applies only to routes with split. To keep a client on one endpoint, set persistence on the pool.");
+        }
         String kind = section.exactlyOne(ACTION_KEYS.stream()
                 .filter(key -> !(forwards && key.equals(FILES)))
                 .toArray(String[]::new));
@@ -78,7 +84,9 @@ final class ActionReader {
             case "split" -> {
                 var weighted = section.read("split", this::split);
                 Forwarding forwarding = forwarding(section, match);
-                yield weighted == null ? null : new ActionConfig.Split(weighted, forwarding);
+                yield weighted == null
+                        ? null
+                        : new ActionConfig.Split(weighted, forwarding, /* isSticky= */ false, persistence);
             }
             case "redirect" -> {
                 var redirect = section.read("redirect", value -> RedirectReader.redirect(value, match));

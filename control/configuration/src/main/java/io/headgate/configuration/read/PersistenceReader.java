@@ -8,7 +8,7 @@ import io.headgate.configuration.yaml.YamlValue;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a pool's session persistence (sticky sessions) from the configuration. */
+/** Reads the session persistence (sticky sessions) of a pool or a split from the configuration. */
 final class PersistenceReader {
 
     private PersistenceReader() {}

@@ -1,5 +1,6 @@
 package io.headgate.configuration.read;
 
+import io.headgate.base.WildcardAddresses;
 import io.headgate.configuration.datastore.DataStoreReader;
 import io.headgate.configuration.model.BalancingPolicyConfig;
 import io.headgate.configuration.model.BalancingPolicyConfig.HashKey;
@@ -35,6 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one upstream pool from the configuration. */
@@ -61,6 +63,12 @@ final class PoolReader {
 
     /** Netty asks a TLS client for no other kind of key, so the endpoint would get no certificate. */
     private static final List<String> CLIENT_KEY_ALGORITHMS = List.of("RSA", "EC");
+
+    /** RFC 5280, section 4.2.1.6. Without {@code *}, which would be compared literally. The length is SPIFFE's limit. */
+    private static final TextRule URI_SAN = new TextRule(
+            Pattern.compile("(?!URI:)[A-Za-z][A-Za-z0-9+.-]*:[!-~&&[^*]]+"),
+            2_048,
+            "an absolute URI without wildcards, such as spiffe://example.org/api");
 
     private final EndpointReader endpoints;
     private final DeclaredNames limitNames;
@@ -92,6 +100,7 @@ final class PoolReader {
         PoolConfig known = isFree ? files.accepted().pool(value.node()) : null;
         if (known != null
                 && known.source().equals(entry.keyAt())
+                && users.ofSplitCookie(entry.name(), known.persistence()) == null
                 && limitNames.referAll(known.rateLimits())
                 && DataStoreReader.refer(known.follows(), dataStores)) {
             endpoints.refer(value.peek("endpoints"));
@@ -150,6 +159,11 @@ final class PoolReader {
             section.warn(
                     "persistence",
                     "policy maglev already hashes the same key to one endpoint. Use only one of the two.");
+        }
+        String split = users.ofSplitCookie(entry.name(), persistence);
+        if (split != null) {
+            section.conflict(
+                    "persistence", split + " sets a cookie of the same name for its split. Rename one of the two.");
         }
         refuseMisfits(section, entry.name(), protocol, policy, persistence);
         if (servers != null) {
@@ -233,12 +247,23 @@ final class PoolReader {
                                 + " Use maglev, random or round-robin.");
             }
         }
-        String sharing = users.withoutConnections(name);
-        if (sharing != null) {
+        checkProxyProtocol(section, name, protocol);
+    }
+
+    private void checkProxyProtocol(YamlSection section, String name, Protocol protocol) {
+        String datagrams = users.ofDatagrams(name);
+        String requests = users.ofRequests(name);
+        if (datagrams != null) {
             section.conflict(
                     "proxy-protocol",
-                    sharing + " uses this pool, but the PROXY protocol works only for tcp listeners, where"
-                            + " each client has its own connection");
+                    datagrams
+                            + " uses this pool, but the PROXY protocol does not work over UDP. Remove proxy-protocol.");
+        } else if (requests != null && protocol != Protocol.HTTP1) {
+            String reason = protocol == Protocol.HTTP2
+                    ? "whose connections carry the requests of many clients. Use protocol: http1, or X-Forwarded-For."
+                    : "which sends the client's address in REMOTE_ADDR. Remove proxy-protocol.";
+            section.conflict(
+                    "proxy-protocol", requests + " uses this pool with protocol " + protocol.word() + ", " + reason);
         }
     }
 
@@ -310,7 +335,9 @@ final class PoolReader {
                         : KernelListener.misfit(
                                 listener.bind(),
                                 direct,
-                                new InetSocketAddress(ip, endpoint.address().port()));
+                                new InetSocketAddress(
+                                        WildcardAddresses.toLoopback(ip),
+                                        endpoint.address().port()));
                 if (expected != null) {
                     reject(
                             entry,
@@ -383,11 +410,25 @@ final class PoolReader {
     /** Reads the TLS settings of a pool or of its health check. */
     static Tls tls(YamlSection section, ReferencedFiles files) {
         Path named = section.read("ca", files::authorities);
+        String serverName = section.read("server-name", value -> value.text(TextRule.HOST));
+        List<String> sans = section.read("uri-sans", List.of(), PoolReader::uriSans);
+        boolean verify = section.flag("verify", true);
+        if (!verify) {
+            section.conflict("uri-sans", "has no effect with verify: false. Remove one of the two.");
+        }
         return new Tls(
                 named == null ? files.systemAuthorities() : named,
-                section.read("server-name", value -> value.text(TextRule.HOST)),
-                section.flag("verify", true),
-                clientCertificate(section, files));
+                serverName,
+                verify,
+                clientCertificate(section, files),
+                /* authorities= */ List.of(),
+                sans);
+    }
+
+    private static @Nullable List<String> uriSans(YamlValue value) {
+        List<String> uris =
+                value.isEmptyList() ? value.wrong("at least one URI") : value.list(item -> item.text(URI_SAN));
+        return uris == null ? null : uris.stream().map(uri -> "URI:" + uri).toList();
     }
 
     private static ListenerConfig.@Nullable Certificate clientCertificate(YamlSection section, ReferencedFiles files) {

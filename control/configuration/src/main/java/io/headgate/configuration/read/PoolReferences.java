@@ -1,9 +1,11 @@
 package io.headgate.configuration.read;
 
 import io.headgate.configuration.delivery.SubscriptionConfig;
+import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.AuthenticatorConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
+import io.headgate.configuration.model.PersistenceConfig;
 import io.headgate.configuration.model.RouteConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +23,8 @@ final class PoolReferences {
     private final Map<String, String> datagrams = new HashMap<>();
     private final Map<String, List<ListenerConfig.Kernel>> forwarded = new HashMap<>();
     private final Map<String, String> requests = new HashMap<>();
+    /** By pool: the cookies of the splits on its hosts, each with its route. */
+    private final Map<String, Map<String, String>> splitCookies = new HashMap<>();
 
     PoolReferences(
             List<ListenerConfig> listeners,
@@ -41,6 +45,7 @@ final class PoolReferences {
             }
         }
         for (HostConfig host : hosts) {
+            addSplitCookies(host);
             for (RouteConfig route : host.routes()) {
                 String user = "route " + route.name();
                 route.pools().forEach(pool -> requests.putIfAbsent(pool, user));
@@ -54,6 +59,24 @@ final class PoolReferences {
             if (subscription.target() instanceof SubscriptionConfig.Target.Pool target) {
                 requests.putIfAbsent(target.pool(), "subscription " + subscription.name());
             }
+        }
+    }
+
+    private void addSplitCookies(HostConfig host) {
+        Map<String, String> cookies = new HashMap<>();
+        for (RouteConfig route : host.routes()) {
+            if (route.action() instanceof ActionConfig.Split split
+                    && split.persistence() instanceof PersistenceConfig.Cookie cookie) {
+                cookies.putIfAbsent(cookie.name(), "route " + route.name());
+            }
+        }
+        if (!cookies.isEmpty()) {
+            host.routes().stream()
+                    .flatMap(route -> route.pools().stream())
+                    .distinct()
+                    .forEach(pool -> splitCookies
+                            .computeIfAbsent(pool, _ -> new HashMap<>())
+                            .putAll(cookies));
         }
     }
 
@@ -84,12 +107,23 @@ final class PoolReferences {
         return forwarded.getOrDefault(pool, List.of());
     }
 
-    /**
-     * The first whose clients do not have a connection of their own to the pool, such as {@code route api}, or null.
-     */
+    /** Returns the first udp listener that uses the pool, or null. */
     @Nullable
-    String withoutConnections(String pool) {
-        String user = requests.get(pool);
-        return user == null ? datagrams.get(pool) : user;
+    String ofDatagrams(String pool) {
+        return datagrams.get(pool);
+    }
+
+    /** Returns the first user that sends the pool HTTP requests, such as {@code route api}, or null. */
+    @Nullable
+    String ofRequests(String pool) {
+        return requests.get(pool);
+    }
+
+    /** Returns a route whose split sets the pool's persistence cookie too, on a host that uses the pool; or null. */
+    @Nullable
+    String ofSplitCookie(String pool, @Nullable PersistenceConfig persistence) {
+        return persistence instanceof PersistenceConfig.Cookie cookie
+                ? splitCookies.getOrDefault(pool, Map.of()).get(cookie.name())
+                : null;
     }
 }

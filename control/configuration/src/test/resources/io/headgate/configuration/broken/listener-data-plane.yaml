@@ -21,4 +21,4 @@ pools:
 #> 9:59 listeners.dns.data-plane: dirct, did you mean direct? (expected: one of proxy, nat, transparent-nat, direct)
 #> 16:5 pools.db.policy: tcp listener pg uses this pool and forwards in the kernel, so Headgate cannot measure load. Use maglev, random or round-robin.
 #> 17:5 pools.db.proxy-protocol: tcp listener pg uses this pool and forwards in the kernel, which cannot add a PROXY header. Remove proxy-protocol.
-#> 17:5 pools.db.proxy-protocol: udp listener dns uses this pool, but the PROXY protocol works only for tcp listeners, where each client has its own connection
+#> 17:5 pools.db.proxy-protocol: udp listener dns uses this pool, but the PROXY protocol does not work over UDP. Remove proxy-protocol.

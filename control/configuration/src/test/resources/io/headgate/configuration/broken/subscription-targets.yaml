@@ -13,7 +13,6 @@ subscriptions:
   fragment: { topic: orders, url: "https://example.com/#a" }
   scheme: { topic: orders, url: "file:///etc/hosts" }
   secrets: { topic: orders, url: "https://example.com/", secret-files: [eab.key, missing.secret] }
-#> 5:14 pools.proxied.proxy-protocol: subscription both uses this pool, but the PROXY protocol works only for tcp listeners, where each client has its own connection
 #> 8:9 subscriptions.none: a required key is missing (expected: one of url, pool)
 #> 8:18 subscriptions.none.topic: unknown topic order, did you mean orders? (expected: orders)
 #> 9:54 subscriptions.both.pool: cannot be combined with url (expected: only one of url, pool)

@@ -1,6 +1,7 @@
 package io.headgate.drill.readiness;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.WildcardAddresses;
 import io.headgate.configuration.model.EndpointAddress;
 import io.headgate.configuration.model.EndpointConfig;
 import io.headgate.configuration.model.ListenerConfig;
@@ -88,7 +89,9 @@ final class SiteCheck {
 
     private static boolean accepts(EndpointAddress address) {
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
+            socket.connect(
+                    WildcardAddresses.toLoopback(new InetSocketAddress(address.host(), address.port())),
+                    TIMEOUT_MILLIS);
             return true;
         } catch (IOException _) {
             return false;

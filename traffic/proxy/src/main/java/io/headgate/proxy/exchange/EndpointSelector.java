@@ -53,7 +53,7 @@ public final class EndpointSelector {
 
     private boolean setsCookie;
 
-    /** Null unless the client connection has used NTLM or Negotiate. */
+    /** Null unless the client connection has used NTLM, Negotiate or a pool with the PROXY protocol. */
     private ClientBindings.@Nullable Binding binding;
 
     // The current attempt; null between attempts.
@@ -104,7 +104,7 @@ public final class EndpointSelector {
         binding = client.binding(config, edits, request);
     }
 
-    private static long keyHash(Pool.HashKey key, RequestHead request, DownstreamConnection client) {
+    static long keyHash(Pool.HashKey key, RequestHead request, DownstreamConnection client) {
         return switch (key) {
             case Pool.HashKey.Source source -> client.sourceHash(source);
             case Pool.HashKey.Path() ->

@@ -64,6 +64,8 @@ public final class Exchange {
 
     /** Null unless a filter transforms the response's body. */
     private @Nullable TransformedBody transformed;
+    /** Null unless the request has reached a split with persistence. */
+    private @Nullable StickySplitSelector stickySplit;
 
     private int status;
     private BodyFraming responseFraming = BodyFraming.NONE;
@@ -124,7 +126,7 @@ public final class Exchange {
     }
 
     public HeaderEdits responseEdits() {
-        return responseEdits;
+        return stickySplit == null ? responseEdits : responseEdits.then(stickySplit.cookies());
     }
 
     /** Returns the {@code Set-Cookie} value that pins the client to the selected endpoint, or null. */
@@ -150,6 +152,7 @@ public final class Exchange {
         responseEdits = HeaderEdits.NONE;
         status = 0;
         filtered = null;
+        stickySplit = null;
         this.workerListener = workerListener;
         forwarder.clear();
         if (worker.exchangeObserver() != null) {
@@ -214,6 +217,10 @@ public final class Exchange {
                 String bound = client.boundPool(worker.pools(), split, found, request);
                 if (bound == null && split.isSticky()) {
                     bound = EndpointSelector.persistedPool(worker, split, request);
+                }
+                if (bound == null && split.persistence() != null) {
+                    stickySplit = stickySplit == null ? new StickySplitSelector(worker.random()) : stickySplit;
+                    bound = stickySplit.select(split, split.persistence(), request, client);
                 }
                 yield bound == null ? split.choose(worker.random()) : bound;
             }

@@ -1,6 +1,7 @@
 package io.headgate.proxy.resolve;
 
 import io.headgate.base.AddressText;
+import io.headgate.base.WildcardAddresses;
 import io.headgate.dns.wire.AddressQuery;
 import io.headgate.dns.wire.AddressQuery.Answer;
 import io.headgate.dns.wire.AddressQuery.Family;
@@ -78,7 +79,8 @@ final class AddressLookup {
         if (!AddressQuery.isValidName(name)) {
             return LookupResult.notFound(name + " is not a valid DNS name");
         }
-        ResolvConf only = new ResolvConf(List.of(server.getAddress()), List.of(), 0, timeout, /* attempts= */ 1);
+        ResolvConf only = new ResolvConf(
+                List.of(WildcardAddresses.toLoopback(server.getAddress())), List.of(), 0, timeout, /* attempts= */ 1);
         return new AddressLookup(only, server.getPort()).query(name);
     }
 

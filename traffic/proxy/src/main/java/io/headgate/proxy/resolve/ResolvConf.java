@@ -1,5 +1,6 @@
 package io.headgate.proxy.resolve;
 
+import io.headgate.base.WildcardAddresses;
 import io.headgate.dns.wire.AddressQuery;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -67,7 +68,7 @@ record ResolvConf(List<InetAddress> servers, List<String> search, int dots, Dura
 
     private static void addLiteral(String text, List<InetAddress> servers) {
         try {
-            servers.add(InetAddress.ofLiteral(text));
+            servers.add(WildcardAddresses.toLoopback(InetAddress.ofLiteral(text)));
         } catch (IllegalArgumentException _) {
             // Not an address.
         }

@@ -1,5 +1,6 @@
 package io.headgate.proxy.resolve;
 
+import io.headgate.base.WildcardAddresses;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,6 +92,7 @@ record ResolvedAddresses(
 
     private static List<InetAddress> inOrder(List<InetAddress> found) {
         return found.stream()
+                .map(WildcardAddresses::toLoopback)
                 .distinct()
                 .sorted(Comparator.comparing(InetAddress::getAddress, java.util.Arrays::compareUnsigned))
                 .limit(MAX_ADDRESSES)

@@ -19,8 +19,13 @@ public sealed interface RouteAction {
      * @param pools at least one
      * @param weights one per pool, {@code 0..}, not all 0
      * @param isSticky whether a pool's persistence cookie selects that pool, unless its weight is 0
+     * @param persistence replaces the random choice; null for none
      */
-    record Split(List<String> pools, List<Integer> weights, boolean isSticky) implements RouteAction {
+    record Split(
+            List<String> pools,
+            List<Integer> weights,
+            boolean isSticky,
+            @Nullable SplitPersistence persistence) implements RouteAction {
         public Split {
             pools = List.copyOf(pools);
             weights = List.copyOf(weights);
@@ -35,7 +40,7 @@ public sealed interface RouteAction {
         }
 
         public Split(List<String> pools, List<Integer> weights) {
-            this(pools, weights, /* isSticky= */ false);
+            this(pools, weights, /* isSticky= */ false, /* persistence= */ null);
         }
 
         /** Maps a random number to a pool: pool <i>i</i> has the probability {@code weight_i / sum}. */

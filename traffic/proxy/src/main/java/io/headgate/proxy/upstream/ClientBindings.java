@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The upstream connections that NTLM or Negotiate authentication has bound to one client connection. Confined to one
- * event loop.
+ * The upstream connections that NTLM or Negotiate authentication, or a PROXY protocol header, has bound to one client
+ * connection. Confined to one event loop.
  *
  * <p>NTLM and Negotiate authenticate the connection, not the request (RFC 4559, section 6): the endpoint serves every
  * later request on it as the same user, and a handshake has to stay on one connection. So a request with such
@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * request may be another user's, so a binding lasts for one handshake only: it takes one request at a time, none
  * without credentials, and ends with the first response that does not continue the handshake. Rejecting the request
  * instead would lock out proxies that have a connection for each client, and nothing tells the two kinds apart.
+ *
+ * <p>A PROXY header names one client for the whole connection, so each client address gets connections of its own too.
+ * Unlike credentials, they do not keep the client at an endpoint: the pool's policy still selects one for each request.
  */
 public final class ClientBindings {
     /**
@@ -40,19 +43,25 @@ public final class ClientBindings {
     private record Key(
             String pool, ByteBuffer clientAddress, List<HeaderEdits.Field> routeCredentials, boolean isHandshakeOnly) {}
 
+    /** The requests that may use a connection that began with the same PROXY header. */
+    private record ProxiedKey(ConnectionPool shared, ProxiedAddresses addresses) {}
+
     /** One request's view of its binding to one pool, which need not exist yet. */
     public final class Binding {
         private final Key key;
         private final boolean hasCredentials;
+        /** Null unless the pool sends PROXY headers. */
+        private final @Nullable ProxiedAddresses addresses;
         /** Whether the response to the current attempt asks for another message of the handshake. */
         private boolean isChallenged;
 
-        private Binding(Key key, boolean hasCredentials) {
+        private Binding(Key key, boolean hasCredentials, @Nullable ProxiedAddresses addresses) {
+            this.addresses = addresses;
             this.key = key;
             this.hasCredentials = hasCredentials;
         }
 
-        /** Returns the client's own connections to an endpoint of the pool, or null if it has none. */
+        /** Returns the client's authenticated connections to an endpoint of the pool, or null if it has none. */
         public @Nullable ConnectionPool upstream() {
             ConnectionPool own = upstreams.get(key);
             boolean isUsable = own != null && !own.retired() && (!key.isHandshakeOnly() || challenged.contains(own));
@@ -70,11 +79,14 @@ public final class ClientBindings {
                 challenged.remove(own);
                 return own;
             }
-            return hasCredentials ? bindTo(shared) : shared;
+            if (hasCredentials) {
+                return bindTo(shared);
+            }
+            return addresses == null ? shared : proxied(new ProxiedKey(shared, addresses));
         }
 
         private ConnectionPool bindTo(ConnectionPool shared) {
-            ConnectionPool bound = shared.bind(this::forget);
+            ConnectionPool bound = shared.bind(addresses, this::forget);
             ConnectionPool replaced = upstreams.put(key, bound);
             if (replaced != null) {
                 replaced.unbind();
@@ -107,23 +119,38 @@ public final class ClientBindings {
     /** The handshake-only upstreams that await the next message of their handshake. */
     private final Set<ConnectionPool> challenged = new HashSet<>();
 
+    /** Bounded like {@link #upstreams}. */
+    private final Map<ProxiedKey, ConnectionPool> proxied = new HashMap<>();
+
+    private ConnectionPool proxied(ProxiedKey key) {
+        return proxied.computeIfAbsent(
+                key, _ -> key.shared().bind(key.addresses(), ended -> proxied.remove(key, ended)));
+    }
+
     /**
      * Returns the binding to {@code pool} of the client whose request was read last.
      *
      * @param edits the route's rules for request headers
      * @param hasClientCredentials see {@link ConnectionAuth#isForwarded}
+     * @param addresses null unless the pool sends PROXY headers
      */
-    public Binding binding(Pool pool, RequestOrigin client, HeaderEdits edits, boolean hasClientCredentials) {
+    public Binding binding(
+            Pool pool,
+            RequestOrigin client,
+            HeaderEdits edits,
+            boolean hasClientCredentials,
+            @Nullable ProxiedAddresses addresses) {
         Key key = new Key(
                 pool.name(),
                 ByteBuffer.wrap(client.retainableAddress()),
                 edits.connectionCredentials(),
                 hasClientCredentials && client.isTrustedProxy());
-        return new Binding(key, hasClientCredentials || !key.routeCredentials().isEmpty());
+        return new Binding(key, hasClientCredentials || !key.routeCredentials().isEmpty(), addresses);
     }
 
     /** Ends every binding, because the client connection has closed. */
     public void close() {
         List.copyOf(upstreams.values()).forEach(ConnectionPool::unbind);
+        List.copyOf(proxied.values()).forEach(ConnectionPool::unbind);
     }
 }

@@ -1,10 +1,12 @@
 package io.headgate.proxy.upstream;
 
+import io.headgate.preamble.ProxyProtocolHeader;
 import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.EndpointDestination;
 import io.headgate.proxy.stats.DisconnectReason;
 import io.headgate.proxy.stats.EndpointStats;
 import io.headgate.proxy.stats.ProxyEvent;
+import io.netty.channel.Channel;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +89,9 @@ public final class ConnectionPool {
 
     /** Common to the worker's connection pools for the endpoint; null until the first client is bound. */
     private @Nullable BoundConnectionPools bound;
+
+    /** The client that the PROXY headers of these connections name; null if they name none. */
+    private @Nullable ProxiedAddresses client;
 
     /** The requests in the limiter's queue, and those whose permit or borrowed connection is on its way. */
     private final SequencedMap<UpstreamCallback, QueuedRequest> queued = new LinkedHashMap<>();
@@ -355,17 +360,30 @@ public final class ConnectionPool {
     /**
      * Returns a new connection pool to the same endpoint, for one client. {@link #acquire} must follow.
      *
+     * @param addresses the client's, for the PROXY headers of its connections; null if the pool sends none
      * @param whenEnded called once it has neither connections nor pending requests; it is not used afterwards
      */
-    ConnectionPool bind(Consumer<ConnectionPool> whenEnded) {
+    ConnectionPool bind(@Nullable ProxiedAddresses addresses, Consumer<ConnectionPool> whenEnded) {
         if (bound == null) {
             bound = new BoundConnectionPools();
         }
         ConnectionPool own = new ConnectionPool(worker, pool, shared, this);
         own.bound = bound;
         own.retired = retired;
+        own.client = addresses;
         bound.add(own, whenEnded);
         return own;
+    }
+
+    /** Returns the PROXY header with which a new connection begins, or null if the pool sends none. */
+    byte @Nullable [] proxyHeader(Channel channel) {
+        ProxyProtocolHeader.Version version = pool.proxyHeader();
+        if (version == null) {
+            return null;
+        }
+        return client == null
+                ? ProxiedAddresses.ownHeader(version, channel.localAddress(), channel.remoteAddress())
+                : client.header(version);
     }
 
     /** Takes no new requests: idle connections close now, busy ones when their request ends. */

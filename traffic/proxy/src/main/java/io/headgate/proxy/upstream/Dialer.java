@@ -2,6 +2,7 @@ package io.headgate.proxy.upstream;
 
 import io.headgate.proxy.resolve.AddressSelector;
 import io.headgate.proxy.resolve.AddressSelector.AddressState;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -10,8 +11,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens one connection to an endpoint: tries its addresses in order until one accepts, then does the TLS handshake if
- * the pool uses TLS. All of it counts as one attempt, within the pool's connect timeout. Confined to one event loop.
+ * Opens one connection to an endpoint: tries its addresses in order until one accepts, then sends the PROXY header and
+ * does the TLS handshake if the pool uses them. All of it counts as one attempt, within the pool's connect timeout.
+ * Confined to one event loop.
  */
 final class Dialer {
     /** Receives the result, exactly once. */
@@ -69,7 +71,7 @@ final class Dialer {
         connected.addListener(_ -> {
             if (connected.isSuccess()) {
                 addresses.accepted(address);
-                accepted(connected, address);
+                sendProxyHeader(connected, address);
             } else if (address.address() instanceof UnixDomainSocketAddress
                     && FullBacklog.isCauseOf(connected.cause())) {
                 addresses.closed(address);
@@ -89,6 +91,30 @@ final class Dialer {
         });
     }
 
+    private void sendProxyHeader(ChannelFuture connected, AddressState address) {
+        Channel channel = connected.channel();
+        byte[] header = owner.proxyHeader(channel);
+        if (header == null) {
+            accepted(connected, address);
+            return;
+        }
+        ChannelFuture sent = channel.writeAndFlush(Unpooled.wrappedBuffer(header));
+        sent.addListener(_ -> {
+            if (sent.isSuccess()) {
+                accepted(sent, address);
+            } else {
+                owner.reportConnectError(ConnectErrors.describe(sent.cause()));
+                abandon(channel, address);
+            }
+        });
+    }
+
+    private void abandon(Channel opened, AddressState address) {
+        opened.close();
+        addresses.closed(address);
+        outcome.failed();
+    }
+
     private void accepted(ChannelFuture connected, AddressState address) {
         Channel channel = connected.channel();
         pools.deadPeerDetector().watch(channel);
@@ -98,9 +124,7 @@ final class Dialer {
             if (ready.isSuccess()) {
                 outcome.connected(channel, address);
             } else {
-                channel.close();
-                addresses.closed(address);
-                outcome.failed();
+                abandon(channel, address);
             }
         });
     }

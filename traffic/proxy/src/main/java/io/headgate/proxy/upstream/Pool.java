@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param hashKey the input of consistent hashing and of session persistence by header
  * @param protocol the upstream protocol
  * @param tls null for clear text
- * @param proxyHeader the PROXY protocol version for upstream connections that serve a single client; null for none
+ * @param proxyHeader the version of the PROXY header with which upstream connections begin; null for none
  * @param persistence the session persistence (sticky sessions); null for none
  * @param health the active health check; if null, endpoints count as healthy from the start
  * @param closesWhenDown whether an endpoint's connections and sessions are closed when it turns unhealthy

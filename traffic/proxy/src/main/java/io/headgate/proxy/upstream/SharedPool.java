@@ -49,6 +49,7 @@ record SharedPool(
         int index = balancer.indexOf(endpoint.id());
         boolean isReusable = index >= 0
                 && next.protocol() == pool.protocol()
+                && next.proxyHeader() == pool.proxyHeader()
                 && Objects.equals(next.tls(), pool.tls())
                 && endpoints.get(index).endpoint().destination().equals(endpoint.destination());
         return isReusable ? endpoints.get(index) : null;

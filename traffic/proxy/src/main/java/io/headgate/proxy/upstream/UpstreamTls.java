@@ -57,7 +57,9 @@ public final class UpstreamTls {
 
     /** Describes the settings in a way that is equal on all nodes, whose CA files and certificates may differ. */
     public String describe() {
-        return (settings.verification() == null ? "unverified" : "verified")
+        UpstreamTlsLoader.Verification verification = settings.verification();
+        return (verification == null ? "unverified" : "verified")
+                + (verification == null || verification.sans().isEmpty() ? "" : " " + verification.sans())
                 + (serverName == null ? "" : " " + serverName)
                 + (settings.clientKey() == null ? "" : " with certificate");
     }

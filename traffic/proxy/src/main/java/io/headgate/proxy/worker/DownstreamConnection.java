@@ -15,6 +15,7 @@ import io.headgate.proxy.tls.ClientAuthPolicy;
 import io.headgate.proxy.tls.DownstreamTls;
 import io.headgate.proxy.upstream.ClientBindings;
 import io.headgate.proxy.upstream.Pool;
+import io.headgate.proxy.upstream.ProxiedAddresses;
 import io.headgate.proxy.upstream.WorkerPool;
 import io.headgate.proxy.upstream.WorkerPools;
 import java.net.InetSocketAddress;
@@ -36,7 +37,7 @@ public final class DownstreamConnection {
     private final HttpWorkerListener listener;
     private Pool.HashKey.@Nullable Source hashedAs;
     private long hash;
-    /** Null until a request authenticates its upstream connection. */
+    /** Null until a request needs an upstream connection of its own. */
     private @Nullable ClientBindings bindings;
 
     public DownstreamConnection(
@@ -75,11 +76,14 @@ public final class DownstreamConnection {
     /** Returns the request's binding to {@code pool}, or null if this connection has never needed one. */
     public ClientBindings.@Nullable Binding binding(Pool pool, HeaderEdits edits, RequestHead request) {
         boolean hasClientCredentials = ConnectionAuth.isForwarded(request, edits);
+        ProxiedAddresses addresses = pool.proxyHeader() == null ? null : ProxiedAddresses.of(client, peer, local);
         if (bindings == null
-                && (hasClientCredentials || !edits.connectionCredentials().isEmpty())) {
+                && (hasClientCredentials
+                        || addresses != null
+                        || !edits.connectionCredentials().isEmpty())) {
             bindings = new ClientBindings();
         }
-        return bindings == null ? null : bindings.binding(pool, client, edits, hasClientCredentials);
+        return bindings == null ? null : bindings.binding(pool, client, edits, hasClientCredentials, addresses);
     }
 
     /** Returns the pool of {@code split} that the request is bound to and that still has a weight, or null. */
