@@ -239,6 +239,7 @@ hosts:
           - { name: "*", secure: true, http-only: true, same-site: lax, path: { from: /, to: /app/ }, domain: false }
         locations: [{ from: "http://app:8080/", to: /app/ }]
         mirror: { pool: api, percent: 10% }
+        buffer: { request: true, response: true }
         accel-redirect: true
       - name: php
         match: { path: { regex: '.*\.php(/.*)?' } }

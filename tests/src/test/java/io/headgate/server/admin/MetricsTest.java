@@ -88,6 +88,7 @@ final class MetricsTest {
                 charset: utf-8
                 max-body: 1MiB
                 mirror: api
+                buffer: true
                 accel-redirect: true
                 error-pages: [{ status: 404, internal-redirect: /hello }]
               - { name: moved, match: { path: /moved }, internal-redirect: /hello }

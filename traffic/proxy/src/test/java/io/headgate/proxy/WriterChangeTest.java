@@ -220,7 +220,8 @@ final class WriterChangeTest {
             client.send("POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n");
             assertThat(client.readHead()).startsWith("HTTP/1.1 100");
             writer("west");
-            assertThat(client.read().status()).isEqualTo(502);
+            client.send("0\r\n\r\n");
+            RunningProxy.await("the new writer's connection", () -> west.accepted() == 1);
             assertThat(east.accepted()).isZero();
         }
     }

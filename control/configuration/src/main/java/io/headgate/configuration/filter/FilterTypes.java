@@ -2,6 +2,7 @@ package io.headgate.configuration.filter;
 
 import io.headgate.configuration.filter.access.AccessFilterType;
 import io.headgate.configuration.filter.auth.AuthFilterType;
+import io.headgate.configuration.filter.buffer.BufferFilterType;
 import io.headgate.configuration.filter.cgi.CgiFilterType;
 import io.headgate.configuration.filter.charset.CharsetFilterType;
 import io.headgate.configuration.filter.compress.CompressionFilterType;
@@ -53,6 +54,7 @@ public final class FilterTypes {
             new NodeFilterType(FilterPosition.LIMITS),
             new NodeFilterType(FilterPosition.QUOTAS),
             new MirrorFilterType(),
+            new BufferFilterType(),
             new DropFilterType(),
             new InternalRedirectFilterType(),
             new FilesFilterType(),

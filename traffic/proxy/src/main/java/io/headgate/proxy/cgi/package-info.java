@@ -12,7 +12,7 @@
  *   <li><b>One connection per request.</b> A worker of php-fpm or uWSGI serves one connection at a time, so an idle
  *       connection would take a worker away from all other event loops and nodes.
  *   <li><b>Bodies without a length are spooled before connecting.</b> Both servers need {@code CONTENT_LENGTH} first,
- *       and close a connection that stays silent for a few seconds. See {@code SpooledRequest}.
+ *       and close a connection that stays silent for a few seconds. See {@code BufferedRequest}.
  * </ul>
  */
 @NullMarked

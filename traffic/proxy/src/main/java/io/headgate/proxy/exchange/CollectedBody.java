@@ -2,7 +2,6 @@ package io.headgate.proxy.exchange;
 
 import io.headgate.http.BodyFraming;
 import io.headgate.http.RequestHead;
-import io.headgate.http.ResponseHead;
 import io.headgate.proxy.filter.BodyHandler;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
@@ -10,7 +9,6 @@ import io.headgate.proxy.filter.NodeBudget;
 import io.headgate.proxy.filter.SharedResources;
 import io.headgate.proxy.filter.WorkerLocal;
 import io.headgate.proxy.io.TimerWheel;
-import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
@@ -41,7 +39,6 @@ final class CollectedBody extends TimerWheel.Timer {
     private static final long READ_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final byte[] EMPTY = {};
-    private static final byte[] CONTINUE = ByteSink.ascii("HTTP/1.1 100 Continue\r\n\r\n");
     private static final WorkerLocal<Budget> BUDGET =
             new WorkerLocal<>(Budget.class, (_, shared) -> Budget.of(shared), _ -> {});
 
@@ -103,10 +100,7 @@ final class CollectedBody extends TimerWheel.Timer {
         }
         worker.wheel().arm(this, worker.recentNanos() + READ_NANOS);
         if (head.expectContinue()) {
-            ResponseHead interim = worker.responseHead();
-            interim.reset();
-            interim.parse(CONTINUE, 0, CONTINUE.length, head.method());
-            exchange.informational(interim);
+            exchange.sendContinue();
         }
         exchange.resumeRequest();
     }

@@ -3,6 +3,7 @@ package io.headgate.proxy.exchange;
 import io.headgate.balance.WriterTie;
 import io.headgate.http.BodyFraming;
 import io.headgate.http.RequestHead;
+import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
 import io.headgate.proxy.accesslog.AccessLogWriter;
@@ -13,6 +14,7 @@ import io.headgate.proxy.filter.ExchangeListener;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.filter.ResponseReplacement;
 import io.headgate.proxy.filter.ResponseSource;
+import io.headgate.proxy.filter.RouteCounters;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
@@ -46,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * next one. A suspended request keeps a copy.
  */
 public final class Exchange {
+    private static final byte[] CONTINUE = ByteSink.ascii("HTTP/1.1 100 Continue\r\n\r\n");
+
     private final ProxyWorker worker;
     private final Downstream downstream;
     private final RequestForwarder forwarder;
@@ -352,8 +356,11 @@ public final class Exchange {
     // -----------------------------------------------------------------------------------------------------------------
     // The response. The downstream may start another exchange inside the call that completes the response.
 
-    /** Sends a locally generated 1xx response. */
-    void informational(ResponseHead head) {
+    /** Responds to {@code Expect: 100-continue}. */
+    void sendContinue() {
+        ResponseHead head = worker.responseHead();
+        head.reset();
+        head.parse(CONTINUE, 0, CONTINUE.length, RequestMethod.POST);
         downstream.informational(head);
         downstream.flush();
     }
@@ -392,6 +399,11 @@ public final class Exchange {
         LocalResponse response = Objects.requireNonNull(phase.local());
         BodyTransformer transformer = phase.transformer();
         send(transformer == null ? response : TransformedBody.apply(transformer, response, worker.allocator()));
+    }
+
+    /** Edits the endpoint's headers before the route and its filters do. Follows {@link #filterResponse}. */
+    void editResponseFirst(HeaderEdits edits) {
+        responseEdits = edits.then(responseEdits);
     }
 
     /** Discards the edits of a response that is not going to be sent. */
@@ -580,6 +592,15 @@ public final class Exchange {
         if (routeStats != null) {
             routeStats.add(reason, 1);
         }
+    }
+
+    /** Returns the counters of the request's route. */
+    RouteCounters counters() {
+        return Objects.requireNonNull(routeStats);
+    }
+
+    HttpWorkerListener workerListener() {
+        return Objects.requireNonNull(workerListener);
     }
 
     /** Counts a retry. */

@@ -230,6 +230,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         beginForwarding(chain, /* isHeld= */ hold != null);
         forwarder.clear();
         forwarder.setCgiVariables(chain.cgiVariables());
+        forwarder.buffer(chain.buffersRequest(), chain.buffersResponse(), pool.pool(), chain.head());
         isBodyConsumed = true;
         identity.ensureId(worker);
         ByteSink head = exchange.writeHead(chain.route(), chain.head(), client, identity.idHigh(), identity.idLow());
@@ -254,7 +255,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         List<MirroredRequest> copies = mirrors;
         mirrors = List.of();
         for (int i = 0; i < copies.size(); i++) {
-            copies.get(i).send();
+            copies.get(i).send(/* withLength= */ forwarder.buffersRequest());
         }
     }
 

@@ -57,6 +57,7 @@ final class MirroredRequest extends SecondaryRequest {
     private final byte[] head;
     private final ByteSink body = new ByteSink(0);
 
+    private boolean withLength;
     private boolean isFinished;
 
     /** @param head the head for the endpoint; copied */
@@ -99,11 +100,16 @@ final class MirroredRequest extends SecondaryRequest {
         end(MirrorOutcome.SKIPPED);
     }
 
-    /** Sends the copy, whose body is complete. */
-    void send() {
+    /**
+     * Sends the copy, whose body is complete.
+     *
+     * @param withLength whether it gets the head of a buffered request
+     */
+    void send(boolean withLength) {
         if (isFinished) {
             return;
         }
+        this.withLength = withLength;
         WorkerPool pool = worker.findPool(poolName);
         if (pool != null) {
             selector.begin(pool);
@@ -124,7 +130,8 @@ final class MirroredRequest extends SecondaryRequest {
 
     @Override
     void writeTo(UpstreamStream to) {
-        to.sendHead(Unpooled.wrappedBuffer(head), !hasBody);
+        byte[] sent = withLength ? RequestHeadWriter.withLength(head, body.length()) : head;
+        to.sendHead(Unpooled.wrappedBuffer(sent), !hasBody);
         if (hasBody) {
             if (body.length() > 0) {
                 to.sendData(Unpooled.wrappedBuffer(body.bytes(), 0, body.length()));
@@ -163,7 +170,7 @@ final class MirroredRequest extends SecondaryRequest {
 
     @Override
     public boolean encodeRequestChunks() {
-        return isChunked;
+        return isChunked && !withLength;
     }
 
     @Override

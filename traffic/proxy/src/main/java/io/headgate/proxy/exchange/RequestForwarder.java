@@ -7,11 +7,11 @@ import io.headgate.http.RequestHead;
 import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
 import io.headgate.http.Trailers;
-import io.headgate.proxy.cgi.SpooledRequest;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.message.RequestHeaderLookup;
 import io.headgate.proxy.message.WebSocketHandshake;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.stats.DisconnectReason;
@@ -30,6 +30,7 @@ import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  *     └──────────────────┴──────────────────────────────────────────┴──────────────┘ stream is aborted, never completed
  * </pre>
  *
- * <p>A request that a filter holds or suspends is HELD between IDLE and WAITING, and can end as WAITING can.
+ * <p>A request that a filter holds or suspends is HELD between IDLE and WAITING, and can end as WAITING can. So can a
+ * request that is BUFFERING, which comes next. A buffered response stays RESPONDING after its attempt has ended.
  */
 public final class RequestForwarder extends TimerWheel.Timer
         implements UpstreamCallback, HeldRequests.Request, TiedTraffic {
@@ -60,6 +62,8 @@ public final class RequestForwarder extends TimerWheel.Timer
         IDLE,
         /** A filter has held or suspended the request; no endpoint has been picked. */
         HELD,
+        /** The body is being read into a {@link BufferedRequest}; no endpoint has been picked. */
+        BUFFERING,
         /** No connection yet. */
         WAITING,
         /** The request head has been sent to the endpoint. */
@@ -95,16 +99,21 @@ public final class RequestForwarder extends TimerWheel.Timer
     private boolean rawRequest;
     private boolean requestHasBody;
     private boolean requestComplete;
+    /** Whether a part of the body has been sent and not kept, which rules out a retry. */
     private boolean bodySent;
+
     private boolean wasSent;
+    private boolean expectsContinue;
     private boolean expectsUpgrade;
     private @Nullable WebSocketHandshake webSocket;
     /** Null until a request body first has to be buffered. */
     private @Nullable PendingRequestBody pendingBody;
     /** The request's trailers, kept until the exchange ends because a request with an empty body can be retried. */
     private @Nullable Trailers trailers;
-    /** Null unless the endpoint needs the length of a body that has none. */
-    private @Nullable SpooledRequest spooled;
+    /** Whether the request has a body, and its route buffers it. */
+    private boolean buffersRequest;
+    /** Null unless the route buffers the body or the endpoint needs its length, and once it is no longer needed. */
+    private @Nullable BufferedRequest bufferedRequest;
     /** Null unless HELD. */
     private HeldQueue<HeldRequests.Held>.@Nullable Ticket ticket;
 
@@ -128,6 +137,10 @@ public final class RequestForwarder extends TimerWheel.Timer
     private int endpointStatus;
     private boolean requestEnded;
     private boolean responseEnded;
+    /** Whether the route buffers responses and, once there is a head, whether this one is buffered. */
+    private boolean buffersResponse;
+    /** Null until the client of a buffered response first falls behind. */
+    private @Nullable BufferedResponseBody bufferedResponse;
 
     RequestForwarder(ProxyWorker worker, Exchange exchange, Downstream downstream) {
         this.worker = worker;
@@ -157,6 +170,16 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     EndpointSelector selector() {
         return selector;
+    }
+
+    /** Returns the stream of the current attempt, or null. */
+    @Nullable
+    UpstreamStream stream() {
+        return stream;
+    }
+
+    boolean buffersRequest() {
+        return buffersRequest;
     }
 
     long headLatencyNanos() {
@@ -231,6 +254,9 @@ public final class RequestForwarder extends TimerWheel.Timer
         requestHasBody = request.framing() != BodyFraming.NONE
                 && !(request.framing() == BodyFraming.LENGTH && request.contentLength() == 0);
         requestComplete = !requestHasBody;
+        buffersRequest = false;
+        buffersResponse = false;
+        expectsContinue = request.expectContinue();
         expectsUpgrade = request.upgradeRequested();
         webSocket = expectsUpgrade && !requestHasBody && WebSocketHandshake.isRequested(request)
                 ? new WebSocketHandshake(request)
@@ -247,6 +273,16 @@ public final class RequestForwarder extends TimerWheel.Timer
         perTryTimeoutNanos = route.perTryTimeoutNanos();
         tunnelTimeoutNanos = route.tunnelTimeoutNanos();
         retryState.begin(route, method, startNanos);
+    }
+
+    /** Applies the route's wish to buffer bodies, before {@link #target}. */
+    void buffer(boolean ofRequest, boolean ofResponse, Pool pool, RequestHead request) {
+        buffersResponse = ofResponse;
+        // Only HTTP/2 carries gRPC, so a client cannot use its content type to occupy other endpoints.
+        buffersRequest = ofRequest
+                && requestHasBody
+                && !(pool.protocol() == Pool.Protocol.HTTP2 && RequestHeaderLookup.isGrpc(request))
+                && BufferedRequest.fits(worker, request.contentLength());
     }
 
     void setCgiVariables(Map<String, String> variables) {
@@ -273,11 +309,12 @@ public final class RequestForwarder extends TimerWheel.Timer
         rawRequest = requestChunked
                 && !isDeferred
                 && !decodesBody
+                && !buffersRequest
                 && downstream.acceptsRawChunks()
                 && pool.pool().protocol() == Pool.Protocol.HTTP1;
         ClientCertHeaders.add(out, pool.pool(), client, request);
         head.store(out);
-        selector.begin(pool, route.requestEdits(), request, client, isDeferred);
+        selector.begin(pool, route.requestEdits(), request, client, isDeferred || buffersRequest);
         selector.tie(route.tie());
     }
 
@@ -360,9 +397,10 @@ public final class RequestForwarder extends TimerWheel.Timer
         if (pendingBody != null) {
             pendingBody.release();
         }
-        if (spooled != null) {
-            spooled.close();
-            spooled = null;
+        releaseBufferedRequest();
+        if (bufferedResponse != null) {
+            bufferedResponse.close();
+            bufferedResponse = null;
         }
         trailers = null;
         retryState.end();
@@ -380,20 +418,19 @@ public final class RequestForwarder extends TimerWheel.Timer
             exchange.reply(LocalResponse.error(503, "no-endpoint"));
             return;
         }
+        if (bufferedRequest == null
+                && (buffersRequest
+                        || (requestChunked && needsLength(selector.requirePool().pool())))) {
+            startBuffering(nowNanos);
+            return;
+        }
         int index = selector.next(nowNanos);
         if (index < 0) {
             rejectWithoutEndpoint(index);
             return;
         }
         armPhase(nowNanos + selector.requirePool().pool().timeouts().connect().toNanos());
-        if (spooled == null && requestChunked && needsLength(selector.upstream().pool())) {
-            spooled = new SpooledRequest(worker, this);
-        }
-        if (spooled == null) {
-            selector.upstream().acquire(this);
-        } else {
-            spooled.acquire(selector.upstream());
-        }
+        selector.upstream().acquire(this);
     }
 
     private void rejectWithoutEndpoint(int picked) {
@@ -464,6 +501,10 @@ public final class RequestForwarder extends TimerWheel.Timer
         state = State.SENT;
         wasSent = true;
         stream.sendHead(head.forAttempt(/* isFirst= */ selector.attempts() == 1, retryState.isLast()), !requestHasBody);
+        if (bufferedRequest != null) {
+            bufferedRequest.sendFromStart();
+            return;
+        }
         if (requestHasBody) {
             sendPendingBody(stream);
         }
@@ -501,7 +542,10 @@ public final class RequestForwarder extends TimerWheel.Timer
         long nowNanos = System.nanoTime();
         String reason = selector.upstream().reasonFor(failure);
         selector.end(outcome(failure), headLatencyNanos, nowNanos);
-        if (responding()) {
+        if (bufferedResponse != null && !bufferedResponse.isEmpty()) {
+            bufferedResponse.fail(reason);
+            discardRestOfRequest();
+        } else if (responding()) {
             exchange.abort(reason, nowNanos);
         } else if (retryState.tryConsumeRetry(
                         failure, bodySent, selector.requirePool().retryBudget(), nowNanos)
@@ -575,6 +619,8 @@ public final class RequestForwarder extends TimerWheel.Timer
         } else if (state == State.WAITING) {
             pendingBody().add(data);
             downstream.pauseRequest();
+        } else if (state == State.BUFFERING) {
+            Objects.requireNonNull(bufferedRequest).add(data);
         } else {
             if (ticket != null) {
                 bufferHeldBody(data, ticket);
@@ -628,6 +674,9 @@ public final class RequestForwarder extends TimerWheel.Timer
             }
         } else if (state == State.WAITING || state == State.HELD) {
             trailers = requestTrailers;
+        } else if (state == State.BUFFERING) {
+            trailers = requestTrailers;
+            finishBuffering(System.nanoTime());
         }
     }
 
@@ -640,9 +689,85 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     @Override
     public void upstreamWritable() {
-        if (requestHasBody || state == State.TUNNEL) {
+        if (bufferedRequest != null) {
+            bufferedRequest.send();
+        } else if (requestHasBody || state == State.TUNNEL) {
             downstream.resumeRequest();
         }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // A buffered request.
+
+    private void startBuffering(long nowNanos) {
+        state = State.BUFFERING;
+        // FastCGI and uwsgi routes without the key buffer have a released status of their own.
+        var body = new BufferedRequest(worker, this, downstream, exchange.counters(), buffersRequest ? 503 : 500);
+        bufferedRequest = body;
+        boolean acceptsMore = pendingBody == null || pendingBody.isEmpty() || body.add(pendingBody.take());
+        if (!acceptsMore && body.isClosed()) {
+            return;
+        }
+        if (requestComplete) {
+            finishBuffering(nowNanos);
+            return;
+        }
+        armPhase(nowNanos + exchange.workerListener().bodyTimeoutNanos());
+        if (expectsContinue) {
+            exchange.sendContinue();
+        }
+        if (acceptsMore) {
+            downstream.resumeRequest();
+        }
+    }
+
+    private void finishBuffering(long nowNanos) {
+        BufferedRequest body = Objects.requireNonNull(bufferedRequest);
+        body.complete(trailers);
+        if (requestChunked || expectsContinue) {
+            head.setBodyLength(body.length());
+            requestChunked = false;
+        }
+        // An upload may outlast several reloads.
+        if (selector.renewPool()) {
+            dispatch(nowNanos);
+        } else {
+            exchange.reply(LocalResponse.error(503, "no-endpoint"));
+        }
+    }
+
+    /** Restarts the response timeout, which so also ends an attempt whose endpoint stops reading the body. */
+    void bufferedBodyProgressed() {
+        if (state == State.SENT) {
+            armResponseTimeout(System.nanoTime());
+        } else {
+            releaseBufferedRequestIfSent();
+        }
+    }
+
+    private void releaseBufferedRequestIfSent() {
+        if (bufferedRequest != null && bufferedRequest.isSent()) {
+            releaseBufferedRequest();
+        }
+    }
+
+    private void releaseBufferedRequest() {
+        if (bufferedRequest != null) {
+            bufferedRequest.close();
+            bufferedRequest = null;
+        }
+    }
+
+    void bodyTimedOut() {
+        exchange.workerListener().stats().bodyTimeouts++;
+        giveUp(LocalResponse.error(408, "body-timeout"));
+    }
+
+    /** Ends the exchange, and its attempt if there is one, for a fault that is not the endpoint's. */
+    void giveUp(LocalResponse response) {
+        abortAttempt();
+        reject(response);
+        downstream.flush();
     }
 
     // -----------------------------------------------------------------------------------------------------------------
@@ -653,6 +778,12 @@ public final class RequestForwarder extends TimerWheel.Timer
         int code = response.status();
         if (code < 200 && code != 101) {
             downstream.informational(response);
+            return;
+        }
+        if (code == 101 && bufferedRequest != null && !bufferedRequest.isSent()) {
+            // The tunnel's bytes would overtake the rest of the body.
+            abortAttempt();
+            attemptFailed(AttemptFailure.BAD_RESPONSE);
             return;
         }
         long nowNanos = System.nanoTime();
@@ -686,6 +817,10 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
         state = code == 101 ? State.TUNNEL : State.RESPONDING;
         head.release();
+        releaseBufferedRequestIfSent();
+        if (buffersResponse) {
+            decideResponseBuffering(filtered);
+        }
         if (end) {
             completeAttempt(nowNanos);
             exchange.responseHead(filtered, in, bodyFrom, bodyLength, /* end= */ true, nowNanos);
@@ -700,6 +835,14 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
     }
 
+    private void decideResponseBuffering(ResponseHead response) {
+        int control = BufferedResponseBody.controlHeader(response);
+        if (control >= 0) {
+            exchange.editResponseFirst(BufferedResponseBody.WITHOUT_CONTROL_HEADER);
+        }
+        buffersResponse = !BufferedResponseBody.mustStream(response, control);
+    }
+
     /** Detaches from the upstream stream, and reports the attempt's outcome according to the response status. */
     private void completeAttempt(long nowNanos) {
         stream = null;
@@ -709,6 +852,13 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     @Override
     public void responseData(ByteBuf data) {
+        if (buffersResponse && (!downstream.writable() || (bufferedResponse != null && !bufferedResponse.isEmpty()))) {
+            if (bufferedResponse == null) {
+                bufferedResponse = new BufferedResponseBody(worker, exchange, this, downstream);
+            }
+            bufferedResponse.add(data);
+            return;
+        }
         exchange.responseData(data);
         if (state == State.TUNNEL) {
             armTunnelIdle(System.nanoTime());
@@ -718,7 +868,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     private void pauseIfDownstreamIsFull() {
         UpstreamStream from = stream;
-        if (from != null && !downstream.writable()) {
+        if (from != null && !buffersResponse && !downstream.writable()) {
             from.pauseResponse();
             // The client is now the bottleneck, and the downstream's write timeout applies instead.
             disarmPhase();
@@ -727,7 +877,9 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     void downstreamWritable() {
         UpstreamStream from = stream;
-        if (from != null) {
+        if (bufferedResponse != null) {
+            bufferedResponse.downstreamWritable();
+        } else if (from != null) {
             from.resumeResponse();
             if (state == State.TUNNEL) {
                 armTunnelIdle(System.nanoTime());
@@ -745,7 +897,20 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
         long nowNanos = System.nanoTime();
         completeAttempt(nowNanos);
-        exchange.responseEnd(trailers, nowNanos);
+        if (bufferedResponse == null || bufferedResponse.isEmpty()) {
+            exchange.responseEnd(trailers, nowNanos);
+        } else {
+            bufferedResponse.end(trailers);
+            discardRestOfRequest();
+        }
+    }
+
+    /** Follows the end of an attempt whose response is still buffered. Many clients read only after they have sent. */
+    private void discardRestOfRequest() {
+        releaseBufferedRequest();
+        if (!requestComplete) {
+            downstream.resumeRequest();
+        }
     }
 
     private void endTunnelIfBothEnded() {
@@ -809,12 +974,18 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
         switch (expired) {
             case NOTHING -> arm();
-            case PHASE -> phaseExpired();
+            case PHASE -> phaseExpired(nowNanos);
             case WHOLE -> requestTimedOut(nowNanos);
         }
     }
 
-    private void phaseExpired() {
+    private void phaseExpired(long nowNanos) {
+        if (state == State.BUFFERING) {
+            if (Objects.requireNonNull(bufferedRequest).checkProgress()) {
+                armPhase(nowNanos + exchange.workerListener().bodyTimeoutNanos());
+            }
+            return;
+        }
         ConnectionPool queue = queuedAt;
         boolean overloaded = queue != null && !queue.isConnectingFor(this);
         AttemptFailure failure = state == State.WAITING

@@ -12,6 +12,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.RequestOrigin;
 import io.headgate.proxy.route.Route;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +98,34 @@ final class RequestHeadWriter {
         }
         out.put(route.requestEdits().appended());
         out.putCrlf();
+    }
+
+    /** Returns a head from {@link #write} for a buffered body: with its length, and without an expectation. */
+    static byte[] withLength(byte[] head, long bodyBytes) {
+        var out = new ByteSink(head.length + 64);
+        int line = indexOf(head, 0, '\n') + 1;
+        out.put(head, 0, line);
+        while (head[line] != '\r') {
+            int next = indexOf(head, line, '\n') + 1;
+            switch (HeaderId.of(head, line, indexOf(head, line, ':'))) {
+                case HeaderId.CONTENT_LENGTH, HeaderId.TRANSFER_ENCODING, HeaderId.TRAILER, HeaderId.EXPECT -> {}
+                default -> out.put(head, line, next);
+            }
+            line = next;
+        }
+        out.put("content-length: ");
+        out.putDecimal(bodyBytes);
+        out.putCrlf();
+        out.putCrlf();
+        return Arrays.copyOf(out.bytes(), out.length());
+    }
+
+    private static int indexOf(byte[] bytes, int from, char wanted) {
+        int at = from;
+        while (bytes[at] != wanted) {
+            at++;
+        }
+        return at;
     }
 
     private static void writeTarget(ByteSink out, RequestHead head, RequestPath path, Route route) {

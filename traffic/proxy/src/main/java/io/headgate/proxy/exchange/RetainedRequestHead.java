@@ -3,6 +3,7 @@ package io.headgate.proxy.exchange;
 import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.worker.ProxyWorker;
 import io.netty.buffer.ByteBuf;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,16 @@ final class RetainedRequestHead {
     void store(ByteSink written) {
         length = written.length();
         bytes = worker.copyToDirect(written);
+    }
+
+    /** Replaces the head by one for a buffered body of this length. */
+    void setBodyLength(long bodyBytes) {
+        byte[] old = new byte[length];
+        Objects.requireNonNull(bytes).getBytes(0, old);
+        release();
+        byte[] head = RequestHeadWriter.withLength(old, bodyBytes);
+        length = head.length;
+        bytes = worker.allocator().directBuffer(length).writeBytes(head);
     }
 
     /**

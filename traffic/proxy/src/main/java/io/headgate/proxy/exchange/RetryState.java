@@ -14,7 +14,7 @@ final class RetryState {
     /** The deadline that has passed. */
     enum Expired {
         NOTHING,
-        /** The deadline of the attempt's current phase: the connect, response head or tunnel idle timeout. */
+        /** The deadline of the current phase: the body, connect, response head or tunnel idle timeout. */
         PHASE,
         WHOLE
     }
@@ -99,7 +99,7 @@ final class RetryState {
      * Returns whether to retry after this failure. If so, consumes one of the request's retries and, except after a
      * connect failure, one from the pool's retry budget.
      *
-     * @param bodySent whether any of the request body has been sent to the endpoint
+     * @param bodySent whether any of the request body has been sent to the endpoint and not kept
      */
     boolean tryConsumeRetry(AttemptFailure failure, boolean bodySent, RetryBudget budget, long nowNanos) {
         if (retriesLeft == 0 || hasRequestTimedOut(nowNanos)) {

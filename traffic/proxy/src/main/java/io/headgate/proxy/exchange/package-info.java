@@ -13,7 +13,7 @@
  *   <li>{@code RequestHeadWriter} writes the head for the endpoint, which is all that is kept of the client's.
  *   <li>{@code RequestForwarder} tries one endpoint after another. {@code EndpointSelector} picks each, {@code
  *       RetryState} limits the attempts and their time, and the endpoint's {@code ConnectionPool} provides a
- *       connection.
+ *       connection. Bodies stream, unless a {@code BufferedRequest} or a {@code BufferedResponseBody} stores them.
  *   <li>The response passes through {@code Exchange} and the filters' listeners to the {@code Downstream}. Then it is
  *       counted and logged.
  * </ol>

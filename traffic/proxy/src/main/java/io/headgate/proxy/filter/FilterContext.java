@@ -63,6 +63,14 @@ public interface FilterContext extends RequestDetails {
     void limitBody(long maxBytes);
 
     /**
+     * Buffers the bodies if the request is forwarded.
+     *
+     * @param request whether to read the whole request before an endpoint is chosen
+     * @param response whether to read the response regardless of the client's pace
+     */
+    void buffer(boolean request, boolean response);
+
+    /**
      * Sends a copy of the request to {@code pool} if it is forwarded, and discards the response. The result is counted
      * as a {@link MirrorOutcome}.
      */

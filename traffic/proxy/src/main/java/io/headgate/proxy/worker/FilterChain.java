@@ -59,6 +59,8 @@ public final class FilterChain implements FilterContext {
     private FilterResult.@Nullable Hold hold;
     private Map<String, String> cgiVariables = Map.of();
     private long maxBodyBytes = UNLIMITED;
+    private boolean buffersRequest;
+    private boolean buffersResponse;
     private List<String> mirrorPools = List.of();
     /** The handle given to the filter that runs or has suspended the request; null if it has asked for none. */
     private @Nullable Handle resumer;
@@ -96,6 +98,8 @@ public final class FilterChain implements FilterContext {
         this.identity = identity;
         cgiVariables = Map.of();
         maxBodyBytes = UNLIMITED;
+        buffersRequest = false;
+        buffersResponse = false;
         mirrorPools = List.of();
         return runRemaining(FilterResult.CONTINUE);
     }
@@ -153,6 +157,8 @@ public final class FilterChain implements FilterContext {
         copy.identity = identity;
         copy.cgiVariables = cgiVariables;
         copy.maxBodyBytes = maxBodyBytes;
+        copy.buffersRequest = buffersRequest;
+        copy.buffersResponse = buffersResponse;
         copy.mirrorPools = mirrorPools;
         copy.savedPath = new RequestPath();
         copy.savedPath.copyFrom(path());
@@ -312,6 +318,20 @@ public final class FilterChain implements FilterContext {
     /** Returns the limit of the request's body, or {@link #UNLIMITED}. */
     public long maxBodyBytes() {
         return maxBodyBytes;
+    }
+
+    @Override
+    public void buffer(boolean request, boolean response) {
+        buffersRequest = request;
+        buffersResponse = response;
+    }
+
+    public boolean buffersRequest() {
+        return buffersRequest;
+    }
+
+    public boolean buffersResponse() {
+        return buffersResponse;
     }
 
     @Override

@@ -32,7 +32,16 @@ public final class RunningProxy implements AutoCloseable {
 
     /** Starts exactly that many workers. With {@link IoTransport#NIO}, they get connections in rotation. */
     public RunningProxy(int workers, IoTransport transport) {
-        proxy = new Proxy(workers, transport, events::add, new SharedResources(SharedResources.BASE_HEAP_BYTES));
+        this(workers, transport, new SharedResources(SharedResources.BASE_HEAP_BYTES));
+    }
+
+    /** Starts one worker, unless {@link TestWorkers} has another number, with resources that the test prepares. */
+    public RunningProxy(SharedResources shared) {
+        this(TestWorkers.orElse(1), IoTransport.AUTO, shared);
+    }
+
+    private RunningProxy(int workers, IoTransport transport, SharedResources shared) {
+        proxy = new Proxy(workers, transport, events::add, shared);
         proxy.health().subscribe(Runnable::run, verdicts::addAll);
     }
 

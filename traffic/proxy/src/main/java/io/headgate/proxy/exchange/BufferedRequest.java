@@ -1,0 +1,189 @@
+package io.headgate.proxy.exchange;
+
+import io.headgate.http.Trailers;
+import io.headgate.proxy.filter.FilterContext;
+import io.headgate.proxy.filter.RouteCounters;
+import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.spool.BodySpool;
+import io.headgate.proxy.spool.BufferCounter;
+import io.headgate.proxy.spool.SpoolStorage;
+import io.headgate.proxy.upstream.UpstreamStream;
+import io.headgate.proxy.worker.ProxyWorker;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a request that is read completely before an endpoint is chosen, and is then sent once for each attempt.
+ * Confined to one event loop.
+ */
+final class BufferedRequest {
+    /**
+     * In each body timeout, a client must send the space that its body occupies divided by this. The listener only
+     * bounds the gaps in a body, so one byte now and then would keep a gigabyte forever.
+     */
+    private static final int PROGRESS_DIVISOR = 1024;
+
+    private final RequestForwarder forwarder;
+    private final Downstream downstream;
+    private final RouteCounters counters;
+    private final long maxBytes;
+    private final int diskErrorStatus;
+    private final BodySpool spool;
+
+    private boolean isClosed;
+    private boolean isComplete;
+    private @Nullable Trailers trailers;
+    /** The length that the body must have at the next check of its progress. */
+    private long dueLength;
+
+    // The current attempt.
+    private boolean isSent;
+    /** Set while {@link #send} writes, because a write may report that the stream is writable again. */
+    private @Nullable UpstreamStream sendingTo;
+
+    BufferedRequest(
+            ProxyWorker worker,
+            RequestForwarder forwarder,
+            Downstream downstream,
+            RouteCounters counters,
+            int diskErrorStatus) {
+        this.forwarder = forwarder;
+        this.downstream = downstream;
+        this.counters = counters;
+        this.diskErrorStatus = diskErrorStatus;
+        SpoolStorage storage = worker.local(SpoolStorage.REQUESTS);
+        maxBytes = storage.maxFileBytes();
+        spool = new BodySpool(
+                storage, worker.loop(), worker.allocator(), counters, /* isReplayable= */ true, this::spoolChanged);
+        counters.add(BufferCounter.REQUESTS, 1);
+    }
+
+    /** Returns whether a body with this {@code Content-Length} can be buffered. */
+    static boolean fits(ProxyWorker worker, long contentLength) {
+        return contentLength <= BodySpool.MEMORY_BYTES
+                || contentLength <= worker.local(SpoolStorage.REQUESTS).maxFileBytes();
+    }
+
+    long length() {
+        return spool.length();
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // From the client.
+
+    /** Takes ownership of a part of the body. Returns false if the client is paused, or the request was rejected. */
+    boolean add(ByteBuf data) {
+        if (spool.length() + data.readableBytes() > maxBytes) {
+            data.release();
+            refuse(LocalResponse.error(413, FilterContext.BODY_TOO_LARGE));
+            return false;
+        }
+        if (spool.append(data)) {
+            return true;
+        }
+        awaitRoom();
+        return false;
+    }
+
+    /** Does not wait for space, because partial bodies that wait for each other's space would never complete. */
+    private void awaitRoom() {
+        switch (spool.shortage()) {
+            case null -> downstream.pauseRequest();
+            case NO_SPACE -> refuse(LocalResponse.error(503, "spool-full"));
+            case DISK_ERROR -> refuseForDisk();
+        }
+    }
+
+    private void refuseForDisk() {
+        refuse(LocalResponse.error(diskErrorStatus, "spool-failed"));
+    }
+
+    private void refuse(LocalResponse response) {
+        counters.add(BufferCounter.REFUSED, 1);
+        forwarder.giveUp(response);
+    }
+
+    /** Called once for each body timeout. Returns false after rejecting a request that has made too little progress. */
+    boolean checkProgress() {
+        if (spool.length() >= dueLength) {
+            dueLength = spool.length() + spool.occupiedBytes() / PROGRESS_DIVISOR;
+            return true;
+        }
+        if (spool.isWriting()) {
+            refuseForDisk();
+        } else {
+            forwarder.bodyTimedOut();
+        }
+        return false;
+    }
+
+    void complete(@Nullable Trailers requestTrailers) {
+        isComplete = true;
+        trailers = requestTrailers;
+    }
+
+    private void spoolChanged() {
+        if (isComplete) {
+            send();
+        } else if (spool.makeRoom()) {
+            downstream.resumeRequest();
+        } else {
+            awaitRoom();
+        }
+    }
+
+    // -----------------------------------------------------------------------------------------------------------------
+    // To the endpoint.
+
+    /** Starts to send the body to the forwarder's new stream, which has the head. */
+    void sendFromStart() {
+        isSent = false;
+        spool.rewind();
+        send();
+    }
+
+    /** Returns whether the current attempt has been given the whole body. */
+    boolean isSent() {
+        return isSent;
+    }
+
+    /** Sends and flushes as much as the forwarder's stream accepts. */
+    @SuppressWarnings("ReferenceEquality") // streams are compared by identity
+    void send() {
+        UpstreamStream to = forwarder.stream();
+        if (to == null || to == sendingTo || isSent) {
+            return;
+        }
+        if (spool.isUnreadable()) {
+            refuseForDisk();
+            return;
+        }
+        sendingTo = to;
+        // A write may end the attempt.
+        while (forwarder.stream() == to && to.writable()) {
+            ByteBuf part = spool.next();
+            if (part == null) {
+                break;
+            }
+            to.sendData(part);
+        }
+        sendingTo = null;
+        if (forwarder.stream() == to) {
+            isSent = spool.isRead();
+            if (isSent) {
+                to.sendEnd(trailers);
+            }
+            forwarder.bufferedBodyProgressed();
+            to.flush();
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    void close() {
+        isClosed = true;
+        spool.close();
+    }
+}
