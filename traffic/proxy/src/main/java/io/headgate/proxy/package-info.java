@@ -30,6 +30,7 @@
  *   <li>{@code health}: active health checks and the distribution of their results.
  *   <li>{@code accesslog}: the access log.
  *   <li>{@code route}: the compiled listeners, virtual hosts and routes.
+ *   <li>{@code spool}: the storage of buffered bodies.
  *   <li>{@code filter}: the API of HTTP filters.
  *   <li>{@code upstream}: pools and their connections.
  *   <li>{@code tls}, {@code resolve}, {@code message}: TLS termination, host name resolution and header handling.

@@ -27,7 +27,6 @@ final class BufferedRequest {
     private final Downstream downstream;
     private final RouteCounters counters;
     private final long maxBytes;
-    private final int diskErrorStatus;
     private final BodySpool spool;
 
     private boolean isClosed;
@@ -41,16 +40,10 @@ final class BufferedRequest {
     /** Set while {@link #send} writes, because a write may report that the stream is writable again. */
     private @Nullable UpstreamStream sendingTo;
 
-    BufferedRequest(
-            ProxyWorker worker,
-            RequestForwarder forwarder,
-            Downstream downstream,
-            RouteCounters counters,
-            int diskErrorStatus) {
+    BufferedRequest(ProxyWorker worker, RequestForwarder forwarder, Downstream downstream, RouteCounters counters) {
         this.forwarder = forwarder;
         this.downstream = downstream;
         this.counters = counters;
-        this.diskErrorStatus = diskErrorStatus;
         SpoolStorage storage = worker.local(SpoolStorage.REQUESTS);
         maxBytes = storage.maxFileBytes();
         spool = new BodySpool(
@@ -95,7 +88,11 @@ final class BufferedRequest {
     }
 
     private void refuseForDisk() {
-        refuse(LocalResponse.error(diskErrorStatus, "spool-failed"));
+        // For compatibility, it is a 500 if only the pool's protocol asks for buffering.
+        refuse(
+                forwarder.buffersRequest()
+                        ? LocalResponse.error(503, "spool-failed")
+                        : LocalResponse.error(500, "spool-failed"));
     }
 
     private void refuse(LocalResponse response) {
@@ -120,6 +117,11 @@ final class BufferedRequest {
     void complete(@Nullable Trailers requestTrailers) {
         isComplete = true;
         trailers = requestTrailers;
+    }
+
+    /** Returns whether the whole body is there to be sent. */
+    boolean isIntact() {
+        return isComplete && !spool.isUnreadable();
     }
 
     private void spoolChanged() {

@@ -175,6 +175,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     }
 
     private void collect(FilterResult.ReadBody decision, FilterChain chain) {
+        if (forwarder.keepsBody()) {
+            // A fallback's body may be in a file, and the handler must not get an empty one in its place.
+            exchange.reply(LocalResponse.error(500, "bad-redirect"));
+            return;
+        }
         // The forwarder knows how much of the body has arrived, because it buffers it during a suspension.
         beginForwarding(chain, /* isHeld= */ true);
         ByteBuf received = forwarder.takeBody();
@@ -374,7 +379,11 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
     public boolean test(ResponseReplacement replacement) {
         // A suspension that fails may have lost a part of the body, because its queue was full.
         isBodyConsumed |= suspended != null && bodyBytes > 0;
-        return redirects().allows(replacement, isBodyConsumed);
+        return redirects().allows(replacement, isBodyLost());
+    }
+
+    private boolean isBodyLost() {
+        return isBodyConsumed && !forwarder.keepsBody();
     }
 
     /** Returns the head with the status that earlier redirects ask for. */
@@ -397,7 +406,7 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         switch (replacement) {
             case ResponseReplacement.ErrorRedirect error -> {
                 identity.failed();
-                redirect(state.head(), error.target(), state.follow(error, isBodyConsumed), /* onlyInternal= */ false);
+                redirect(state.head(), error.target(), state.follow(error, isBodyLost()), /* onlyInternal= */ false);
             }
             case ResponseReplacement.EndpointRedirect chosen -> {
                 state.follow(chosen);
@@ -411,8 +420,10 @@ final class FilteredRequest implements Predicate<ResponseReplacement> {
         identity.redirected(current);
         RequestHead request = RedirectHeads.request(current, target, keep, workerListener.limits());
         discardsBody |= keep != Keep.ALL;
-        if (isBodyConsumed || discardsBody) {
+        if (isBodyLost() || discardsBody) {
             forwarder.end();
+        } else if (isBodyConsumed) {
+            forwarder.restartWithBody();
         } else {
             forwarder.leaveQueue();
         }

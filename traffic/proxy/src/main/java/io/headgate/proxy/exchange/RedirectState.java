@@ -49,7 +49,7 @@ final class RedirectState {
     /**
      * Returns whether {@code replacement} is possible.
      *
-     * @param isBodyConsumed whether the body has been committed to an endpoint or discarded
+     * @param isBodyConsumed whether the body has been streamed to an endpoint or discarded
      */
     boolean allows(ResponseReplacement replacement, boolean isBodyConsumed) {
         return switch (replacement) {

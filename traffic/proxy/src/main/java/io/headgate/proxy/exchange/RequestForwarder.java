@@ -275,7 +275,7 @@ public final class RequestForwarder extends TimerWheel.Timer
         retryState.begin(route, method, startNanos);
     }
 
-    /** Applies the route's wish to buffer bodies, before {@link #target}. */
+    /** Sets which bodies the route buffers. Precedes {@link #target}. */
     void buffer(boolean ofRequest, boolean ofResponse, Pool pool, RequestHead request) {
         buffersResponse = ofResponse;
         // Only HTTP/2 carries gRPC, so a client cannot use its content type to occupy other endpoints.
@@ -314,6 +314,10 @@ public final class RequestForwarder extends TimerWheel.Timer
                 && pool.pool().protocol() == Pool.Protocol.HTTP1;
         ClientCertHeaders.add(out, pool.pool(), client, request);
         head.store(out);
+        if (bufferedRequest != null) {
+            // An earlier route has buffered the body.
+            head.setBodyLength(bufferedRequest.length());
+        }
         selector.begin(pool, route.requestEdits(), request, client, isDeferred || buffersRequest);
         selector.tie(route.tie());
     }
@@ -701,8 +705,7 @@ public final class RequestForwarder extends TimerWheel.Timer
 
     private void startBuffering(long nowNanos) {
         state = State.BUFFERING;
-        // FastCGI and uwsgi routes without the key buffer have a released status of their own.
-        var body = new BufferedRequest(worker, this, downstream, exchange.counters(), buffersRequest ? 503 : 500);
+        var body = new BufferedRequest(worker, this, downstream, exchange.counters());
         bufferedRequest = body;
         boolean acceptsMore = pendingBody == null || pendingBody.isEmpty() || body.add(pendingBody.take());
         if (!acceptsMore && body.isClosed()) {
@@ -736,7 +739,21 @@ public final class RequestForwarder extends TimerWheel.Timer
         }
     }
 
-    /** Restarts the response timeout, which so also ends an attempt whose endpoint stops reading the body. */
+    /** Returns whether another route can still get the body, although a pool has been chosen for it. */
+    boolean keepsBody() {
+        return buffersRequest && bufferedRequest != null && bufferedRequest.isIntact();
+    }
+
+    /** Ends the request's time on its route, between two attempts, and keeps its body for the next route. */
+    void restartWithBody() {
+        state = State.WAITING;
+        wantsNewConnection = false;
+        head.release();
+        retryState.end();
+        worker.wheel().disarm(this);
+    }
+
+    /** Restarts the response timeout, so that it also ends an attempt whose endpoint stops reading the body. */
     void bufferedBodyProgressed() {
         if (state == State.SENT) {
             armResponseTimeout(System.nanoTime());

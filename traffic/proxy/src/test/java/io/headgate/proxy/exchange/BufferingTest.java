@@ -6,7 +6,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.proxy.filter.FilterResult;
+import io.headgate.proxy.filter.HttpFilter;
+import io.headgate.proxy.filter.RequestQueue;
+import io.headgate.proxy.filter.Resumer;
 import io.headgate.proxy.filter.SharedResources;
+import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.spool.BufferCounter;
 import io.headgate.proxy.spool.SpoolStorage;
@@ -16,6 +20,7 @@ import io.headgate.proxy.testing.RawHttp2Connection;
 import io.headgate.proxy.testing.RunningProxy;
 import io.headgate.proxy.testing.ScriptedEndpoint;
 import io.headgate.proxy.testing.SnapshotBuilder;
+import io.headgate.proxy.upstream.Pool;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -24,6 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -44,6 +51,10 @@ final class BufferingTest {
     private static final String UPLOAD = LARGE.substring(0, 700_000);
     private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
     private static final String CHUNKED = "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n";
+    private static final HttpFilter BUFFER = request -> {
+        request.buffer(/* request= */ true, /* response= */ true);
+        return FilterResult.CONTINUE;
+    };
 
     private final SharedResources shared = new SharedResources(SharedResources.BASE_HEAP_BYTES);
     private final RunningProxy proxy = new RunningProxy(shared);
@@ -87,10 +98,7 @@ final class BufferingTest {
         shared.get(SpoolStorage.class, SpoolStorage.OF_RESPONSES, () -> storage);
         var endpoint = new ScriptedEndpoint(script);
         endpoints.add(endpoint);
-        proxy.serve(settings.apply(SnapshotBuilder.to(endpoint).filters(request -> {
-            request.buffer(/* request= */ true, /* response= */ true);
-            return FilterResult.CONTINUE;
-        })));
+        proxy.serve(settings.apply(SnapshotBuilder.to(endpoint).filters(BUFFER)));
         return endpoint;
     }
 
@@ -202,6 +210,43 @@ final class BufferingTest {
         assertThat(proxy.exchange(CHUNKED + chunk(body)).status()).isEqualTo(413);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {10, 700_000})
+    void aBodyMayBeginWhileAFilterHasSuspendedTheRequest(int length) throws Exception {
+        var resumer = new CompletableFuture<Resumer>();
+        HttpFilter suspending = request -> {
+            resumer.complete(request.resumer());
+            return new FilterResult.Suspend(
+                    new RequestQueue("test", 1, MIB),
+                    request.nowNanos() + Duration.ofHours(1).toNanos(),
+                    LocalResponse.error(503, "overloaded"),
+                    /* listener= */ null);
+        };
+        ScriptedEndpoint endpoint = serve(responding(ok("done")), route -> route.filters(BUFFER, suspending));
+        String body = LARGE.substring(0, length);
+        try (var client = proxy.connect()) {
+            String request = CHUNKED + chunk(body) + "0\r\n\r\n";
+            int early = Math.min(request.length(), 80_000);
+            client.send(request.substring(0, early));
+            resumer.get().resume(_ -> FilterResult.CONTINUE);
+            assertThat(client.send(request.substring(early)).read().body()).isEqualTo("done");
+        }
+        assertThat(endpoint.awaitRequest().body().equals(body)).isTrue();
+    }
+
+    @Test
+    void anEndpointThatDoesNotReadTheBodyTimesOut() throws Exception {
+        var end = new CountDownLatch(1);
+        serve((_, _) -> end.await(), route -> route.perTryTimeout(Duration.ofMillis(100)));
+        try {
+            assertThat(proxy.exchange(put(LARGE.length()).replace("PUT", "POST") + LARGE)
+                            .status())
+                    .isEqualTo(504);
+        } finally {
+            end.countDown();
+        }
+    }
+
     @Test
     void anAbortedUploadFreesItsFile() throws Exception {
         ScriptedEndpoint endpoint = serve(responding(ok("done")));
@@ -276,6 +321,22 @@ final class BufferingTest {
         try (var client = slowClient()) {
             client.send(GET);
             await("a paused endpoint", () -> count(BufferCounter.THROTTLED) == 1);
+            assertThat(client.read().body().equals(LARGE)).isTrue();
+        }
+    }
+
+    @Test
+    void aUwsgiWorkerIsFreeBeforeASlowClientHasRead() throws Exception {
+        ScriptedEndpoint endpoint = serve(
+                (self, wire) -> {
+                    String header = wire.read(4);
+                    self.arrived(wire.read(header.charAt(1) | header.charAt(2) << 8));
+                    wire.send("HTTP/1.1 200 OK\r\n\r\n" + LARGE);
+                },
+                route -> route.protocol(Pool.Protocol.UWSGI));
+        try (var client = slowClient()) {
+            client.send(GET);
+            awaitFree(endpoint);
             assertThat(client.read().body().equals(LARGE)).isTrue();
         }
     }
