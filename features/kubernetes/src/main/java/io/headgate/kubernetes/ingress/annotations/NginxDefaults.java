@@ -11,6 +11,7 @@ import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.DENYLIS
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.FORCE_SSL_REDIRECT;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.LOAD_BALANCE;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_BODY_SIZE;
+import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_BUFFERING;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_CONNECT_TIMEOUT;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_COOKIE_DOMAIN;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_COOKIE_PATH;
@@ -19,6 +20,7 @@ import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_N
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_READ_TIMEOUT;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_REDIRECT_FROM;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_REDIRECT_TO;
+import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_REQUEST_BUFFERING;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_SEND_TIMEOUT;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.SERVICE_UPSTREAM;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.SSL_REDIRECT;
@@ -58,6 +60,7 @@ public final class NginxDefaults {
             FORCE_SSL_REDIRECT,
             LOAD_BALANCE,
             PROXY_BODY_SIZE,
+            PROXY_BUFFERING,
             PROXY_CONNECT_TIMEOUT,
             PROXY_COOKIE_DOMAIN,
             PROXY_COOKIE_PATH,
@@ -66,6 +69,7 @@ public final class NginxDefaults {
             PROXY_READ_TIMEOUT,
             PROXY_REDIRECT_FROM,
             PROXY_REDIRECT_TO,
+            PROXY_REQUEST_BUFFERING,
             PROXY_SEND_TIMEOUT,
             SERVICE_UPSTREAM,
             SSL_REDIRECT,

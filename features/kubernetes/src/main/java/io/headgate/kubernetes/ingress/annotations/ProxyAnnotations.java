@@ -1,6 +1,7 @@
 package io.headgate.kubernetes.ingress.annotations;
 
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_BODY_SIZE;
+import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_BUFFERING;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_COOKIE_DOMAIN;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_COOKIE_PATH;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_NEXT_UPSTREAM;
@@ -8,8 +9,10 @@ import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_N
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_READ_TIMEOUT;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_REDIRECT_FROM;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_REDIRECT_TO;
+import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_REQUEST_BUFFERING;
 import static io.headgate.kubernetes.ingress.annotations.NginxAnnotation.PROXY_SEND_TIMEOUT;
 
+import io.headgate.configuration.filter.buffer.BufferPolicy;
 import io.headgate.configuration.filter.cookies.CookieRules;
 import io.headgate.configuration.filter.locations.LocationRules;
 import io.headgate.configuration.filter.maxbody.MaxBody;
@@ -33,12 +36,14 @@ import org.jspecify.annotations.Nullable;
  * The annotations for the exchange with a backend.
  *
  * @param maxBody null for no limit
+ * @param buffer null if both bodies stream
  * @param cookies null for no edits, like {@code locations}
  */
 record ProxyAnnotations(
         RouteTimeouts timeouts,
         RetryConfig retries,
         @Nullable MaxBody maxBody,
+        @Nullable BufferPolicy buffer,
         @Nullable CookieRules cookies,
         @Nullable LocationRules locations) {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
@@ -59,8 +64,20 @@ record ProxyAnnotations(
                 new RouteTimeouts(/* request= */ null, read, send.compareTo(read) > 0 ? send : read),
                 retries(reader),
                 bodyBytes == 0 ? null : new MaxBody(bodyBytes),
+                buffer(reader),
                 cookies(reader),
                 locations(reader));
+    }
+
+    private static @Nullable BufferPolicy buffer(AnnotationReader reader) {
+        boolean request =
+                reader.read(PROXY_REQUEST_BUFFERING, reader.defaults().isNginxCompatible(), ProxyAnnotations::isOn);
+        boolean response = reader.read(PROXY_BUFFERING, false, ProxyAnnotations::isOn);
+        return request || response ? new BufferPolicy(request, response) : null;
+    }
+
+    private static boolean isOn(AnnotationValue value) {
+        return value.oneOf("on", "off").equals("on");
     }
 
     private static long bytes(AnnotationValue value) {

@@ -110,6 +110,7 @@ record RouteAnnotations(
                 .require(access.condition(
                         path, external -> external.authenticatorOf(host).name()))
                 .filter(proxy.maxBody())
+                .filter(proxy.buffer())
                 .filter(proxy.cookies())
                 .filter(proxy.locations())
                 .limits(limits.names())

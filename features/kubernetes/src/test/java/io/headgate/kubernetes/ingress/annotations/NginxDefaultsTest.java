@@ -2,6 +2,7 @@ package io.headgate.kubernetes.ingress.annotations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.headgate.configuration.filter.buffer.BufferPolicy;
 import io.headgate.kubernetes.cluster.ClusterObject;
 import io.headgate.kubernetes.cluster.ClusterState;
 import io.headgate.kubernetes.cluster.ResourceKind;
@@ -10,6 +11,7 @@ import io.headgate.kubernetes.testing.Manifests;
 import io.headgate.kubernetes.testing.TestbedRequest.Reply;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -88,6 +90,33 @@ final class NginxDefaultsTest {
 
         configure("block-cidrs=127.0.0.0/8");
         assertThat(testbed.get("/").status()).isEqualTo(403);
+    }
+
+    @Test
+    void requestsAreBufferedByDefaultAndResponsesOnRequest() throws Exception {
+        configure();
+        testbed.annotate();
+        assertThat(buffering(testbed)).contains(new BufferPolicy(/* request= */ true, /* response= */ false));
+        assertThat(testbed.http("/").method("POST").body("12").send().status()).isEqualTo(200);
+
+        configure("proxy-request-buffering=off");
+        assertThat(buffering(testbed)).isEmpty();
+        configure("proxy-request-buffering=off", "proxy-buffering=on");
+        assertThat(buffering(testbed)).contains(new BufferPolicy(/* request= */ false, /* response= */ true));
+
+        try (var plain = new AnnotationTestbed()) {
+            plain.annotate();
+            assertThat(buffering(plain)).isEmpty();
+            plain.annotate("proxy-request-buffering=on", "proxy-buffering=on");
+            assertThat(buffering(plain)).contains(new BufferPolicy(/* request= */ true, /* response= */ true));
+        }
+    }
+
+    private static Optional<BufferPolicy> buffering(AnnotationTestbed of) {
+        return of.bed.translation().hosts().stream()
+                .flatMap(host -> host.routes().stream())
+                .flatMap(route -> route.filter(BufferPolicy.class).stream())
+                .findFirst();
     }
 
     @Test
