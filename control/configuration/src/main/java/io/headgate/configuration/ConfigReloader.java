@@ -9,6 +9,7 @@ import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.read.ConfigCache;
 import io.headgate.configuration.yaml.ConfigProblem;
+import io.headgate.proxy.resolve.HostNameResolver;
 import io.headgate.proxy.route.ProxySnapshot;
 import java.io.IOException;
 import java.util.List;
@@ -78,9 +79,13 @@ public final class ConfigReloader {
     private final @Nullable String site;
     private final PersistenceSecretSource secret;
     private final Owner owner;
+    private final HostNameResolver srvResolver;
 
     private final ConfigCache accepted = new ConfigCache();
     private DynamicEndpoints.@Nullable Filling filling;
+    /** The reason why the current targets of SRV names are not served; null if they are. */
+    private @Nullable String refillProblem;
+
     /** The active configuration as it was read; null for none. */
     private @Nullable Configuration base;
     /** The same with the overlay's additions, but without dynamic endpoints. */
@@ -103,6 +108,16 @@ public final class ConfigReloader {
      * @param secret signs persistence cookies
      */
     public ConfigReloader(ConfigSource source, @Nullable String site, PersistenceSecretSource secret, Owner owner) {
+        this(source, site, secret, owner, HostNameResolver.ofMachine());
+    }
+
+    ConfigReloader(
+            ConfigSource source,
+            @Nullable String site,
+            PersistenceSecretSource secret,
+            Owner owner,
+            HostNameResolver srvResolver) {
+        this.srvResolver = srvResolver;
         this.source = source;
         this.site = site;
         this.secret = secret;
@@ -134,12 +149,28 @@ public final class ConfigReloader {
         return seen.haveChanged();
     }
 
-    /** {@link #load}s if it {@link #hasChanged}, and looks whether there is another secret. */
+    /** {@link #load}s if it {@link #hasChanged}, and checks for another secret and other SRV records. */
     public void loadIfChanged() {
         secret.follow();
         if (hasChanged()) {
             load();
         }
+        followSrvNames();
+    }
+
+    private void followSrvNames() {
+        if (filling == null || written == null || (!filling.poll(written) && refillProblem == null)) {
+            return;
+        }
+        String problem = problemOf(() -> {
+                    refill();
+                    return Optional.empty();
+                })
+                .orElse(null);
+        if (problem != null && !problem.equals(refillProblem)) {
+            LOG.warn("Pools keep their previous endpoints although SRV records have changed: {}", problem);
+        }
+        refillProblem = problem;
     }
 
     /**
@@ -224,7 +255,7 @@ public final class ConfigReloader {
     private Configuration fill(Configuration configuration) {
         DynamicEndpoints.Filling known = filling;
         if (known == null) {
-            known = new DynamicEndpoints.Filling(owner.endpoints());
+            known = new DynamicEndpoints.Filling(owner.endpoints(), srvResolver);
             filling = known;
         }
         return known.fill(source.withDrains(configuration));

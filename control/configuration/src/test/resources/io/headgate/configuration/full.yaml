@@ -405,7 +405,7 @@ pools:
     persistence: { header: x-session }
     health: { tcp: true }
     ejection: off
-    endpoints: ["10.0.1.20:9000"]
+    endpoints: ["10.0.1.20:9000", { srv: _http._tcp.web.internal }]
   postgres:
     policy: maglev
     hash: source

@@ -134,6 +134,7 @@ final class RecordBuildersTest {
                 .proxyProtocol(PoolConfig.ProxyProtocol.V2)
                 .panicPercent(7)
                 .rateLimits(List.of("all"))
+                .srvNames(List.of(new PoolConfig.SrvName(pool.source(), "a.example", null, false, 0, null)))
                 .build();
         assertCopies(pool, List.of(fullPool), each -> each.toBuilder().build());
 

@@ -3,18 +3,21 @@ package io.headgate.node.status;
 import static io.headgate.telemetry.ColumnOutput.gauge;
 import static io.headgate.telemetry.StatusColumn.count;
 import static io.headgate.telemetry.StatusColumn.flag;
+import static io.headgate.telemetry.StatusColumn.optionalText;
 import static io.headgate.telemetry.StatusColumn.rows;
 import static io.headgate.telemetry.StatusColumn.text;
 
 import io.headgate.configuration.model.BalancingPolicyConfig;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.model.PoolConfig;
+import io.headgate.proxy.resolve.HostNameResolver;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.ProxyStats.PoolView;
 import io.headgate.telemetry.Relation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +43,11 @@ record PoolRow(
                             "Workers in panic mode: they use unavailable endpoints because too few are available.",
                             row -> row.view != null && row.view.inPanic() ? row.view.workers() : 0,
                             gauge("headgate_pool_panic_workers")),
-                    rows("endpoints", "The endpoints of the pool.", EndpointRow.RELATION, PoolRow::endpoints));
+                    rows("endpoints", "The endpoints of the pool.", EndpointRow.RELATION, PoolRow::endpoints),
+                    optionalText(
+                            "srvProblem",
+                            "Why endpoints from SRV records are missing or may be stale; null if there is no problem.",
+                            PoolRow::srvProblem));
 
     /** All that are configured, then those that still have connections open. */
     static List<PoolRow> of(Configuration configuration, ProxyStats stats) {
@@ -57,6 +64,17 @@ record PoolRow(
 
     private boolean isConfigured() {
         return config != null;
+    }
+
+    private @Nullable String srvProblem() {
+        if (config == null || config.srvNames().isEmpty()) {
+            return null;
+        }
+        List<String> problems = config.srvNames().stream()
+                .flatMap(srv -> Stream.ofNullable(
+                        HostNameResolver.ofMachine().service(srv.name()).problem()))
+                .toList();
+        return problems.isEmpty() ? null : String.join("; ", problems);
     }
 
     private String policy() {

@@ -41,6 +41,7 @@ public final class ConfigRisks {
                     && pools.stream()
                             .flatMap(pool -> configuration.pool(pool).stream())
                             .allMatch(pool -> !pool.endpoints().isEmpty()
+                                    && pool.srvNames().stream().allMatch(PoolConfig.SrvName::drain)
                                     && pool.endpoints().stream().allMatch(EndpointConfig::drain));
             if (isDead) {
                 found.add("host " + host.pattern() + ": no endpoint of " + String.join(", ", pools)

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param closeWhenDown whether an endpoint's connections are closed when it turns unhealthy
  * @param rateLimits names of the limits on the requests to all endpoints together
  * @param endpoints no address twice; without any, requests get 503 and connections are closed
+ * @param srvNames the sources of further endpoints, which are added to {@code endpoints} while the pool is served
  * @param follows its tie to a data store; null: none
  */
 public record PoolConfig(
@@ -52,6 +53,7 @@ public record PoolConfig(
         Timeouts timeouts,
         List<String> rateLimits,
         List<EndpointConfig> endpoints,
+        List<SrvName> srvNames,
         @Nullable WriterTie follows) {
 
     public static final DurationBounds SLOW_START = new DurationBounds(Duration.ofMillis(100), Duration.ofHours(1));
@@ -68,6 +70,7 @@ public record PoolConfig(
         PERCENT.check("panicPercent", panicPercent);
         rateLimits = List.copyOf(rateLimits);
         endpoints = List.copyOf(endpoints);
+        srvNames = List.copyOf(srvNames);
     }
 
     /** Returns a builder with the defaults of the configuration file. */
@@ -95,6 +98,7 @@ public record PoolConfig(
                 .timeouts(timeouts)
                 .rateLimits(rateLimits)
                 .endpoints(endpoints)
+                .srvNames(srvNames)
                 .follows(follows);
     }
 
@@ -124,6 +128,20 @@ public record PoolConfig(
     public PoolConfig with(List<EndpointConfig> now) {
         return toBuilder().endpoints(now).build();
     }
+
+    /**
+     * A DNS name whose SRV records are endpoints. The other components apply to each, as in {@link EndpointConfig}.
+     *
+     * @param name in lower case, without a trailing dot
+     * @param backupLevel that of the records with the lowest priority number
+     */
+    public record SrvName(
+            SourcePosition source,
+            String name,
+            @Nullable String site,
+            boolean drain,
+            int backupLevel,
+            @Nullable Integer healthPort) {}
 
     /** The protocol of requests to the endpoints. */
     public enum Protocol implements ConfigKeyword {
@@ -325,6 +343,7 @@ public record PoolConfig(
         private Timeouts timeouts = Timeouts.DEFAULT;
         private List<String> rateLimits = List.of();
         private List<EndpointConfig> endpoints = List.of();
+        private List<SrvName> srvNames = List.of();
         private @Nullable WriterTie follows;
 
         private Builder(SourcePosition source, String name) {
@@ -417,6 +436,11 @@ public record PoolConfig(
             return this;
         }
 
+        public Builder srvNames(List<SrvName> srvNames) {
+            this.srvNames = srvNames;
+            return this;
+        }
+
         public Builder follows(@Nullable WriterTie follows) {
             this.follows = follows;
             return this;
@@ -443,6 +467,7 @@ public record PoolConfig(
                     timeouts,
                     rateLimits,
                     endpoints,
+                    srvNames,
                     follows);
         }
     }

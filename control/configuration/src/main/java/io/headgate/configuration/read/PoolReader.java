@@ -22,6 +22,7 @@ import io.headgate.configuration.yaml.ConfigKeyword;
 import io.headgate.configuration.yaml.ConfigProblem;
 import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.DurationBounds;
+import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.SpellingSuggestions;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlSection;
@@ -112,7 +113,7 @@ final class PoolReader {
         // empty.
         if (isFree
                 && pool != null
-                && !pool.endpoints().isEmpty()
+                && !(pool.endpoints().isEmpty() && pool.srvNames().isEmpty())
                 && !namesFiles(pool)
                 && pool.proxyProtocol() == null
                 && value.problems().count() == before) {
@@ -151,8 +152,15 @@ final class PoolReader {
         List<String> rateLimits = section.read("rate-limits", List.of(), limitNames::referEach);
         var follows = DataStoreReader.follows(section, dataStores);
         boolean mayBeEmpty = isFilled.test(entry.name());
-        var servers = section.require("endpoints", value -> endpoints.read(value, mayBeEmpty));
-        servers = endpoints.withDrains(servers, section.find("drained"));
+        var entries = section.require("endpoints", value -> endpoints.read(value, mayBeEmpty));
+        var servers = endpoints.withDrains(entries == null ? null : entries.endpoints(), section.find("drained"));
+        List<PoolConfig.SrvName> srvNames = entries == null ? List.of() : entries.srvNames();
+        for (PoolConfig.SrvName srv : srvNames) {
+            String conflict = healthPortConflict(srv.healthPort(), check, health);
+            if (conflict != null) {
+                reject(entry, srv.source(), srv.name() + " " + conflict);
+            }
+        }
         if (policy instanceof BalancingPolicyConfig.Maglev(var hash)
                 && persistence != null
                 && sameKey(hash, persistence)) {
@@ -171,7 +179,7 @@ final class PoolReader {
             for (EndpointConfig endpoint : servers) {
                 String conflict = endpoint.address().isSocket()
                         ? socketConflict(entry.name(), endpoint, health)
-                        : healthPortConflict(endpoint, check, health);
+                        : healthPortConflict(endpoint.healthPort(), check, health);
                 if (conflict != null) {
                     reject(entry, endpoint, conflict);
                 }
@@ -198,6 +206,7 @@ final class PoolReader {
                 .timeouts(timeouts)
                 .rateLimits(rateLimits)
                 .endpoints(servers)
+                .srvNames(srvNames)
                 .follows(follows)
                 .build();
     }
@@ -297,8 +306,8 @@ final class PoolReader {
 
     /** Returns why an endpoint cannot have its {@code health-port}, or null. */
     private static @Nullable String healthPortConflict(
-            EndpointConfig endpoint, @Nullable YamlValue check, @Nullable HealthCheckConfig health) {
-        if (endpoint.healthPort() == null) {
+            @Nullable Integer healthPort, @Nullable YamlValue check, @Nullable HealthCheckConfig health) {
+        if (healthPort == null) {
             return null;
         }
         if (check == null) {
@@ -315,13 +324,13 @@ final class PoolReader {
     }
 
     private static void reject(Named pool, EndpointConfig endpoint, String problem) {
+        reject(pool, endpoint.source(), endpoint.address() + " " + problem);
+    }
+
+    private static void reject(Named pool, SourcePosition at, String message) {
         pool.value()
                 .problems()
-                .error(
-                        ConfigProblem.Kind.CONFLICT,
-                        endpoint.source(),
-                        pool.value().path() + ".endpoints",
-                        endpoint.address() + " " + problem);
+                .error(ConfigProblem.Kind.CONFLICT, at, pool.value().path() + ".endpoints", message);
     }
 
     /** Refuses endpoints that the kernel cannot send a listener's packets to. What is behind a name shows later. */

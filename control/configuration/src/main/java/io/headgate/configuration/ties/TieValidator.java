@@ -130,6 +130,7 @@ public final class TieValidator {
                 .toList();
         Set<@Nullable String> sites = new HashSet<>();
         pool.endpoints().forEach(endpoint -> sites.add(endpoint.site()));
+        pool.srvNames().forEach(srv -> sites.add(srv.site()));
         scaled.stream()
                 .filter(scaling -> scaling.actuator().bringsEndpoints())
                 .forEach(scaling -> sites.add(scaling.site()));

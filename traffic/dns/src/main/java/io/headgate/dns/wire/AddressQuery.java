@@ -18,15 +18,6 @@ import java.util.List;
  * @param name one that {@link #isValidName} accepts
  */
 public record AddressQuery(short id, String name, Family family) {
-    private static final int IS_TRUNCATED = 0x0200;
-    private static final int RECURSION_DESIRED = 0x0100;
-    private static final int CODE = 0x000f;
-    private static final int NO_ERROR = 0;
-    private static final int NO_SUCH_NAME = 3;
-    private static final short INTERNET = 1;
-    /** The two highest bits of a label's length mark a compression pointer. */
-    private static final int POINTER = 0xc0;
-
     /** An address family, with its record type. */
     public enum Family {
         IPV4(1, 4),
@@ -92,31 +83,12 @@ public record AddressQuery(short id, String name, Family family) {
     }
 
     private WireBuffer question(int additional) {
-        var out = new WireBuffer(QueryParser.PLAIN_UDP_OCTETS);
-        out.u16(id);
-        out.u16(RECURSION_DESIRED);
-        out.u16(1); // questions
-        out.u32(0); // answer and authority records
-        out.u16(additional);
-        DnsName.parse(name).appendTo(out);
-        out.u16(family.type);
-        out.u16(INTERNET);
-        return out;
+        return StubMessages.question(id, name, family.type, additional);
     }
 
     /** Whether a message is the response to this query: it has the same ID and repeats the question. */
     public boolean isAnsweredBy(byte[] message, int length) {
-        byte[] question = octets();
-        if (length < question.length || ByteBuffer.wrap(message).getShort() != id || (message[2] & 0x80) == 0) {
-            return false;
-        }
-        for (int i = QueryParser.HEADER_OCTETS; i < question.length; i++) {
-            // Servers may change the case of letters. Label lengths and types are below the letters.
-            if (AsciiCase.lowerCase(message[i]) != AsciiCase.lowerCase(question[i])) {
-                return false;
-            }
-        }
-        return true;
+        return StubMessages.isResponse(octets(), message, length);
     }
 
     /**
@@ -129,15 +101,14 @@ public record AddressQuery(short id, String name, Family family) {
             throw new IOException("the DNS response does not match the query");
         }
         ByteBuffer in = ByteBuffer.wrap(message, 0, length);
-        int flags = in.getShort(2) & 0xffff;
-        int code = flags & CODE;
-        if (code == NO_SUCH_NAME) {
+        int code = StubMessages.code(in);
+        if (code == StubMessages.NO_SUCH_NAME) {
             return new Answer.NoName();
         }
-        if (code != NO_ERROR) {
+        if (code != StubMessages.NO_ERROR) {
             return new Answer.Failed(code);
         }
-        if ((flags & IS_TRUNCATED) != 0) {
+        if (StubMessages.isTruncated(in)) {
             return new Answer.Truncated();
         }
         try {
@@ -148,18 +119,17 @@ public record AddressQuery(short id, String name, Family family) {
     }
 
     private Answer addresses(ByteBuffer in) throws IOException {
-        int records = in.getShort(6) & 0xffff;
+        int records = StubMessages.answerCount(in);
         in.position(octets().length);
         List<InetAddress> addresses = new ArrayList<>();
         int ttlSeconds = Integer.MAX_VALUE;
         for (int i = 0; i < records; i++) {
-            skipName(in);
+            StubMessages.skipName(in);
             short type = in.getShort();
             short kind = in.getShort();
-            // One with the highest bit counts as 0 (RFC 2181, section 8).
-            ttlSeconds = Math.min(ttlSeconds, Math.max(0, in.getInt()));
+            ttlSeconds = Math.min(ttlSeconds, StubMessages.ttlSeconds(in));
             int length = in.getShort() & 0xffff;
-            if (type == family.type && kind == INTERNET && length == family.octets) {
+            if (type == family.type && kind == StubMessages.INTERNET && length == family.octets) {
                 byte[] address = new byte[length];
                 in.get(address);
                 addresses.add(InetAddress.getByAddress(address));
@@ -168,17 +138,5 @@ public record AddressQuery(short id, String name, Family family) {
             }
         }
         return new Answer.Addresses(List.copyOf(addresses), ttlSeconds);
-    }
-
-    private static void skipName(ByteBuffer in) {
-        int length = in.get() & 0xff;
-        while (length != 0) {
-            if ((length & POINTER) == POINTER) {
-                in.get();
-                return;
-            }
-            in.position(in.position() + length);
-            length = in.get() & 0xff;
-        }
     }
 }

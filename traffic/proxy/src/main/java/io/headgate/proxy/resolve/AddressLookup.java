@@ -36,9 +36,9 @@ final class AddressLookup {
     private static final Duration SECOND_FAMILY_TIMEOUT = Duration.ofMillis(500);
 
     /** The maximum size of a DNS message over UDP without EDNS. */
-    private static final int DATAGRAM_OCTETS = 512;
+    static final int DATAGRAM_OCTETS = 512;
 
-    private static final SecureRandom IDS = new SecureRandom();
+    static final SecureRandom IDS = new SecureRandom();
 
     private final ResolvConf settings;
     private final int port;
@@ -176,24 +176,29 @@ final class AddressLookup {
 
     /** Repeats a query over TCP after a truncated response. */
     private Answer queryOverTcp(AddressQuery dnsQuery, InetSocketAddress server) throws IOException {
-        int timeoutMillis = (int) settings.timeout().toMillis();
+        byte[] message = exchangeOverTcp(dnsQuery.octets(), server, settings.timeout());
+        Answer answer = dnsQuery.read(message, message.length);
+        if (answer instanceof Answer.Truncated) {
+            throw new IOException("truncated response over TCP");
+        }
+        return answer;
+    }
+
+    /** Sends a query on a new connection, and returns the response. The timeout applies to each step. */
+    static byte[] exchangeOverTcp(byte[] query, InetSocketAddress server, Duration timeout) throws IOException {
+        int timeoutMillis = (int) timeout.toMillis();
         try (Socket socket = new Socket()) {
             socket.connect(server, timeoutMillis);
             socket.setSoTimeout(timeoutMillis);
-            byte[] octets = dnsQuery.octets();
             socket.getOutputStream()
-                    .write(ByteBuffer.allocate(2 + octets.length)
-                            .putShort((short) octets.length)
-                            .put(octets)
+                    .write(ByteBuffer.allocate(2 + query.length)
+                            .putShort((short) query.length)
+                            .put(query)
                             .array());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             byte[] message = new byte[in.readUnsignedShort()];
             in.readFully(message);
-            Answer answer = dnsQuery.read(message, message.length);
-            if (answer instanceof Answer.Truncated) {
-                throw new IOException("truncated response over TCP");
-            }
-            return answer;
+            return message;
         }
     }
 }

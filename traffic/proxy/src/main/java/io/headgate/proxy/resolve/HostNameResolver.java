@@ -70,6 +70,9 @@ public final class HostNameResolver {
     /** Interns one instance per name for as long as it is referenced. Guarded by {@code this}. */
     private final Map<NameKey, WeakReference<ResolvedHost>> names = new HashMap<>();
 
+    /** Likewise, for SRV names. */
+    private final Map<String, WeakReference<ResolvedService>> services = new HashMap<>();
+
     private record NameKey(String name, boolean isUntrusted) {}
 
     /**
@@ -135,6 +138,31 @@ public final class HostNameResolver {
     private synchronized @Nullable ResolvedHost known(NameKey key) {
         WeakReference<ResolvedHost> reference = names.get(key);
         return reference == null ? null : reference.get();
+    }
+
+    /**
+     * Returns the shared instance for an SRV name. It starts no lookup.
+     *
+     * @param name in lower case, without a trailing dot
+     */
+    public synchronized ResolvedService service(String name) {
+        WeakReference<ResolvedService> known = services.get(name);
+        ResolvedService service = known == null ? null : known.get();
+        if (service == null) {
+            services.values().removeIf(reference -> reference.get() == null);
+            service = new ResolvedService(name, () -> lookupService(name));
+            services.put(name, new WeakReference<>(service));
+        }
+        return service;
+    }
+
+    private ServiceLookup.Result lookupService(String name) {
+        lookupPermits.acquireUninterruptibly();
+        try {
+            return ServiceLookup.find(name, resolver.current(), port);
+        } finally {
+            lookupPermits.release();
+        }
     }
 
     /** Waits for the first lookup of each name, up to {@code maxWait} in total. */

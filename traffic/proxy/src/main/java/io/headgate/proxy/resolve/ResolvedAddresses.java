@@ -99,13 +99,13 @@ record ResolvedAddresses(
                 .toList();
     }
 
-    private static Duration bounded(Duration ttl) {
+    static Duration bounded(Duration ttl) {
         Duration atLeast = ttl.compareTo(MIN_TTL) < 0 ? MIN_TTL : ttl;
         return atLeast.compareTo(MAX_TTL) > 0 ? MAX_TTL : atLeast;
     }
 
     /** 1, 2, 4, ... seconds. */
-    private static Duration backOff(int failures) {
+    static Duration backOff(int failures) {
         return bounded(MIN_TTL.multipliedBy(1L << Math.min(failures - 1, 10)));
     }
 }

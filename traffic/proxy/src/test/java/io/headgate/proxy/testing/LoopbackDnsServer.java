@@ -9,6 +9,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class LoopbackDnsServer implements AutoCloseable {
     private final ServerSocket connections;
     private final Map<String, List<InetAddress>> addresses = new ConcurrentHashMap<>();
     private final AtomicInteger questions = new AtomicInteger();
+    private final Map<String, List<Record>> services = new ConcurrentHashMap<>();
     private volatile Mood mood = Mood.ANSWERS;
 
     public LoopbackDnsServer() throws IOException {
@@ -55,6 +57,19 @@ public final class LoopbackDnsServer implements AutoCloseable {
     public LoopbackDnsServer knows(String name, String... its) {
         addresses.put(name + ".", Arrays.stream(its).map(InetAddress::ofLiteral).toList());
         return this;
+    }
+
+    /** Gives a name SRV records, each in the syntax of a zone file. */
+    public void serves(String name, List<String> records) throws IOException {
+        List<Record> parsed = new ArrayList<>();
+        for (String record : records) {
+            parsed.add(Record.fromString(Name.fromString(name + "."), Type.SRV, DClass.IN, 9, record, Name.root));
+        }
+        services.put(name + ".", parsed);
+    }
+
+    public void refuseTcp() throws IOException {
+        connections.close();
     }
 
     public void forgets(String name) {
@@ -80,6 +95,8 @@ public final class LoopbackDnsServer implements AutoCloseable {
         List<InetAddress> known = addresses.get(name.toString());
         if (mood == Mood.CANNOT_SAY) {
             answer.getHeader().setRcode(Rcode.SERVFAIL);
+        } else if (services.containsKey(name.toString())) {
+            services.get(name.toString()).forEach(record -> answer.addRecord(record, Section.ANSWER));
         } else if (known == null) {
             answer.getHeader().setRcode(Rcode.NXDOMAIN);
         } else {
