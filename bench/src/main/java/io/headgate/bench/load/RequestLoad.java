@@ -112,6 +112,16 @@ public final class RequestLoad implements SlicedLoad {
         return new RequestLoad(url, requests, Manner.EAGER, new LoadPacing.Closed(), /* seed= */ 0).with(clients);
     }
 
+    /** Like {@link #eager}, with a body of that size in each request. */
+    public static RequestLoad uploading(URI url, int clients, int bodyBytes) throws IOException {
+        byte[] head = ("POST " + url.getPath() + " HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\nContent-Length: "
+                        + bodyBytes + "\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII);
+        var request = ByteBuffer.allocateDirect(head.length + bodyBytes).put(head);
+        return new RequestLoad(url, request::rewind, Manner.EAGER, new LoadPacing.Closed(), /* seed= */ 0)
+                .with(clients);
+    }
+
     /** Clients that keep their connections, and post the next JSON body at that pace. */
     public static RequestLoad posting(URI url, int clients, Supplier<byte[]> bodies, LoadPacing pace, long seed)
             throws IOException {
@@ -212,7 +222,9 @@ public final class RequestLoad implements SlicedLoad {
         client.dueNanos = dueNanos;
         inFlight++;
         try {
-            client.channel.write(requests.get());
+            for (ByteBuffer request = requests.get(); request.hasRemaining(); ) {
+                client.channel.write(request);
+            }
         } catch (IOException e) {
             if (!reconnectsWhenClosed) {
                 throw e;

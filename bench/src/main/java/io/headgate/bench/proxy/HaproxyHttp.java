@@ -124,7 +124,9 @@ public record HaproxyHttp(int threads) implements ProxySubject {
 
     @Override
     public boolean serves(ProxyScenario row) {
-        return row.reachesBackend() && row.body() != ProtectedBody.FORWARD_AUTH;
+        return row.reachesBackend()
+                && row.body() != ProtectedBody.FORWARD_AUTH
+                && !(row.body() instanceof BufferedUpload);
     }
 
     @Override

@@ -68,6 +68,7 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
                                                 + routes()
                                                 + queuedRoute()
                                                 + tiedRoute()
+                                                + (knowsBuffering() ? BufferedUpload.HEADGATE_ROUTE : "")
                                                 + fileRoutes(site)
                                                 + protectedHost(site),
                                         site.backendPort(),
@@ -145,6 +146,10 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
             """.formatted(site.backendPort(), site.backendHttp2Port());
     }
 
+    private boolean knowsBuffering() {
+        return !isPlain && headgate.documents("reference/configuration/buffering.md");
+    }
+
     private boolean knowsTies() {
         return !isPlain && headgate.documents("reference/configuration/data-stores.md");
     }
@@ -203,6 +208,9 @@ public record HeadgateHttp(HeadgateBuild headgate, boolean isPlain, int workers)
         }
         if (row.body() == NginxBackend.Body.TIED) {
             return knowsTies();
+        }
+        if (row.body() instanceof BufferedUpload) {
+            return knowsBuffering();
         }
         if (row.body() instanceof ProtectedBody) {
             return knowsAuthentication();

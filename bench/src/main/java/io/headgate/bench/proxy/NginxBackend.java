@@ -62,6 +62,7 @@ public record NginxBackend(ServerProcess server, int port, int http2Port) implem
                     listen 127.0.0.1:%d http2;
                     root %s;
                     location = /counters { stub_status; }
+                    %s
                     location = %s {
                       if ($http_authorization = "") { return 401; }
                       return 204;
@@ -74,6 +75,7 @@ public record NginxBackend(ServerProcess server, int port, int http2Port) implem
                         LoopbackAddresses.list(connections, port, "listen %s backlog=4096;", "\n    "),
                         http2Port,
                         files,
+                        BufferedUpload.BACKEND_LOCATION,
                         AUTH_PATH,
                         HEADERS_PATH));
         var server = ServerProcess.start("backend", launch.onCore(core), folder.resolve("log"));

@@ -74,7 +74,7 @@ public record NginxHttp() implements ProxySubject {
                         site.httpPort(),
                         site.tlsPort(),
                         NginxBackend.Body.LIMITED.path(),
-                        forwardAuth(site),
+                        forwardAuth(site) + BufferedUpload.NGINX_LOCATION,
                         ServedFile.writeAll(site.folder()),
                         ServedFile.GZIP_LEVEL));
     }

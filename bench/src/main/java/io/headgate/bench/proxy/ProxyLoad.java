@@ -11,6 +11,7 @@ public sealed interface ProxyLoad
         permits ClosedLoopRequests,
                 GzipRequests,
                 BearerRequests,
+                BufferedUpload,
                 FixedRateRequests,
                 ConnectionPerRequestLoad,
                 UdpEchoLoad,
