@@ -26,8 +26,10 @@
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-limit</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-nftables</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-dns</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-http</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-proxy</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-telemetry</artifactId></dependency>
+    <dependency><groupId>io.headgate</groupId><artifactId>headgate-report</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-configuration</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-ratelimit</artifactId></dependency>
     <dependency><groupId>io.headgate</groupId><artifactId>headgate-auth</artifactId></dependency>

@@ -27,6 +27,7 @@ import io.headgate.node.dns.DnsNode;
 import io.headgate.node.kernel.KernelListeners;
 import io.headgate.node.sites.SitesComponent;
 import io.headgate.node.sql.SqlListener;
+import io.headgate.node.stats.StatsComponent;
 import io.headgate.node.tables.NodeTables;
 import io.headgate.proxy.Proxy;
 import io.headgate.proxy.health.HealthFeed;
@@ -100,6 +101,7 @@ public final class ServingNode implements ConfigReloader.Owner, AutoCloseable {
             var quotas = components.add(new QuotaComponent(context));
             components.add(new RateLimitComponent(context, quotas.admin()));
             var delivery = components.add(new DeliveryComponent(context));
+            components.add(new StatsComponent(proxy));
             kernel = components.add(new KernelListeners(context.file(), proxy.health(), events));
             tables = components.add(new NodeTables(context, this::admin, delivery::tables));
             sql = components.add(

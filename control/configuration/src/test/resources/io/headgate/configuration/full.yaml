@@ -102,6 +102,7 @@ listeners:
       default-sni: shop.example.com
       client-auth: { ca: clients.pem, crl: clients.crl, mode: optional, verify-depth: 2 }
     http2: true
+    header-underscores: drop
     trusted-proxies: ["10.0.0.0/8", "fd00::/8"]
     timeouts: { head: 10s, idle: 60s, body: 30s }
     limits: { connections: 10000, head: 32KiB, headers: 100, request-line: 8KiB, streams: 128 }
@@ -228,7 +229,10 @@ hosts:
       - match: { path: /downloads }
         internal: true
         compress: off
-        files: { root: www, path: { template: "${rest}" }, hidden: true, symlinks: [www] }
+        files: { root: www, path: { template: "${rest}" }, hidden: true, symlinks: [www], listing: json }
+      - match: { path: /stats }
+        access: { allow: ["10.0.0.0/8"] }
+        stats: html
       - match: { path: /app }
         listeners: [local]
         pool: web
@@ -249,7 +253,9 @@ hosts:
           extension: .php
           index: index.php
           if-missing: 404
+          resolve-root: true
           variables: { APP_ENV: production }
+          keep-empty: [PATH_INFO]
       - match: { path: /api }
         pool: php
         cgi: { root: www, script: /api.php }
@@ -264,6 +270,7 @@ hosts:
           canonical-redirects: true
           fallback: /index.php
           precompressed: [br, gzip]
+          precompressed-always: false
           types: { wasm: application/wasm }
           default-type: application/octet-stream
           charset: utf-8

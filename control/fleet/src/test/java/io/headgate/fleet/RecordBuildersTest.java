@@ -44,6 +44,7 @@ final class RecordBuildersTest {
             bind: "127.0.0.1:81"
             redirect-to-https: 301
             http2: false
+            header-underscores: drop
             trusted-proxies: [127.0.0.0/8]
             proxy-protocol: true
             timeouts: { idle: 7s }

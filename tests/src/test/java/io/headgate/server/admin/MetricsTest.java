@@ -95,6 +95,7 @@ final class MetricsTest {
               - { name: private, match: { path: /private }, pool: api, auth: sso, follows: orders }
               - { name: orders, match: { path: /orders }, publish: orders }
               - { name: dropped, match: { path: /dropped }, drop: true }
+              - { name: stats, match: { path: /stats }, stats: nginx }
               - { name: php, match: { path: /php }, pool: php, cgi: { root: /nonexistent } }
               - { name: all, pool: api, limits: [all, live, monthly] }
         topics: { orders: {} }

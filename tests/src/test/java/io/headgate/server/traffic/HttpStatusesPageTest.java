@@ -24,7 +24,12 @@ import org.junit.jupiter.api.Test;
 class HttpStatusesPageTest {
     private static final Path PAGE = Path.of("../docs/reference/http-statuses.md");
     private static final List<String> MODULES = List.of(
-            "traffic/proxy", "features/auth", "control/configuration", "features/ratelimit", "features/autoscale");
+            "app/node",
+            "traffic/proxy",
+            "features/auth",
+            "control/configuration",
+            "features/ratelimit",
+            "features/autoscale");
 
     /** Errors in an endpoint's response, which clients see as {@code bad-response}. */
     private static final Set<HeadError> RESPONSE_ERRORS =

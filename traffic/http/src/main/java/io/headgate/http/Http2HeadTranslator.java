@@ -427,7 +427,7 @@ public final class Http2HeadTranslator implements HpackDecoder.Sink {
     /** No blank or control octet: nothing that could end the target or start another. */
     private static boolean visible(byte[] octets, int from, int to) {
         for (int i = from; i < to; i++) {
-            if (octets[i] <= ' ' || octets[i] == 0x7f) {
+            if ((octets[i] & 0xFF) <= ' ' || octets[i] == 0x7f) {
                 return false;
             }
         }

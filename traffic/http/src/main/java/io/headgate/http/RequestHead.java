@@ -51,6 +51,9 @@ public final class RequestHead extends MessageHead {
     private int queryStart = -1;
     private RequestMethod method = RequestMethod.OTHER;
     private TargetForm targetForm = TargetForm.ORIGIN;
+    /** Whether the path has bytes above 0x7F. */
+    private boolean hasRawPath;
+
     private boolean expectContinue;
     private boolean upgradeRequested;
 
@@ -72,6 +75,7 @@ public final class RequestHead extends MessageHead {
         queryStart = -1;
         method = RequestMethod.OTHER;
         targetForm = TargetForm.ORIGIN;
+        hasRawPath = false;
         expectContinue = false;
         upgradeRequested = false;
     }
@@ -147,6 +151,31 @@ public final class RequestHead extends MessageHead {
             throw new IllegalArgumentException("the head needs one of the removed headers");
         }
         return copy;
+    }
+
+    /**
+     * Returns this complete head, or a copy in which the path's bytes above 0x7F are percent-encoded, as {@link
+     * RequestPath} requires. A head that would then exceed its limits stays as it is.
+     */
+    public RequestHead withEncodedPath() {
+        if (!hasRawPath) {
+            return this;
+        }
+        byte[] octets = bytes();
+        var encoded = new ByteArrayOutputStream(headersEnd() - lineStart);
+        encoded.write(octets, lineStart, pathStart - lineStart);
+        for (int i = pathStart; i < pathEnd(); i++) {
+            if (octets[i] < 0) {
+                encoded.write('%');
+                encoded.write(PathNormalizer.digit((octets[i] >> 4) & 0xF));
+                encoded.write(PathNormalizer.digit(octets[i] & 0xF));
+            } else {
+                encoded.write(octets[i]);
+            }
+        }
+        encoded.write(octets, pathEnd(), headersEnd() + "\r\n".length() - pathEnd());
+        var copy = new RequestHead(limits());
+        return copy.parse(encoded.toByteArray(), 0, encoded.size()) == encoded.size() ? copy : this;
     }
 
     private int parseRequestLine(byte[] octets, int to) {
@@ -228,13 +257,15 @@ public final class RequestHead extends MessageHead {
             if (i == end) {
                 return pauseAt(i);
             }
-            if (octets[i] != '?') {
+            if (octets[i] < 0) {
+                // Not allowed by RFC 3986, but clients such as curl send UTF-8 as it is typed.
+                hasRawPath |= queryStart < 0;
+            } else if (octets[i] != '?') {
                 break;
+            } else if (queryStart < 0) {
+                queryStart = i + 1;
             }
             i++;
-            if (queryStart < 0) {
-                queryStart = i;
-            }
         }
         return switch (octets[i]) {
             case ' ' -> i > targetStart ? i : refuse(HeadError.MALFORMED_REQUEST_LINE);

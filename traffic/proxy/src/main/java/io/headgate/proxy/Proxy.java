@@ -20,6 +20,7 @@ import io.headgate.proxy.route.HttpListener;
 import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.UdpListener;
+import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
 import io.headgate.proxy.stats.RoundTripObserver;
@@ -456,6 +457,13 @@ public final class Proxy implements AutoCloseable {
         ProxyStats total = new ProxyStats();
         onEachWorker(worker -> worker.addTo(total));
         pools.addTo(total);
+        return total;
+    }
+
+    /** Counts the HTTP client connections by their state. Visits each of them, and waits for the event loops. */
+    public ConnectionActivity connectionActivity() {
+        var total = new ConnectionActivity();
+        onEachWorker(worker -> worker.connections().forEach(connection -> connection.addTo(total)));
         return total;
     }
 

@@ -78,7 +78,8 @@ final class ListenerCompiler {
                 redirect,
                 hosts,
                 config.externalPort(),
-                passthrough(config));
+                passthrough(config),
+                config.dropsUnderscores());
     }
 
     private @Nullable TcpListener passthrough(ListenerConfig.Http config) {

@@ -25,6 +25,7 @@ import io.headgate.configuration.filter.spi.FilterProvider;
 import io.headgate.configuration.filter.spi.FilterType;
 import io.headgate.configuration.filter.spi.NodeFilterType;
 import io.headgate.configuration.filter.spi.RouteFilterType;
+import io.headgate.configuration.filter.stats.StatsFilterType;
 import io.headgate.configuration.model.Configuration;
 import io.headgate.configuration.template.TemplateFilters;
 import java.util.ArrayList;
@@ -61,6 +62,8 @@ public final class FilterTypes {
             new CgiFilterType(),
             new PublishFilterType(),
             new NodeFilterType(FilterPosition.PUBLISH, PublishFilterType::rejectAll),
+            new StatsFilterType(),
+            new NodeFilterType(FilterPosition.STATS, StatsFilterType::rejectAll),
             // After the limits, so that a rejected request wakes no pool.
             new NodeFilterType(FilterPosition.SCALING));
 

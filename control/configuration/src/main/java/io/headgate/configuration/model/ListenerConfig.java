@@ -97,6 +97,7 @@ public sealed interface ListenerConfig {
      * @param http2 whether HTTP/2 is accepted as well as HTTP/1.1: by ALPN under TLS, by prior knowledge in clear text
      * @param trustedProxies peers whose {@code Forwarded} and {@code X-Forwarded-*} headers are trusted
      * @param proxyProtocol whether trusted peers begin with a PROXY header, which names the client
+     * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
      * @param externalPort the port that clients connect to, if something translates it to that of {@code bind}; else
      *     0. Redirects to HTTPS and {@code ${port}} use it, and endpoints get it in {@code X-Forwarded-Port}. Has no
      *     YAML key.
@@ -108,6 +109,7 @@ public sealed interface ListenerConfig {
             @Nullable SocketFile socketFile,
             Transport transport,
             boolean http2,
+            boolean dropsUnderscores,
             List<CidrBlock> trustedProxies,
             boolean proxyProtocol,
             Timeouts timeouts,
@@ -136,6 +138,7 @@ public sealed interface ListenerConfig {
             return builder(source, name, bind, transport)
                     .socketFile(socketFile)
                     .http2(http2)
+                    .dropsUnderscores(dropsUnderscores)
                     .trustedProxies(trustedProxies)
                     .proxyProtocol(proxyProtocol)
                     .timeouts(timeouts)
@@ -217,6 +220,7 @@ public sealed interface ListenerConfig {
             private @Nullable SocketFile socketFile;
             private Transport transport;
             private boolean http2 = DEFAULT_HTTP2;
+            private boolean dropsUnderscores;
             private List<CidrBlock> trustedProxies = List.of();
             private boolean proxyProtocol;
             private Timeouts timeouts = Timeouts.DEFAULT;
@@ -247,6 +251,11 @@ public sealed interface ListenerConfig {
 
             public Builder http2(boolean http2) {
                 this.http2 = http2;
+                return this;
+            }
+
+            public Builder dropsUnderscores(boolean dropsUnderscores) {
+                this.dropsUnderscores = dropsUnderscores;
                 return this;
             }
 
@@ -283,6 +292,7 @@ public sealed interface ListenerConfig {
                         socketFile,
                         transport,
                         http2,
+                        dropsUnderscores,
                         trustedProxies,
                         proxyProtocol,
                         timeouts,

@@ -161,6 +161,8 @@ public final class ListenerReader {
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
         var transport = protocol == Protocol.HTTP ? clearText(section) : tls(section);
         var http2 = section.flag("http2", ListenerConfig.Http.DEFAULT_HTTP2);
+        var underscores =
+                section.read("header-underscores", "keep", value -> value.oneOf(List.of("keep", "drop"), word -> word));
         var trustedProxies = trustedProxies(section, socket);
         var proxyProtocol = proxyProtocol(section);
         var timeouts = section.object("timeouts", ListenerReader::timeouts);
@@ -171,6 +173,7 @@ public final class ListenerReader {
         return ListenerConfig.Http.builder(entry.keyAt(), entry.name(), bind, transport)
                 .socketFile(socket)
                 .http2(http2)
+                .dropsUnderscores(underscores.equals("drop"))
                 .trustedProxies(trustedProxies)
                 .proxyProtocol(proxyProtocol && !trustedProxies.isEmpty())
                 .timeouts(timeouts)
@@ -349,7 +352,7 @@ public final class ListenerReader {
     private static void refuseHttp(YamlSection section, Protocol protocol) {
         onlyWith(section, protocol, "https or rate-limit", "certificates", "tls");
         onlyWith(section, protocol, "http", "redirect-to-https");
-        onlyWith(section, protocol, "http or https", "http2");
+        onlyWith(section, protocol, "http or https", "http2", "header-underscores");
         onlyWith(section, protocol, "rate-limit", "domains", "client-ca");
     }
 

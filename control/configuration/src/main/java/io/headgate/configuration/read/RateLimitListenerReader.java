@@ -55,7 +55,7 @@ final class RateLimitListenerReader {
         ListenerReader.onlyWith(section, protocol, "tcp or udp", "pool", "data-plane");
         ListenerReader.onlyWith(section, protocol, "tcp", "sni");
         ListenerReader.onlyWith(section, protocol, "http", "redirect-to-https");
-        ListenerReader.onlyWith(section, protocol, "http or https", "http2");
+        ListenerReader.onlyWith(section, protocol, "http or https", "http2", "header-underscores");
         ListenerReader.onlyWith(section, protocol, "http, https or tcp", "proxy-protocol", "timeouts");
         boolean hasTls = section.has("certificates");
         RateLimitTls tls = tls(section);

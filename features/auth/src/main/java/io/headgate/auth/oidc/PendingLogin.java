@@ -24,7 +24,7 @@ record PendingLogin(State state, Nonce nonce, CodeVerifier verifier, String targ
         String kept = target.length() > OidcLimits.TARGET_CHARS ? target.split("\\?", 2)[0] : target;
         boolean isUsable = kept.startsWith("/")
                 && kept.length() <= OidcLimits.TARGET_CHARS
-                && kept.chars().allMatch(c -> c > ' ' && c < 0x7f);
+                && kept.chars().allMatch(c -> c > ' ' && c != 0x7f && c <= 0xff);
         return isUsable ? kept : "/";
     }
 

@@ -8,6 +8,12 @@ import java.util.Set;
 
 /** Derives CGI's variables (RFC 3875, section 4.1) from a request head. Each character of a value is one byte. */
 public final class CgiVariables {
+    /** The override that sends a variable with an empty value. No real value contains NUL. */
+    public static final String EMPTY = "\0";
+
+    /** Like {@link #EMPTY}, but a value that the request's head gives remains. */
+    public static final String EMPTY_IF_ABSENT = "\0\0";
+
     private static final String CONTENT_LENGTH = "CONTENT_LENGTH";
 
     /** Headers of the connection, and {@code Proxy}, which programs take for their HTTP proxy (CVE-2016-5385). */
@@ -37,10 +43,11 @@ public final class CgiVariables {
         variables.put("CONTENT_TYPE", variables.getOrDefault("HTTP_CONTENT_TYPE", ""));
         variables.put(CONTENT_LENGTH, variables.getOrDefault("HTTP_CONTENT_LENGTH", ""));
         overrides.forEach((name, value) -> {
-            if (value.isEmpty()) {
-                variables.remove(name);
-            } else {
-                variables.put(name, value);
+            switch (value) {
+                case "" -> variables.remove(name);
+                case EMPTY -> variables.put(name, "");
+                case EMPTY_IF_ABSENT -> variables.putIfAbsent(name, "");
+                default -> variables.put(name, value);
             }
         });
         return variables;

@@ -147,7 +147,10 @@ public final class Exchange {
      */
     public void start(
             HttpWorkerListener workerListener, RequestHead received, DownstreamConnection client, long nowNanos) {
-        RequestHead request = worker.identityHeaders().dropFrom(received);
+        RequestHead request = worker.identityHeaders().dropFrom(received.withEncodedPath());
+        if (workerListener.listener().dropsUnderscores()) {
+            request = UnusualHeaderNames.dropFrom(request);
+        }
         startNanos = nowNanos;
         client.client().read(request);
         secure = client.client().isSecure();
@@ -286,6 +289,9 @@ public final class Exchange {
         if (trailers != null && route != null) {
             worker.identityHeaders().dropFrom(trailers);
             route.requestEdits().dropFrom(trailers);
+            if (Objects.requireNonNull(workerListener).listener().dropsUnderscores()) {
+                UnusualHeaderNames.dropFrom(trailers);
+            }
         }
         if (filtered == null || filtered.admitsBodyEnd()) {
             forwarder.requestEnd(trailers);

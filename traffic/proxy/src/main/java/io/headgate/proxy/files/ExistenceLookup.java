@@ -25,7 +25,7 @@ record ExistenceLookup(SiteLookup search) implements FileLookup {
             String path = search.paths().get(i);
             Candidate candidate = search.site().candidates().get(i);
             if (!path.equals(SiteLookup.UNSERVABLE) && exists(directory, path, candidate)) {
-                return new FileLookupResult.Exists();
+                return new FileLookupResult.Exists(directory.realDirectory());
             }
         }
         return directory.sawEscape() ? Missing.LINK_OUTSIDE_ROOT : Missing.NO_FILE;

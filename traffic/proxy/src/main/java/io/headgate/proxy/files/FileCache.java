@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The recent results of lookups, and the lookups in flight. Requests for the same lookup share one run of it. Confined
  * to one event loop.
+ *
+ * <p>A result that depends on a path being absent is used only after the kernel has confirmed that it still is. If the
+ * kernel cannot do so without blocking, the request waits for a run that starts after it has arrived.
  */
 final class FileCache {
     static final WorkerLocal<FileCache> LOCAL = new WorkerLocal<>(FileCache.class, FileCache::new, FileCache::close);
@@ -40,13 +44,16 @@ final class FileCache {
     /** The least that an entry is charged, so that the budget also bounds the number of entries. */
     private static final int MIN_ENTRY_BYTES = (int) (FileLimits.CACHE_BYTES / FileLimits.CACHE_ENTRIES);
 
+    private static final List<String> ROOT_ITSELF = List.of("");
+
     /** Decides about a request, given the result of its lookup. It retains the result if it keeps it. */
     @FunctionalInterface
     interface Handler {
         FilterResult handle(FilterContext request, FileLookupResult result);
     }
 
-    private record Entry(FileLookupResult result, long startedNanos, int bytes) {}
+    /** One run of a lookup. {@code absent} has the paths below the root that it did not find. */
+    private record Entry(FileLookupResult result, List<String> absent, long startedNanos, int bytes) {}
 
     private final ScheduledExecutorService loop;
     /** Oldest first. Each holds a reference to its result. */
@@ -76,76 +83,93 @@ final class FileCache {
         Entry entry = entries.get(lookup);
         if (entry != null) {
             long ageNanos = System.nanoTime() - entry.startedNanos();
-            if (ageNanos < FileLimits.CACHE_NANOS && entry.result().isReusable()) {
-                if (ageNanos >= FileLimits.REFRESH_NANOS) {
-                    start(lookup);
+            if (ageNanos < FileLimits.CACHE_NANOS
+                    && entry.result().isReusable()
+                    && lookup.root().isKnownToLack(entry.absent())) {
+                if (ageNanos >= FileLimits.REFRESH_NANOS && !inFlight.containsKey(lookup)) {
+                    start(lookup, new LinkedHashSet<>());
                 }
                 return handler.handle(request, entry.result());
             }
             discard(entries.remove(lookup));
         }
         request.count(FileCounter.CACHE_MISSES);
-        Set<Waiter> waiters = start(lookup);
+        Set<Waiter> waiters = inFlight.get(lookup);
+        boolean isLate = waiters != null;
         if (waiters == null) {
-            return handler.handle(request, Failed.BUSY);
+            waiters = new LinkedHashSet<>();
+            if (!start(lookup, waiters)) {
+                return handler.handle(request, Failed.BUSY);
+            }
         }
-        var waiter = new Waiter(waiters, request, handler);
+        var waiter = new Waiter(waiters, request, handler, isLate);
         waiters.add(waiter);
         long untilNanos = request.nowNanos() + FileLimits.DISK_TIMEOUT_NANOS;
         return new FilterResult.Suspend(lookup.root().queue(), untilNanos, Failed.BUSY.response(), waiter);
     }
 
-    /** Starts a lookup unless it is in flight. Returns its waiters, or null if the root's queue is full. */
-    private @Nullable Set<Waiter> start(FileLookup lookup) {
-        Set<Waiter> waiters = inFlight.get(lookup);
-        if (waiters == null && lookup.root().offer(() -> runOnDiskThread(lookup))) {
-            waiters = new LinkedHashSet<>();
+    /** Starts a lookup that is not in flight. Returns false if the root's queue is full. */
+    private boolean start(FileLookup lookup, Set<Waiter> waiters) {
+        boolean isStarted = lookup.root().offer(() -> runOnDiskThread(lookup));
+        if (isStarted) {
             inFlight.put(lookup, waiters);
         }
-        return waiters;
+        return isStarted;
     }
 
     private void runOnDiskThread(FileLookup lookup) {
-        long startedNanos = System.nanoTime();
-        FileLookupResult result = run(lookup);
+        Entry entry = run(lookup);
         try {
-            loop.execute(() -> complete(lookup, result, startedNanos));
+            loop.execute(() -> complete(lookup, entry));
         } catch (RejectedExecutionException _) {
-            result.release();
+            entry.result().release();
         }
     }
 
-    private static FileLookupResult run(FileLookup lookup) {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+    private static Entry run(FileLookup lookup) {
+        long startedNanos = System.nanoTime();
+        FileLookupResult result = Failed.CHANGING;
+        List<String> absent = List.of();
+        for (int attempt = 0; attempt < ATTEMPTS && result.equals(Failed.CHANGING); attempt++) {
             try {
                 FileRoot.Resolved directory = lookup.root().resolve();
-                return directory == null ? Missing.NO_FILE : lookup.run(directory);
+                result = directory == null ? Missing.NO_FILE : lookup.run(directory);
+                absent = directory == null ? ROOT_ITSELF : directory.absent();
             } catch (FileChangedException _) {
                 // Start over.
             } catch (AccessDeniedException _) {
-                return Forbidden.UNREADABLE;
+                result = Forbidden.UNREADABLE;
             } catch (IOException _) {
-                return Failed.ERROR;
+                result = Failed.ERROR;
             } catch (RuntimeException | OutOfMemoryError e) {
                 LoggerFactory.getLogger(FileCache.class).error("a file lookup failed", e);
-                return Failed.ERROR;
+                result = Failed.ERROR;
             }
         }
-        return Failed.CHANGING;
+        int pathBytes =
+                lookup.pathBytes() + absent.stream().mapToInt(String::length).sum();
+        return new Entry(result, absent, startedNanos, Math.max(MIN_ENTRY_BYTES, pathBytes + result.memoryBytes()));
     }
 
-    private void complete(FileLookup lookup, FileLookupResult result, long startedNanos) {
-        Set<Waiter> waiters = inFlight.remove(lookup);
+    private void complete(FileLookup lookup, Entry entry) {
+        Set<Waiter> waiters = Objects.requireNonNull(inFlight.remove(lookup));
         discard(entries.remove(lookup));
-        if (!closed && result.isReusable()) {
-            int bytes = Math.max(MIN_ENTRY_BYTES, lookup.pathBytes() + result.memoryBytes());
-            store(lookup, new Entry(result, startedNanos, bytes));
+        if (!closed && lookup.isCacheable() && entry.result().isReusable()) {
+            store(lookup, entry);
         }
-        if (waiters != null) {
-            // A copy, because a request that completes at once removes its waiter.
-            List.copyOf(waiters).forEach(waiter -> waiter.resume(result));
+        // Checked at most once, and only if a request has joined the run.
+        boolean suitsAll = waiters.stream().noneMatch(waiter -> waiter.isLate)
+                || (lookup.isCacheable() && lookup.root().isKnownToLack(entry.absent()));
+        for (Waiter waiter : List.copyOf(waiters)) {
+            if (suitsAll || !waiter.isLate) {
+                waiter.resume(entry.result());
+            }
+            waiter.isLate = false;
         }
-        result.release();
+        entry.result().release();
+        if (!waiters.isEmpty() && !start(lookup, waiters)) {
+            List.copyOf(waiters).forEach(waiter -> waiter.resume(Failed.BUSY));
+        }
     }
 
     private void store(FileLookup lookup, Entry entry) {
@@ -193,8 +217,11 @@ final class FileCache {
         private final RouteCounters counters;
         private final Handler handler;
         private @Nullable FileLookupResult result;
+        /** Whether the run in flight may have begun before the request arrived. */
+        private boolean isLate;
 
-        Waiter(Set<Waiter> waiters, FilterContext request, Handler handler) {
+        Waiter(Set<Waiter> waiters, FilterContext request, Handler handler, boolean isLate) {
+            this.isLate = isLate;
             this.waiters = waiters;
             this.resumer = request.resumer();
             this.counters = request.counters();

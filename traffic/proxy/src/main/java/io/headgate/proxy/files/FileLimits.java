@@ -13,7 +13,7 @@ final class FileLimits {
     /** The memory for their paths and small files. */
     static final long CACHE_BYTES = 16 << 20;
 
-    /** The age at which a lookup is no longer used, and so the longest time for which a change goes unnoticed. */
+    /** The age at which a lookup is no longer used, and so the longest time for which a rewrite goes unnoticed. */
     static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The age at which a request repeats a lookup in the background, so that requests for a busy file never wait. */
@@ -39,6 +39,17 @@ final class FileLimits {
 
     /** The ranges in one request. Each costs a system call or a seek; a request for more gets the whole file. */
     static final int RANGES = 32;
+
+    /**
+     * The memory for the directory listings that are being built, and so the size of the largest. It scales with the
+     * heap. An entry takes about 100 bytes and its name.
+     */
+    static final long LISTING_BYTES = 64 << 20;
+
+    /** The threads that read directories for listings. They are not those for files, which a flood would occupy. */
+    static final int LISTING_THREADS = 8;
+
+    static final int LISTING_THREADS_PER_ROOT = 2;
 
     private FileLimits() {}
 }

@@ -9,6 +9,11 @@ interface FileLookup {
     /** Returns the length of the paths that a client has chosen, which count towards the cache's size. */
     int pathBytes();
 
+    /** Returns whether a request may use the result of a run that began before it arrived. */
+    default boolean isCacheable() {
+        return true;
+    }
+
     /** Runs on a disk thread. The caller releases the result. */
     FileLookupResult run(FileRoot.Resolved directory) throws IOException;
 }

@@ -13,8 +13,8 @@ sealed interface FileLookupResult
                 FileLookupResult.Missing,
                 FileLookupResult.Forbidden,
                 FileLookupResult.Failed {
-    /** A file or directory that was not opened. */
-    record Exists() implements FileLookupResult {}
+    /** A file or directory that was not opened, and the real path of its root. */
+    record Exists(String realRoot) implements FileLookupResult {}
 
     /** A directory for a request whose path lacks the final slash, or a regular file for one that has it. */
     record WrongSlash() implements FileLookupResult {}
@@ -27,8 +27,8 @@ sealed interface FileLookupResult
      */
     record Index(@Nullable String directory, String name) implements FileLookupResult {}
 
-    /** A directory that has none of the index files. */
-    record NoIndex() implements FileLookupResult {}
+    /** A directory that has none of the index files. Its path is below the root, and has a final slash. */
+    record NoIndex(String path) implements FileLookupResult {}
 
     record Missing(String reason) implements FileLookupResult {
         static final Missing NO_FILE = new Missing("no-file");
@@ -58,6 +58,6 @@ sealed interface FileLookupResult
 
     /** Returns whether another request may use this result, as far as a non-blocking check can determine. */
     default boolean isReusable() {
-        return !(this instanceof Failed);
+        return !(this instanceof Failed || this instanceof Forbidden);
     }
 }

@@ -1,9 +1,11 @@
 package io.headgate.proxy.files;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Access to the file system in two steps, so that a file is checked before it is opened. All methods may block. */
+/** Access to the file system in two steps, so that a file is checked before it is opened. Methods may block unless noted. */
 interface FileOpener {
     /**
      * Follows an absolute path to its target, without opening that. Returns null if there is none.
@@ -12,6 +14,11 @@ interface FileOpener {
      */
     @Nullable
     Target find(String path) throws IOException;
+
+    /** Returns whether an absolute path has no target now, or false if finding that out could block. Does not block. */
+    default boolean isKnownToBeMissing(String path) {
+        return false;
+    }
 
     /** The kind of a {@link Target}. */
     enum Kind {
@@ -28,8 +35,14 @@ interface FileOpener {
 
         Kind kind() throws IOException;
 
-        /** Returns the time of its last modification, in whole seconds of Unix time. */
-        long modifiedSeconds() throws IOException;
+        FileVersion version() throws IOException;
+
+        /**
+         * Opens this object, which must be a directory. The caller closes the result.
+         *
+         * @throws java.nio.file.AccessDeniedException if it may not be read
+         */
+        DirectoryStream<Path> entries() throws IOException;
 
         /**
          * Opens this very object, which must be a regular file.

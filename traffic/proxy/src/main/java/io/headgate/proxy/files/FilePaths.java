@@ -101,6 +101,16 @@ final class FilePaths {
         return Path.of(URI.create("file://" + encode(absoluteName.replaceAll("/{2,}", "/"))));
     }
 
+    /** Returns the bytes of the last name in an absolute path. May block. */
+    static String lastName(Path path) {
+        String text = String.valueOf(path.getFileName());
+        if (text.chars().allMatch(c -> c < 0x80)) {
+            return text;
+        }
+        String whole = ofPath(path);
+        return whole.substring(whole.lastIndexOf('/') + 1);
+    }
+
     /** Returns the bytes of an absolute path. May block. */
     static String ofPath(Path path) {
         String name = unescape(path.toUri().getRawPath());

@@ -2,6 +2,7 @@ package io.headgate.proxy.files;
 
 import io.headgate.http.RequestHead;
 import io.headgate.http.RequestMethod;
+import io.headgate.proxy.filter.BufferedResponse;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.ResponseSource;

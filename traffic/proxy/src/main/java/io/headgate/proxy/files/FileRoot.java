@@ -3,6 +3,7 @@ package io.headgate.proxy.files;
 import io.headgate.proxy.filter.RequestQueue;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,21 @@ public final class FileRoot {
         return queue;
     }
 
+    /** Returns the directory as it is configured. */
+    String directory() {
+        return directory;
+    }
+
+    /** Returns whether paths below the root are certain to have no target now. Does not block. */
+    boolean isKnownToLack(List<String> paths) {
+        for (int i = 0; i < paths.size(); i++) {
+            if (!opener.get().isKnownToBeMissing(directory + paths.get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Runs {@code work} on a disk thread, or returns false if too much is waiting for this root. */
     boolean offer(Runnable work) {
         return DiskThreads.SHARED.offer(directory, work);
@@ -59,10 +75,20 @@ public final class FileRoot {
     /** The root during one lookup, which thus sees one release even if a deployment swaps the link. Blocks. */
     final class Resolved {
         private final String realDirectory;
+        private final List<String> absent = new ArrayList<>();
         private boolean sawEscape;
 
         private Resolved(String realDirectory) {
             this.realDirectory = realDirectory;
+        }
+
+        String realDirectory() {
+            return realDirectory;
+        }
+
+        /** Returns the paths for which {@link #find} found nothing. Creating one may change the lookup's result. */
+        List<String> absent() {
+            return List.copyOf(absent);
         }
 
         /**
@@ -72,6 +98,18 @@ public final class FileRoot {
          */
         FileOpener.@Nullable Target find(String path) throws IOException {
             FileOpener.Target target = opener.get().find(realDirectory + path);
+            if (target == null) {
+                absent.add(path);
+            }
+            return confined(target);
+        }
+
+        /** Like {@link #find}, for a path whose creation need not be noticed at once. */
+        FileOpener.@Nullable Target findOptional(String path) throws IOException {
+            return confined(opener.get().find(realDirectory + path));
+        }
+
+        private FileOpener.@Nullable Target confined(FileOpener.@Nullable Target target) throws IOException {
             if (target == null) {
                 return null;
             }

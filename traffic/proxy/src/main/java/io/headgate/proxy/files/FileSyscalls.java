@@ -29,6 +29,9 @@ final class FileSyscalls {
     private static final int O_CLOEXEC = 0x80000;
     private static final int AT_EMPTY_PATH = 0x1000;
     private static final int PATH_MAX = 4096;
+    private static final int AT_FDCWD = -100;
+    private static final int SYS_OPENAT2 = 437;
+    private static final int RESOLVE_CACHED = 0x20;
 
     /** {@code STATX_TYPE | STATX_MTIME | STATX_SIZE}. */
     private static final int STATX_MASK = 0x241;
@@ -46,6 +49,12 @@ final class FileSyscalls {
 
     private static final MethodHandle OPEN = CLibrary.linkWithErrno(
             "open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), Linker.Option.firstVariadicArg(2));
+    /** The C library has no wrapper for {@code openat2}. */
+    private static final MethodHandle OPENAT2 = CLibrary.linkWithErrno(
+            "syscall",
+            FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG),
+            Linker.Option.firstVariadicArg(1));
+
     private static final MethodHandle CLOSE = CLibrary.link("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
     private static final MethodHandle READLINK =
             CLibrary.link("readlink", FunctionDescriptor.of(JAVA_LONG, ADDRESS, ADDRESS, JAVA_LONG));
@@ -55,6 +64,10 @@ final class FileSyscalls {
             "preadv2", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT, JAVA_LONG, JAVA_INT));
 
     private static final MemorySegment EMPTY_PATH = Arena.global().allocateFrom("");
+
+    /** A {@code struct open_how}: the flags, the mode, and the rules for resolving the path. */
+    private static final MemorySegment FIND_CACHED =
+            Arena.global().allocateFrom(JAVA_LONG, O_PATH | O_CLOEXEC, 0, RESOLVE_CACHED);
 
     /** The result of {@link #stat}. */
     record Attributes(FileOpener.Kind kind, FileVersion version) {}
@@ -69,6 +82,22 @@ final class FileSyscalls {
             return fd < 0 ? -Errno.read(callState) : fd;
         } catch (Throwable e) {
             throw new IllegalStateException("open", e);
+        }
+    }
+
+    /**
+     * Like {@link #open} with {@code O_PATH}, but never blocks: it fails with {@code EAGAIN} unless the kernel's cache
+     * of names decides the result, and with another error before Linux 5.12.
+     */
+    static int findCached(String path) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment callState = Errno.allocate(arena);
+            MemorySegment name = arena.allocateFrom(path, ISO_8859_1);
+            int fd = (int) (long) OPENAT2.invokeExact(
+                    callState, (long) SYS_OPENAT2, (long) AT_FDCWD, name, FIND_CACHED, FIND_CACHED.byteSize());
+            return fd < 0 ? -Errno.read(callState) : fd;
+        } catch (Throwable e) {
+            throw new IllegalStateException("openat2", e);
         }
     }
 

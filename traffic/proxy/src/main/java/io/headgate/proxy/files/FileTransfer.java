@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Where the connection allows it, a disk thread reads a window ahead and the loop sends that with {@code sendfile}.
  * Otherwise the loop copies chunks from the page cache, and leaves those that are not there to a disk thread. Each step
- * checks that the file is unchanged, so a file that is written in place fails the response instead of mixing versions.
+ * checks the file, so that one that is written in place fails the response instead of mixing versions. One that is
+ * appended to is sent up to the length in the head.
  */
 final class FileTransfer implements ResponseSource {
     private static final int WINDOW_BYTES = 2 << 20;
@@ -180,7 +181,7 @@ final class FileTransfer implements ResponseSource {
         int count = pageCache.readCached(chunk.nioBuffer(0, wanted), position);
         if (count == 0 || pageCache.isKnownToHaveChanged()) {
             chunk.release();
-            readOnDiskThread(out); // which also reports a change
+            readOnDiskThread(out); // which also tells an append from a rewrite
         } else {
             sendChunk(out, chunk.writerIndex(count));
         }
@@ -198,7 +199,7 @@ final class FileTransfer implements ResponseSource {
         ByteBuf chunk = allocator.directBuffer(wanted);
         try {
             int count = file.read(chunk.nioBuffer(0, wanted), from);
-            if (count == 0 || file.hasChanged()) {
+            if (count == 0 || file.isRewritten()) {
                 throw new FileChangedException();
             }
             return chunk.writerIndex(count).retain();
@@ -296,7 +297,7 @@ final class FileTransfer implements ResponseSource {
         /** Netty calls this before every {@code sendfile}, and closes the connection if it throws. */
         @Override
         public void open() throws IOException {
-            if (pageCache.isKnownToHaveChanged()) {
+            if (pageCache.isKnownToBeRewritten()) {
                 changed = true;
                 counters.add(FileCounter.FAILED, 1);
                 throw new FileChangedException();

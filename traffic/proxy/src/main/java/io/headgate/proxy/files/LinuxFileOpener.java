@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,6 +45,15 @@ final class LinuxFileOpener implements FileOpener {
         };
     }
 
+    @Override
+    public boolean isKnownToBeMissing(String path) {
+        int fd = FileSyscalls.findCached(path);
+        if (fd >= 0) {
+            FileSyscalls.close(fd);
+        }
+        return fd == -ENOENT;
+    }
+
     private static int checked(int fd) throws IOException {
         if (fd >= 0) {
             return fd;
@@ -78,8 +89,14 @@ final class LinuxFileOpener implements FileOpener {
         }
 
         @Override
-        public long modifiedSeconds() throws IOException {
-            return attributes(fd).version().modifiedSeconds();
+        public FileVersion version() throws IOException {
+            return attributes(fd).version();
+        }
+
+        @Override
+        @SuppressWarnings("StreamResourceLeak") // the caller closes it
+        public DirectoryStream<Path> entries() throws IOException {
+            return Files.newDirectoryStream(Path.of(procPath(fd)));
         }
 
         @Override
@@ -105,12 +122,14 @@ final class LinuxFileOpener implements FileOpener {
 
         private final int fd;
         private final FileVersion version;
+        private final RewriteDetector rewrites;
         /** Opened at the first read-ahead: Netty's sendfile needs a channel, and the JDK wraps no descriptor in one. */
         private final AtomicReference<@Nullable FileChannel> channel = new AtomicReference<>();
 
-        DescriptorFile(int fd, FileVersion version) {
+        DescriptorFile(int fd, FileVersion version) throws IOException {
             this.fd = fd;
             this.version = version;
+            rewrites = new RewriteDetector(version, this::read);
         }
 
         @Override
@@ -133,17 +152,23 @@ final class LinuxFileOpener implements FileOpener {
         }
 
         @Override
-        public boolean hasChanged() {
-            return differs(FileSyscalls.stat(fd, FileSyscalls.AT_STATX_SYNC_AS_STAT));
+        public boolean isRewritten() {
+            return isRewritten(FileSyscalls.stat(fd, FileSyscalls.AT_STATX_SYNC_AS_STAT));
         }
 
         @Override
         public boolean isKnownToHaveChanged() {
-            return differs(FileSyscalls.stat(fd, FileSyscalls.AT_STATX_DONT_SYNC));
+            FileSyscalls.Attributes now = FileSyscalls.stat(fd, FileSyscalls.AT_STATX_DONT_SYNC);
+            return now == null || !now.version().equals(version);
         }
 
-        private boolean differs(FileSyscalls.@Nullable Attributes now) {
-            return now == null || !now.version().equals(version);
+        @Override
+        public boolean isKnownToBeRewritten() {
+            return isRewritten(FileSyscalls.stat(fd, FileSyscalls.AT_STATX_DONT_SYNC));
+        }
+
+        private boolean isRewritten(FileSyscalls.@Nullable Attributes now) {
+            return now == null || rewrites.isRewritten(now.version());
         }
 
         @Override
@@ -162,6 +187,9 @@ final class LinuxFileOpener implements FileOpener {
                     step = file.transferTo(position + done, count - done, discard);
                     done += step;
                 } while (step > 0 && done < count);
+            }
+            if (!rewrites.hasSameEnds()) {
+                throw new FileChangedException();
             }
             return file;
         }

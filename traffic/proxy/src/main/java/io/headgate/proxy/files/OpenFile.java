@@ -13,8 +13,8 @@ interface OpenFile extends AutoCloseable {
     /** Reads into a direct buffer. Returns the number of bytes, which is 0 at the end of the file. */
     int read(ByteBuffer into, long position) throws IOException;
 
-    /** Returns whether the file has been written since it was opened. Renaming or removing it does not count. */
-    boolean hasChanged();
+    /** Returns whether the bytes of {@link #version} have changed. Appending, renaming and removing do not count. */
+    boolean isRewritten();
 
     /** Returns the operations for event loops, or null if this system has none. Does not block. */
     @Nullable
@@ -28,8 +28,14 @@ interface OpenFile extends AutoCloseable {
         /** Reads only bytes that are in memory, and returns their number, possibly 0. Does not block. */
         int readCached(ByteBuffer into, long position);
 
-        /** Like {@link OpenFile#hasChanged}, from the attributes in memory. Does not block. */
+        /** Returns whether the attributes in memory show any write, even an append. Does not block. */
         boolean isKnownToHaveChanged();
+
+        /**
+         * Like {@link OpenFile#isRewritten}, from the attributes in memory. Like {@code sendfile}, it reads only bytes
+         * that {@link #readAhead} has brought into memory.
+         */
+        boolean isKnownToBeRewritten();
 
         /** Brings a range into memory, and returns a channel for {@code sendfile} that stays owned by the file. */
         FileChannel readAhead(long position, long count) throws IOException;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -57,8 +58,14 @@ final class PortableFileOpener implements FileOpener {
         }
 
         @Override
-        public long modifiedSeconds() {
-            return versionOf(found).modifiedSeconds();
+        public FileVersion version() {
+            return versionOf(found);
+        }
+
+        @Override
+        @SuppressWarnings("StreamResourceLeak") // the caller closes it
+        public DirectoryStream<Path> entries() throws IOException {
+            return Files.newDirectoryStream(path);
         }
 
         @Override
@@ -68,7 +75,7 @@ final class PortableFileOpener implements FileOpener {
                 if (!path.toRealPath().equals(path) || !isSameFile(attributes(path))) {
                     throw new FileChangedException();
                 }
-                return new ChannelFile(this, channel, versionOf(found));
+                return new ChannelFile(this, channel, version(), new RewriteDetector(version(), channel::read));
             } catch (IOException e) {
                 channel.close();
                 throw e;
@@ -83,7 +90,9 @@ final class PortableFileOpener implements FileOpener {
         public void close() {}
     }
 
-    private record ChannelFile(ResolvedTarget target, FileChannel channel, FileVersion version) implements OpenFile {
+    private record ChannelFile(
+            ResolvedTarget target, FileChannel channel, FileVersion version, RewriteDetector rewrites)
+            implements OpenFile {
         @Override
         public int read(ByteBuffer into, long position) throws IOException {
             return Math.max(0, channel.read(into, position));
@@ -91,13 +100,13 @@ final class PortableFileOpener implements FileOpener {
 
         /** A channel reveals only its size, so the time comes from the path for as long as that leads to this file. */
         @Override
-        public boolean hasChanged() {
+        public boolean isRewritten() {
             try {
                 if (channel.size() != version.size()) {
-                    return true;
+                    return !rewrites.hasSameEnds();
                 }
                 BasicFileAttributes now = attributes(target.path());
-                return target.isSameFile(now) && !versionOf(now).equals(version);
+                return target.isSameFile(now) && rewrites.isRewritten(versionOf(now));
             } catch (NoSuchFileException _) {
                 return false;
             } catch (IOException _) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param site compared by identity
  * @param paths the decoded path for each of the site's candidates, or {@link #UNSERVABLE}
  * @param endsInSlash whether the request's path does
- * @param encodings those that the client accepts, best first
+ * @param encodings those that the client may get, best first
  */
 record SiteLookup(StaticSite site, List<String> paths, boolean endsInSlash, List<PrecompressedEncoding> encodings)
         implements FileLookup {
@@ -57,21 +57,28 @@ record SiteLookup(StaticSite site, List<String> paths, boolean endsInSlash, List
                 return open(directory, path, target);
             }
         }
+        if (kind == null && site.isAlwaysPrecompressed() && !slash && !candidate.fileOnly()) {
+            return openVariant(directory, path, /* original= */ null);
+        }
         if (kind != Kind.DIRECTORY) {
             boolean mayDropSlash = site.canonicalRedirects() && endsInSlash && !candidate.literal();
             return mayDropSlash && slash && directory.isRegularFile(FilePaths.withoutFinalSlashes(path))
                     ? new FileLookupResult.WrongSlash()
                     : null;
         }
-        if (site.index().isEmpty() || (candidate.fileOnly() && !slash)) {
+        boolean isListed = site.listing() != null;
+        if ((site.index().isEmpty() && !isListed) || (candidate.fileOnly() && !slash)) {
             return null;
         }
         String withSlash = slash ? path : path + "/";
         if (endsInSlash || candidate.literal()) {
-            return findIndex(directory, candidate, withSlash);
+            FileLookupResult index = findIndex(directory, candidate, withSlash);
+            // The links of a listing are relative.
+            boolean needsSlash = isListed && !endsInSlash && index instanceof FileLookupResult.NoIndex;
+            return needsSlash ? new FileLookupResult.WrongSlash() : index;
         }
-        return site.canonicalRedirects() && !hasIndex(directory, withSlash)
-                ? new FileLookupResult.NoIndex()
+        return site.canonicalRedirects() && !isListed && !hasIndex(directory, withSlash)
+                ? new FileLookupResult.NoIndex(withSlash)
                 : new FileLookupResult.WrongSlash();
     }
 
@@ -99,31 +106,40 @@ record SiteLookup(StaticSite site, List<String> paths, boolean endsInSlash, List
                 return open(directory, path + name, target);
             }
         }
-        return new FileLookupResult.NoIndex();
+        return new FileLookupResult.NoIndex(path);
     }
 
     private FileLookupResult open(FileRoot.Resolved directory, String path, Target original) throws IOException {
+        FileLookupResult variant = openVariant(directory, path, original);
+        return variant == null ? load(original, path, /* encoding= */ null) : variant;
+    }
+
+    private @Nullable FileLookupResult openVariant(FileRoot.Resolved directory, String path, @Nullable Target original)
+            throws IOException {
         for (PrecompressedEncoding encoding : encodings) {
-            try (Target variant = directory.find(path + encoding.suffix())) {
+            String name = path + encoding.suffix();
+            try (Target variant = original == null ? directory.find(name) : directory.findOptional(name)) {
                 // In whole seconds, because some compressors copy the original's time without its fraction.
                 if (variant != null
                         && variant.kind() == Kind.REGULAR_FILE
-                        && variant.modifiedSeconds() >= original.modifiedSeconds()) {
+                        && (original == null
+                                || variant.version().modifiedSeconds()
+                                        >= original.version().modifiedSeconds())) {
                     return load(variant, path, encoding);
                 }
             } catch (AccessDeniedException _) {
                 // The next variant, or the original, may be readable.
             }
         }
-        return load(original, path, /* encoding= */ null);
+        return null;
     }
 
     private FileLookupResult load(Target target, String path, @Nullable PrecompressedEncoding encoding)
             throws IOException {
         String contentType = site.types().contentType(path);
         OpenFile file = target.open();
-        var headers = new FileHeaders(
-                file.version(), contentType, encoding, !site.precompressed().isEmpty());
+        boolean varies = site.precompressed().size() > (site.isAlwaysPrecompressed() ? 1 : 0);
+        var headers = new FileHeaders(file.version(), contentType, encoding, varies);
         if (file.version().size() > FileLimits.SMALL_FILE_BYTES) {
             return LargeFile.adopt(headers, file, site.root());
         }

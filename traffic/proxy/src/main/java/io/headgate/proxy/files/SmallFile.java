@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.headgate.http.RequestMethod;
 import io.headgate.http.ResponseHead;
+import io.headgate.proxy.filter.BufferedResponse;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.ResponseSource;
 import io.netty.buffer.Unpooled;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A file whose content is in memory. */
@@ -31,13 +31,8 @@ final class SmallFile implements StaticFile {
     static SmallFile read(FileHeaders headers, OpenFile file) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment content = arena.allocate(headers.size());
-            ByteBuffer buffer = content.asByteBuffer();
-            while (buffer.hasRemaining()) {
-                if (file.read(buffer, buffer.position()) == 0) {
-                    throw new FileChangedException();
-                }
-            }
-            if (file.hasChanged()) {
+            RewriteDetector.readFully(file::read, content.asByteBuffer(), 0);
+            if (file.isRewritten()) {
                 throw new FileChangedException();
             }
             return new SmallFile(headers, content.toArray(ValueLayout.JAVA_BYTE));

@@ -14,6 +14,7 @@ import io.headgate.proxy.template.Template;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the files of one route. Immutable. */
@@ -58,14 +59,21 @@ public final class StaticFileFilter implements HttpFilter {
             boolean servable = name != null && (site.servesHidden() || !FilePaths.isHidden(name));
             paths.add(servable ? name : SiteLookup.UNSERVABLE);
         }
-        var lookup = new SiteLookup(site, paths, requestPath.endsWith("/"), acceptedEncodings(request.head()));
+        var lookup = new SiteLookup(site, paths, requestPath.endsWith("/"), encodings(request.head()));
         return request.local(FileCache.LOCAL)
                 .lookUp(request, found == null ? lookup : new ExistenceLookup(lookup), handler);
     }
 
-    private List<PrecompressedEncoding> acceptedEncodings(RequestHead head) {
+    /** Returns the encodings in which the client may get a file, best first. */
+    private List<PrecompressedEncoding> encodings(RequestHead head) {
         String header = site.precompressed().isEmpty() ? null : Preconditions.header(head, HeaderId.ACCEPT_ENCODING);
-        return header == null ? List.of() : PrecompressedEncoding.accepted(site.precompressed(), header);
+        List<PrecompressedEncoding> accepted =
+                header == null ? List.of() : PrecompressedEncoding.accepted(site.precompressed(), header);
+        return site.isAlwaysPrecompressed()
+                ? Stream.concat(accepted.stream(), site.precompressed().stream())
+                        .distinct()
+                        .toList()
+                : accepted;
     }
 
     private FilterResult decide(FilterContext request, FileLookupResult result) {
@@ -89,8 +97,7 @@ public final class StaticFileFilter implements HttpFilter {
                 var target = new InternalRedirect(path, /* query= */ null, /* route= */ null);
                 yield new FilterResult.Reroute(target, /* listener= */ null);
             }
-            case FileLookupResult.NoIndex _ ->
-                noIndex == null ? respondOrPass(request, NO_INDEX) : noIndex.onRequest(request);
+            case FileLookupResult.NoIndex(var path) -> withoutIndex(request, path);
             case FileLookupResult.Missing(var reason) -> missing(request, reason);
             case FileLookupResult.Failed(var response) -> {
                 request.count(FileCounter.FAILED);
@@ -101,6 +108,15 @@ public final class StaticFileFilter implements HttpFilter {
                 yield Objects.requireNonNull(found).onRequest(request);
             }
         };
+    }
+
+    private FilterResult withoutIndex(FilterContext request, String path) {
+        ListingFormat format = site.listing();
+        if (format != null && reads(request)) {
+            var listing = new DirectoryListing(site.root(), path, format, site.servesHidden());
+            return request.local(DirectoryListings.LOCAL).respond(request, listing, requestPath(request));
+        }
+        return noIndex == null ? respondOrPass(request, NO_INDEX) : noIndex.onRequest(request);
     }
 
     private static FilterResult serve(FilterContext request, StaticFile file) {

@@ -8,19 +8,23 @@ import org.jspecify.annotations.Nullable;
  * The rules by which one route finds a file.
  *
  * @param candidates the paths below the root, of which the first that exists is served
- * @param index the names of a directory's index files; with none, a directory counts as missing
+ * @param index the names of a directory's index files; with none and no listing, a directory counts as missing
+ * @param listing the format in which a directory without an index file is listed; null for none
  * @param redirectsToIndex whether an index file is reached by an internal redirect
  * @param canonicalRedirects whether a final slash is corrected as in Caddy, and not as in nginx
  * @param precompressed in the order of preference
+ * @param isAlwaysPrecompressed whether a variant is sent to every client, and even without its original
  * @param servesHidden whether a name may start with a dot
  */
 public record StaticSite(
         FileRoot root,
         List<Candidate> candidates,
         List<String> index,
+        @Nullable ListingFormat listing,
         boolean redirectsToIndex,
         boolean canonicalRedirects,
         List<PrecompressedEncoding> precompressed,
+        boolean isAlwaysPrecompressed,
         MediaTypes types,
         boolean servesHidden) {
     public StaticSite {

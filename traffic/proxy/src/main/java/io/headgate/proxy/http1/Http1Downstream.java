@@ -16,6 +16,7 @@ import io.headgate.proxy.message.ByteSink;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.message.WebSocketHandshake;
+import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
@@ -977,6 +978,17 @@ public final class Http1Downstream extends ChannelInboundHandlerAdapter
     @Override
     public boolean isBusy() {
         return state != State.HEAD || partial != null || pending != null;
+    }
+
+    @Override
+    public void addTo(ConnectionActivity total) {
+        if (state != State.HEAD) {
+            total.writing++;
+        } else if (isBusy()) {
+            total.reading++;
+        } else {
+            total.waiting++;
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.headgate.http.Trailers;
 import io.headgate.proxy.exchange.Downstream;
 import io.headgate.proxy.io.TimerWheel;
 import io.headgate.proxy.message.LocalResponse;
+import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.upstream.TiedTraffic;
 import io.headgate.proxy.worker.DownstreamConnection;
 import io.headgate.proxy.worker.HttpWorkerListener;
@@ -369,6 +370,12 @@ public final class Http2DownstreamConnection implements Http2Connection.Role, Pr
             connection.ping();
             worker.wheel().arm(timer, System.nanoTime() + DRAIN_PING_TIMEOUT_NANOS);
         }
+    }
+
+    @Override
+    public void addTo(ConnectionActivity total) {
+        total.writing += connection.streamCount();
+        total.waiting += connection.streamCount() == 0 ? 1 : 0;
     }
 
     @Override

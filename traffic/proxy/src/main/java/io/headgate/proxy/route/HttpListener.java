@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param hosts the virtual hosts by name
  * @param externalPort the port that clients connect to, if it is translated to that of {@code bind}; else 0
  * @param passthrough relays the connections for the SNI names that {@code tls} passes through; null if there are none
+ * @param dropsUnderscores whether only request headers whose names are letters, digits and hyphens are kept
  */
 public record HttpListener(
         String name,
@@ -41,7 +42,8 @@ public record HttpListener(
         RouteAction.@Nullable Redirect redirect,
         HostTable<VirtualHost> hosts,
         int externalPort,
-        @Nullable TcpListener passthrough)
+        @Nullable TcpListener passthrough,
+        boolean dropsUnderscores)
         implements Listener {
 
     public HttpListener {
@@ -83,7 +85,8 @@ public record HttpListener(
                 redirect,
                 hosts,
                 /* externalPort= */ 0,
-                /* passthrough= */ null);
+                /* passthrough= */ null,
+                /* dropsUnderscores= */ false);
     }
 
     /** Returns the settings for individual SNI names. */

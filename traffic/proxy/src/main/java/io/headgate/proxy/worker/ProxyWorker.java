@@ -26,6 +26,7 @@ import io.headgate.proxy.route.Listener;
 import io.headgate.proxy.route.ProxySnapshot;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.VirtualHost;
+import io.headgate.proxy.stats.ConnectionActivity;
 import io.headgate.proxy.stats.ListenerStats;
 import io.headgate.proxy.stats.ProxyEvent;
 import io.headgate.proxy.stats.ProxyStats;
@@ -172,6 +173,9 @@ public final class ProxyWorker {
 
         /** Adds its requests, relays or sessions to {@code all}. */
         default void addFollowersTo(List<TiedTraffic> all) {}
+
+        /** Adds its state to {@code total} if it is an HTTP connection. */
+        default void addTo(ConnectionActivity total) {}
 
         /** Closes the connection immediately. */
         void disconnect();

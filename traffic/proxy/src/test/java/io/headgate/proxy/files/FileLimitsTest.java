@@ -202,7 +202,7 @@ final class FileLimitsTest {
         }
 
         @Override
-        public boolean hasChanged() {
+        public boolean isRewritten() {
             return false;
         }
 
@@ -218,6 +218,11 @@ final class FileLimitsTest {
 
         @Override
         public boolean isKnownToHaveChanged() {
+            return false;
+        }
+
+        @Override
+        public boolean isKnownToBeRewritten() {
             return false;
         }
 

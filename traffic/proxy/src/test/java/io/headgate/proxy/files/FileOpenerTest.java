@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Objects;
@@ -135,13 +136,26 @@ final class FileOpenerTest {
         Path page = root.resolve("docs/page");
         Files.setLastModifiedTime(page, FileTime.fromMillis(1_000));
         try (OpenFile file = open("/docs/page")) {
-            assertThat(file.hasChanged()).isFalse();
+            assertThat(file.isRewritten()).isFalse();
             Files.writeString(page, "PUBLIC");
-            assertThat(file.hasChanged()).isTrue();
+            assertThat(file.isRewritten()).isTrue();
         }
         OpenFile file = open("/docs/page");
         Files.move(write("next", "the next version"), page, StandardCopyOption.ATOMIC_MOVE);
-        assertThat(file.hasChanged()).isFalse();
+        assertThat(file.isRewritten()).isFalse();
         assertThat(content(file)).isEqualTo("PUBLIC");
+    }
+
+    @Test
+    void anAppendIsNoRewriteButALongerReplacementIs() throws IOException {
+        for (int size : new int[] {0, 6, 2_048, 2_049, 100_000}) {
+            Path log = Files.writeString(root.resolve("log"), "a".repeat(size));
+            try (OpenFile file = open("/log")) {
+                Files.writeString(log, "more", StandardOpenOption.APPEND);
+                assertThat(file.isRewritten()).isFalse();
+                Files.writeString(log, "b" + "a".repeat(size + 9));
+                assertThat(file.isRewritten()).isEqualTo(size > 0);
+            }
+        }
     }
 }

@@ -84,9 +84,11 @@ final class FileTransferTest {
                 root,
                 List.of(StaticSite.Candidate.REQUEST_PATH),
                 /* index= */ List.of(),
+                /* listing= */ null,
                 /* redirectsToIndex= */ false,
                 /* canonicalRedirects= */ false,
                 /* precompressed= */ List.of(),
+                /* isAlwaysPrecompressed= */ false,
                 types,
                 /* servesHidden= */ false);
         return new StaticFileFilter(site, /* found= */ null, /* fallback= */ null, /* noIndex= */ null);
@@ -196,6 +198,34 @@ final class FileTransferTest {
         InputStream second = get(mode, "/truncated").body();
         sparseFile("truncated", 100_000);
         assertThatIOException().isThrownBy(second::readAllBytes);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFileThatIsAppendedToArrivesWithTheLengthInItsHead(Mode mode) throws Exception {
+        Path log = sparseFile("log", HUGE_BYTES);
+        writeAt(log, HUGE_BYTES - 3, "end");
+        serve(mode);
+
+        InputStream body = get(mode, "/log").body();
+        writeAt(log, HUGE_BYTES, "more");
+
+        body.skipNBytes(HUGE_BYTES - 3);
+        assertThat(body).hasContent("end");
+        assertThat(get(mode, "/log", "range", "bytes=-4").body()).hasContent("more");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFileThatIsOverwrittenByALongerOneFailsTheResponse(Mode mode) throws Exception {
+        Path path = sparseFile("image", HUGE_BYTES);
+        serve(mode);
+
+        InputStream body = get(mode, "/image").body();
+        // One write, so that no check sees the old length with a new time.
+        writeAt(path, HUGE_BYTES - 3, "a longer end");
+
+        assertThatIOException().isThrownBy(() -> body.skipNBytes(HUGE_BYTES));
     }
 
     @ParameterizedTest

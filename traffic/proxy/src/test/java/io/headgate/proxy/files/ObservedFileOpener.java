@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** A file system that counts its use, and that a test can make hang, fail or lose its page cache. Thread-safe. */
 final class ObservedFileOpener implements FileOpener {
     final AtomicInteger opens = new AtomicInteger();
+    final AtomicInteger listings = new AtomicInteger();
+    final AtomicInteger misses = new AtomicInteger();
     final AtomicInteger openFiles = new AtomicInteger();
     final AtomicInteger hanging = new AtomicInteger();
     /** The blocking calls that were made on an event loop. */
@@ -29,7 +33,7 @@ final class ObservedFileOpener implements FileOpener {
         this.real = real;
     }
 
-    /** Makes {@code open} or {@code read} block until {@link #recover}. */
+    /** Makes {@code open}, {@code read}, {@code list} or the return from a {@code miss} block until {@link #recover}. */
     void hang(String call) {
         hangingCall = call;
     }
@@ -59,7 +63,17 @@ final class ObservedFileOpener implements FileOpener {
             throw new IOException("Input/output error");
         }
         Target target = real.find(path);
-        return target == null ? null : new ObservedTarget(target);
+        if (target == null) {
+            misses.incrementAndGet();
+            mayBlock("miss");
+            return null;
+        }
+        return new ObservedTarget(target);
+    }
+
+    @Override
+    public boolean isKnownToBeMissing(String path) {
+        return !isCold && real.isKnownToBeMissing(path);
     }
 
     private final class ObservedTarget implements Target {
@@ -81,8 +95,15 @@ final class ObservedFileOpener implements FileOpener {
         }
 
         @Override
-        public long modifiedSeconds() throws IOException {
-            return target.modifiedSeconds();
+        public FileVersion version() throws IOException {
+            return target.version();
+        }
+
+        @Override
+        public DirectoryStream<Path> entries() throws IOException {
+            mayBlock("list");
+            listings.incrementAndGet();
+            return target.entries();
         }
 
         @Override
@@ -119,9 +140,9 @@ final class ObservedFileOpener implements FileOpener {
         }
 
         @Override
-        public boolean hasChanged() {
+        public boolean isRewritten() {
             mayBlock("stat");
-            return file.hasChanged();
+            return file.isRewritten();
         }
 
         @Override
@@ -153,6 +174,11 @@ final class ObservedFileOpener implements FileOpener {
         @Override
         public boolean isKnownToHaveChanged() {
             return pageCache.isKnownToHaveChanged();
+        }
+
+        @Override
+        public boolean isKnownToBeRewritten() {
+            return pageCache.isKnownToBeRewritten();
         }
 
         @Override

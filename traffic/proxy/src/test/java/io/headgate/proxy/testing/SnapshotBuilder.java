@@ -72,6 +72,7 @@ public final class SnapshotBuilder {
     private HttpListener.Timeouts listenerTimeouts = HttpListener.Timeouts.DEFAULT;
     private CidrSet trusted = CidrSet.NONE;
     private boolean proxyProtocol;
+    private boolean dropsUnderscores;
     private RouteAction.@Nullable Redirect redirect;
     private final List<Special> specials = new ArrayList<>();
 
@@ -280,6 +281,7 @@ public final class SnapshotBuilder {
         HttpListener listener = new HttpListener(
                 LISTENER,
                 bind,
+                /* socketFile= */ null,
                 serverTls,
                 headLimits,
                 maxConnections,
@@ -288,8 +290,16 @@ public final class SnapshotBuilder {
                 trusted,
                 proxyProtocol,
                 redirect,
-                HostTable.of(Map.of("*", host)));
+                HostTable.of(Map.of("*", host)),
+                /* externalPort= */ 0,
+                /* passthrough= */ null,
+                dropsUnderscores);
         return new ProxySnapshot(/* revision= */ 1, List.of(listener), List.of(pool));
+    }
+
+    public SnapshotBuilder dropUnderscores() {
+        dropsUnderscores = true;
+        return this;
     }
 
     private Map.Entry<RouteMatch, Route> route(String name, Special special, Pool pool) {

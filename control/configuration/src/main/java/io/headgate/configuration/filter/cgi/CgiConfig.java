@@ -10,23 +10,35 @@ import org.jspecify.annotations.Nullable;
  * The settings of the route key {@code cgi}.
  *
  * @param root the document root; null if the endpoint gets none
+ * @param resolvesRoot whether the endpoint gets the root with its links resolved
  * @param script the script's path below the root; null to take it from the request's path
  * @param extension ends the segment of the request's path that names the script
  * @param index the script of a directory
+ * @param keepEmpty the variables that are sent even if they are empty
  */
 public record CgiConfig(
         @Nullable Path root,
+        boolean resolvesRoot,
         @Nullable TemplateConfig script,
         String extension,
         String index,
         IfMissing ifMissing,
-        List<Variable> variables) {
+        List<Variable> variables,
+        List<String> keepEmpty) {
     /** The settings of a route without the key. */
     static final CgiConfig DEFAULT = new CgiConfig(
-            /* root= */ null, /* script= */ null, ".php", "index.php", new IfMissing.Status(404), List.of());
+            /* root= */ null,
+            /* resolvesRoot= */ false,
+            /* script= */ null,
+            ".php",
+            "index.php",
+            new IfMissing.Status(404),
+            /* variables= */ List.of(),
+            /* keepEmpty= */ List.of());
 
     public CgiConfig {
         variables = List.copyOf(variables);
+        keepEmpty = List.copyOf(keepEmpty);
     }
 
     /** Returns whether a FastCGI endpoint can be used with these settings: a script is checked below a root. */
@@ -44,7 +56,7 @@ public record CgiConfig(
         record Forward() implements IfMissing {}
     }
 
-    /** A variable that replaces or joins the standard ones. An empty value removes it. */
+    /** A variable that replaces or joins the standard ones. An empty value removes it, unless it is kept. */
     public sealed interface Variable {
         String name();
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.headgate.base.AddressText;
 import io.headgate.configuration.filter.cgi.CgiConfig.Variable;
 import io.headgate.http.RequestHead;
+import io.headgate.proxy.cgi.CgiVariables;
 import io.headgate.proxy.filter.AuthenticatedUser;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.message.RequestOrigin;
@@ -13,10 +14,13 @@ import io.headgate.proxy.template.Template;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +35,16 @@ final class CgiEnvironment {
     /** Empty if there is none. */
     private final String root;
 
+    private final boolean resolvesRoot;
+    private final List<String> keepEmpty;
+
     private final Map<String, String> literals = new LinkedHashMap<>();
+    /** The literals that name a root which is resolved, each as the parts between its occurrences. */
+    private final Map<String, List<String>> aroundRoot = new LinkedHashMap<>();
+
+    /** The templates that start with a root which is resolved. */
+    private final Set<String> belowRoot = new HashSet<>();
+
     private final Map<String, Template> templates = new LinkedHashMap<>();
 
     CgiEnvironment(CgiConfig config) {
@@ -42,6 +55,22 @@ final class CgiEnvironment {
                 case Variable.Templated(var name, var value) -> templates.put(name, value.compile());
             }
         }
+        resolvesRoot = config.resolvesRoot();
+        keepEmpty = config.keepEmpty();
+        if (resolvesRoot) {
+            // Not as a part of another path: /srv/app is not in /srv/app2 or /mnt/srv/app.
+            Pattern wholeRoot = Pattern.compile("(?<![\\w./-])" + Pattern.quote(root) + "(?![\\w.-])");
+            literals.forEach((name, value) -> {
+                if (wholeRoot.matcher(value).find()) {
+                    aroundRoot.put(name, List.of(wholeRoot.split(value, -1)));
+                }
+            });
+            templates.forEach((name, template) -> {
+                if (wholeRoot.matcher(template.text()).lookingAt()) {
+                    belowRoot.add(name);
+                }
+            });
+        }
     }
 
     /** Returns configured text as variables carry it: one character per byte of UTF-8. */
@@ -49,33 +78,39 @@ final class CgiEnvironment {
         return new String(text.getBytes(UTF_8), ISO_8859_1);
     }
 
-    /** Returns the variables for a uwsgi endpoint, or null if a template's value is unsafe. */
+    /**
+     * Returns the variables for a uwsgi endpoint, or null if a template's value is unsafe.
+     *
+     * @param realRoot the root without links; ignored unless the route resolves it
+     */
     @Nullable
-    Map<String, String> forUwsgi(FilterContext request) {
-        return withConfigured(common(request), request);
+    Map<String, String> forUwsgi(FilterContext request, String realRoot) {
+        String documentRoot = resolvesRoot ? realRoot : root;
+        return withConfigured(common(request, documentRoot), request, documentRoot);
     }
 
-    /** Returns the variables for a FastCGI endpoint, or null if a template's value is unsafe. */
+    /** Like {@link #forUwsgi}, for a FastCGI endpoint. */
     @Nullable
-    Map<String, String> forFastCgi(FilterContext request, ScriptPath script) {
-        Map<String, String> variables = common(request);
+    Map<String, String> forFastCgi(FilterContext request, String realRoot, ScriptPath script) {
+        String documentRoot = resolvesRoot ? realRoot : root;
+        Map<String, String> variables = common(request, documentRoot);
         variables.put("GATEWAY_INTERFACE", "CGI/1.1");
         variables.put("SERVER_SOFTWARE", "headgate");
         variables.put("SERVER_ADDR", AddressText.of(request.listenerAddress().getAddress()));
         // PHP built with cgi.force_redirect runs nothing without it.
         variables.put("REDIRECT_STATUS", "200");
         variables.put("SCRIPT_NAME", script.name());
-        variables.put("SCRIPT_FILENAME", root + script.name());
+        variables.put("SCRIPT_FILENAME", documentRoot + script.name());
         variables.put("DOCUMENT_URI", script.name());
         variables.put("PATH_INFO", script.pathInfo());
-        return withConfigured(variables, request);
+        return withConfigured(variables, request, documentRoot);
     }
 
-    private Map<String, String> common(FilterContext request) {
+    private static Map<String, String> common(FilterContext request, String documentRoot) {
         RequestOrigin origin = request.origin();
         Map<String, String> variables = LinkedHashMap.newLinkedHashMap(24);
         variables.put("REQUEST_URI", request.originalTarget());
-        variables.put("DOCUMENT_ROOT", root);
+        variables.put("DOCUMENT_ROOT", documentRoot);
         // CGI's grammar requires a minor version.
         variables.put("SERVER_PROTOCOL", request.protocol().equals("HTTP/2") ? "HTTP/2.0" : request.protocol());
         variables.put("REQUEST_SCHEME", origin.isSecure() ? "https" : "http");
@@ -124,8 +159,10 @@ final class CgiEnvironment {
         }
     }
 
-    private @Nullable Map<String, String> withConfigured(Map<String, String> variables, FilterContext request) {
+    private @Nullable Map<String, String> withConfigured(
+            Map<String, String> variables, FilterContext request, String documentRoot) {
         variables.putAll(literals);
+        aroundRoot.forEach((name, parts) -> variables.put(name, String.join(documentRoot, parts)));
         for (Map.Entry<String, Template> template : templates.entrySet()) {
             String value = template.getValue().expand(request);
             if (value != null && PATHS.contains(template.getKey())) {
@@ -134,7 +171,12 @@ final class CgiEnvironment {
             if (value == null) {
                 return null;
             }
-            variables.put(template.getKey(), value);
+            boolean startsWithRoot = belowRoot.contains(template.getKey()) && value.startsWith(root);
+            variables.put(template.getKey(), startsWithRoot ? documentRoot + value.substring(root.length()) : value);
+        }
+        for (String name : keepEmpty) {
+            variables.replace(name, "", CgiVariables.EMPTY);
+            variables.putIfAbsent(name, CgiVariables.EMPTY_IF_ABSENT);
         }
         return variables;
     }

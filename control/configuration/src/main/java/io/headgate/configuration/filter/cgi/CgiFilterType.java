@@ -66,13 +66,19 @@ public final class CgiFilterType implements RouteFilterType<CgiConfig> {
     private static @Nullable CgiConfig settings(YamlSection section, RouteScope scope) {
         CgiConfig defaults = CgiConfig.DEFAULT;
         IfMissing ifMissing = section.read("if-missing", defaults.ifMissing(), value -> ifMissing(value, scope));
-        Path root = section.read(
-                "root", ifMissing instanceof IfMissing.Forward ? CgiFilterType::remoteRoot : scope::exposedDirectory);
+        boolean resolvesRoot = section.flag("resolve-root", false);
+        boolean isRemote = ifMissing instanceof IfMissing.Forward && !resolvesRoot;
+        Path root = section.read("root", isRemote ? CgiFilterType::remoteRoot : scope::exposedDirectory);
+        if (resolvesRoot && !section.has("root")) {
+            section.conflict("resolve-root", "requires root");
+            resolvesRoot = false;
+        }
         TemplateConfig script =
                 section.read("script", value -> TemplateConfig.read(value, Template.Kind.PATH, scope.match()));
         String extension = section.read("extension", defaults.extension(), value -> value.text(EXTENSION));
         String index = section.read("index", defaults.index(), value -> value.text(INDEX));
         List<Variable> variables = section.read("variables", List.of(), value -> variables(value, scope));
+        List<String> keepEmpty = section.list("keep-empty", name -> name.text(NAME));
         if (!section.has("if-missing")
                 && variables.stream().anyMatch(variable -> variable.name().equals("SCRIPT_FILENAME"))) {
             section.conflict(
@@ -82,7 +88,7 @@ public final class CgiFilterType implements RouteFilterType<CgiConfig> {
         }
         return root == null && section.has("root")
                 ? null
-                : new CgiConfig(root, script, extension, index, ifMissing, variables);
+                : new CgiConfig(root, resolvesRoot, script, extension, index, ifMissing, variables, keepEmpty);
     }
 
     /** Reads a root that the node never looks at. It may be a directory of another machine. */
@@ -167,6 +173,10 @@ public final class CgiFilterType implements RouteFilterType<CgiConfig> {
                       "description": "The directory of the scripts, sent as DOCUMENT_ROOT.",
                       "type": "string"
                     },
+                    "resolve-root": {
+                      "description": "Whether the links in root are resolved for each request, as by $realpath_root.",
+                      "default": false, "type": "boolean"
+                    },
                     "script": {
                       "description": "The script's path below root, instead of the request's.",
                       "$ref": "#/$defs/value"
@@ -191,6 +201,10 @@ public final class CgiFilterType implements RouteFilterType<CgiConfig> {
                     "variables": {
                       "description": "Variables that replace or join the standard ones. An empty value removes one.",
                       "type": "object", "additionalProperties": { "$ref": "#/$defs/value" }
+                    },
+                    "keep-empty": {
+                      "description": "Variables that are sent even if they are empty.",
+                      "default": [], "type": "array", "items": { "type": "string" }
                     }
                   }
                 }

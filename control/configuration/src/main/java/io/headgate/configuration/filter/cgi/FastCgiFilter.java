@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.headgate.configuration.filter.cgi.CgiConfig.IfMissing;
 import io.headgate.configuration.filter.spi.RedirectTargetConfig;
 import io.headgate.http.RequestPath;
-import io.headgate.proxy.files.RegularFileCheck;
+import io.headgate.proxy.files.ScriptRoot;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
@@ -27,8 +27,9 @@ final class FastCgiFilter implements HttpFilter {
     private final String extension;
     private final String index;
     private final HttpFilter ifMissing;
-    /** Null if scripts are not checked. */
-    private final @Nullable RegularFileCheck scripts;
+    private final boolean checksScripts;
+    /** Null if neither the scripts nor the root are looked up. */
+    private final @Nullable ScriptRoot root;
 
     FastCgiFilter(CgiConfig config) {
         variables = new CgiEnvironment(config);
@@ -40,9 +41,10 @@ final class FastCgiFilter implements HttpFilter {
             case IfMissing.Redirect(var target) -> redirecting(target.compile());
             case IfMissing.Forward() -> responding(404); // for paths that name no script at all
         };
-        scripts = config.ifMissing() instanceof IfMissing.Forward
-                ? null
-                : new RegularFileCheck(requireNonNull(config.root()));
+        checksScripts = !(config.ifMissing() instanceof IfMissing.Forward);
+        root = checksScripts || config.resolvesRoot()
+                ? new ScriptRoot(requireNonNull(config.root()), config.resolvesRoot())
+                : null;
     }
 
     private static HttpFilter responding(int status) {
@@ -68,9 +70,13 @@ final class FastCgiFilter implements HttpFilter {
         if (path.name().isEmpty()) {
             return missing(request);
         }
-        return scripts == null
-                ? forward(request, path)
-                : scripts.check(request, path.encodedName(), checked -> forward(checked, path), this::missing);
+        if (root == null) {
+            return forward(request, /* realRoot= */ "", path);
+        }
+        ScriptRoot.Found found = (checked, realRoot) -> forward(checked, realRoot, path);
+        return checksScripts
+                ? root.checkScript(request, path.encodedName(), found, this::missing)
+                : root.checkRoot(request, found, this::missing);
     }
 
     private @Nullable ScriptPath scriptOf(FilterContext request) {
@@ -89,8 +95,8 @@ final class FastCgiFilter implements HttpFilter {
         return ifMissing.onRequest(request);
     }
 
-    private FilterResult forward(FilterContext request, ScriptPath path) {
-        Map<String, String> values = variables.forFastCgi(request, path);
+    private FilterResult forward(FilterContext request, String realRoot, ScriptPath path) {
+        Map<String, String> values = variables.forFastCgi(request, realRoot, path);
         if (values == null) {
             return CgiRejection.BAD_VARIABLE.reject(request);
         }

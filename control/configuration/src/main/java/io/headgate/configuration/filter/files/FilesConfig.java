@@ -2,6 +2,7 @@ package io.headgate.configuration.filter.files;
 
 import io.headgate.configuration.filter.spi.RedirectTargetConfig;
 import io.headgate.configuration.template.TemplateConfig;
+import io.headgate.proxy.files.ListingFormat;
 import io.headgate.proxy.files.PrecompressedEncoding;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param symlinks further directories into which links may lead
  * @param path the path below the root; null for the request's path, or if there are {@code tries}
  * @param tries the paths of which the first that exists is served; empty if the key is absent
+ * @param listing the format in which a directory without an index file is listed; null for none
  * @param found takes the requests for which something exists; null to serve it
  * @param noIndex takes the requests for a directory that has no index file; null for 403
  * @param fallback null for the route's pool, or else 404
@@ -25,12 +27,14 @@ public record FilesConfig(
         @Nullable TemplateConfig path,
         List<TemplateConfig> tries,
         List<String> index,
+        @Nullable ListingFormat listing,
         boolean indexRedirect,
         boolean canonicalRedirects,
         @Nullable Fallback found,
         @Nullable Fallback noIndex,
         @Nullable Fallback fallback,
         List<PrecompressedEncoding> precompressed,
+        boolean precompressedAlways,
         Map<String, String> types,
         String defaultType,
         @Nullable String charset,

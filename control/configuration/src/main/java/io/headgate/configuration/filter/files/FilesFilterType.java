@@ -51,9 +51,11 @@ public final class FilesFilterType implements RouteFilterType<FilesConfig> {
                 new FileRoot(settings.root(), settings.symlinks()),
                 candidates(settings),
                 settings.index(),
+                settings.listing(),
                 settings.indexRedirect(),
                 settings.canonicalRedirects(),
                 settings.precompressed(),
+                settings.precompressedAlways(),
                 new MediaTypes(settings.types(), settings.defaultType(), settings.charset()),
                 settings.hidden());
         return new StaticFileFilter(
@@ -126,6 +128,10 @@ public final class FilesFilterType implements RouteFilterType<FilesConfig> {
                       "description": "The files that stand for a directory. With none, a directory counts as missing.",
                       "default": ["index.html"], "type": "array", "items": { "type": "string" }
                     },
+                    "listing": {
+                      "description": "Lists a directory that has no index file. true means html.",
+                      "default": false, "enum": [true, false, "html", "json"]
+                    },
                     "index-redirect": {
                       "description": "Whether an index file is reached by an internal redirect.",
                       "default": false, "type": "boolean"
@@ -158,6 +164,10 @@ public final class FilesFilterType implements RouteFilterType<FilesConfig> {
                     "precompressed": {
                       "description": "The encodings in which files may be stored beside their originals, best first.",
                       "default": [], "type": "array", "items": { "enum": ["br", "zstd", "gzip"] }
+                    },
+                    "precompressed-always": {
+                      "description": "Whether a variant is sent to every client, even without its original.",
+                      "default": false, "type": "boolean"
                     },
                     "types": {
                       "description": "Media types by extension, which take precedence over the built-in ones.",

@@ -10,6 +10,7 @@ import io.headgate.configuration.yaml.IntRange;
 import io.headgate.configuration.yaml.TextRule;
 import io.headgate.configuration.yaml.YamlSection;
 import io.headgate.configuration.yaml.YamlValue;
+import io.headgate.proxy.files.ListingFormat;
 import io.headgate.proxy.files.MediaTypes;
 import io.headgate.proxy.files.PrecompressedEncoding;
 import io.headgate.proxy.template.Template;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +58,14 @@ final class FilesReader {
                 /* path= */ null,
                 /* tries= */ List.of(),
                 FilesConfig.DEFAULT_INDEX,
+                /* listing= */ null,
                 /* indexRedirect= */ false,
                 /* canonicalRedirects= */ false,
                 /* found= */ null,
                 /* noIndex= */ null,
                 /* fallback= */ null,
                 /* precompressed= */ List.of(),
+                /* precompressedAlways= */ false,
                 /* types= */ Map.of(),
                 MediaTypes.DEFAULT_TYPE,
                 /* charset= */ null,
@@ -83,6 +87,10 @@ final class FilesReader {
         }
         List<String> index =
                 section.read("index", FilesConfig.DEFAULT_INDEX, value -> value.list(item -> item.text(INDEX)));
+        ListingFormat listing = section.read("listing", FilesReader::listing);
+        if (listing != null && !isServed) {
+            section.conflict("listing", "cannot be combined with found, which only tests for a file");
+        }
         boolean indexRedirect = section.flag("index-redirect", false);
         boolean canonicalRedirects = section.flag("canonical-redirects", false);
         Fallback found = section.read("found", this::fallback);
@@ -91,6 +99,10 @@ final class FilesReader {
         List<PrecompressedEncoding> precompressed = section.list(
                 "precompressed",
                 item -> item.oneOf(List.of(PrecompressedEncoding.values()), PrecompressedEncoding::token));
+        boolean precompressedAlways = section.flag("precompressed-always", false);
+        if (precompressedAlways && !section.has("precompressed")) {
+            section.conflict("precompressed-always", "requires the encodings, such as precompressed: [gzip]");
+        }
         Map<String, String> types = section.read("types", Map.of(), FilesReader::types);
         String defaultType =
                 section.read("default-type", MediaTypes.DEFAULT_TYPE, value -> value.text(TextRule.CONTENT_TYPE));
@@ -110,16 +122,30 @@ final class FilesReader {
                 path,
                 tries,
                 index,
+                listing,
                 indexRedirect,
                 canonicalRedirects,
                 found,
                 noIndex,
                 fallback,
                 precompressed.stream().distinct().toList(),
+                precompressedAlways,
                 types,
                 defaultType,
                 charset,
                 hidden);
+    }
+
+    /** Returns null also for {@code false}. */
+    private static @Nullable ListingFormat listing(YamlValue value) {
+        if (value.isText()) {
+            return value.oneOf(
+                    List.of(ListingFormat.values()), format -> format.name().toLowerCase(Locale.ROOT));
+        }
+        if (!value.isScalar() || !value.shown().matches("(?i)true|false")) {
+            return value.wrongType("true, false, html or json");
+        }
+        return Objects.equals(value.flag(), true) ? ListingFormat.HTML : null;
     }
 
     private @Nullable TemplateConfig path(YamlValue value, boolean isServed) {

@@ -8,5 +8,6 @@ public enum FilterPosition {
     LIMITS,
     QUOTAS,
     PUBLISH,
+    STATS,
     SCALING
 }

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -105,11 +106,28 @@ final class FastCgiTest {
                       - match: { headers: { x-remote: "1" } }
                         pool: php
                         cgi: { root: /nonexistent, if-missing: forward }
+                      - match: { headers: { x-empty: "1" } }
+                        pool: php
+                        cgi:
+                          root: www
+                          variables: { KEPT: "", REMOVED: "", HTTP_X_EMPTY: "", EXPANDED: { template: "${query}" } }
+                          keep-empty: [KEPT, EXPANDED, PATH_INFO, ALONE, HTTP_X_EMPTY, HTTP_HOST]
+                      - match: { headers: { x-release: checked } }
+                        pool: php
+                        cgi:
+                          root: current
+                          resolve-root: true
+                          variables:
+                            PATHS: "%1$s/current/a:%1$s/current2:%1$s/current"
+                            BELOW: { template: "%1$s/current${path}" }
+                      - match: { headers: { x-release: unchecked } }
+                        pool: php
+                        cgi: { root: current, resolve-root: true, if-missing: forward }
                       - { match: { headers: { x-flaky: "1" } }, pool: flaky, cgi: { root: www } }
                 pools:
                   php: { protocol: fastcgi, endpoints: ["unix:fpm.sock"] }
                   flaky: { protocol: fastcgi, policy: round-robin, endpoints: ["unix:gone.sock", "unix:fpm.sock"] }
-                """);
+                """.formatted(directory));
     }
 
     @AfterAll
@@ -170,6 +188,42 @@ final class FastCgiTest {
                 .containsEntry("REQUEST_URI", "/blog/2030/hello?page=2")
                 .containsEntry("QUERY_STRING", "page=2");
         assertThat(variables(testbed.curl(HTTP_1, "/"))).containsEntry("SCRIPT_NAME", "/index.php");
+    }
+
+    @Test
+    void keepEmptySendsEmptyVariables() throws Exception {
+        assertThat(variables(testbed.curl(HTTP_1, "/", "-H", "X-Empty: 1")))
+                .containsAllEntriesOf(
+                        Map.of("KEPT", "", "EXPANDED", "", "PATH_INFO", "", "ALONE", "", "HTTP_X_EMPTY", ""))
+                .containsEntry("HTTP_HOST", "127.0.0.1:" + testbed.port())
+                .doesNotContainKey("REMOVED");
+    }
+
+    @Test
+    void theNextRequestAfterADeploymentRunsTheNewRelease() throws Exception {
+        assertThat(testbed.curl(HTTP_1, "/", "-H", "X-Release: checked").body()).endsWith("no-script\n");
+        for (String name : List.of("one", "two")) {
+            testbed.write(name + "/index.php", PRINT_VARIABLES + " echo 'RELEASE=" + name + "';");
+            Path next = Files.createSymbolicLink(directory.resolve("next"), Path.of(name));
+            Files.move(next, directory.resolve("current"), StandardCopyOption.ATOMIC_MOVE);
+
+            String release = directory.resolve(name).toRealPath().toString();
+            Map<String, String> expected =
+                    Map.of("RELEASE", name, "DOCUMENT_ROOT", release, "SCRIPT_FILENAME", release + "/index.php");
+            assertThat(variables(testbed.curl(HTTP_1, "/index.php", "-H", "X-Release: checked")))
+                    .containsAllEntriesOf(expected)
+                    .containsEntry("PATHS", release + "/a:" + directory + "/current2:" + release)
+                    .containsEntry("BELOW", release + "/index.php");
+            assertThat(variables(testbed.curl(HTTP_1, "/", "-H", "X-Release: unchecked")))
+                    .containsAllEntriesOf(expected);
+        }
+    }
+
+    @Test
+    void aNewScriptRunsAtOnce() throws Exception {
+        assertThat(testbed.curl(HTTP_1, "/new.php").body()).endsWith("no-script\n");
+        testbed.write("www/new.php", "new");
+        assertThat(testbed.curl(HTTP_1, "/new.php").body()).isEqualTo("new");
     }
 
     @Test

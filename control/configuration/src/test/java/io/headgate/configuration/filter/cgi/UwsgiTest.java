@@ -4,6 +4,7 @@ import static io.headgate.configuration.filter.cgi.CgiTestbed.variables;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.filter.CurlFilterFixture.CurlResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,9 @@ final class UwsgiTest {
                         pool: app
                         rewrite: { prefix: / }
                         cgi: { variables: { SCRIPT_NAME: /mounted } }
+                      - match: { path: /release }
+                        pool: app
+                        cgi: { root: current, resolve-root: true, keep-empty: [SCRIPT_NAME] }
                 pools:
                   app: { protocol: uwsgi, endpoints: ["unix:app.sock"] }
                 """);
@@ -82,6 +86,17 @@ final class UwsgiTest {
         ours.keySet().removeIf(name -> name.matches(".*_PORT|HTTP_HOST|HTTP_X_.*"));
         theirs.remove("HTTP_HOST");
         assertThat(ours).isEqualTo(theirs);
+    }
+
+    @Test
+    void theRootIsResolvedAndAnEmptyVariableIsKept() throws Exception {
+        assertThat(testbed.curl(HTTP_1, "/release").body()).endsWith("no-script\n");
+        Path release = Files.createDirectory(directory.resolve("one"));
+        Files.createSymbolicLink(directory.resolve("current"), release);
+
+        assertThat(variables(testbed.curl(HTTP_1, "/release")))
+                .containsEntry("DOCUMENT_ROOT", release.toRealPath().toString())
+                .containsEntry("SCRIPT_NAME", "");
     }
 
     @Test

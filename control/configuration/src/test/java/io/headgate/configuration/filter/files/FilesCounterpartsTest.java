@@ -75,6 +75,15 @@ final class FilesCounterpartsTest {
             GET /app/users/7
             GET /app/sub
             GET /app/sub/
+            GET /list
+            GET /list/
+            GET /list/sub%20%3Cdirectory%3E/
+            HEAD /list/
+            POST /list/
+            GET /json/
+            GET /json/empty/
+            GET /always/only.txt
+            GET /always/plain.txt
             """;
 
     @TempDir
@@ -120,13 +129,27 @@ final class FilesCounterpartsTest {
         server.write("empty.txt", "");
         server.write("large.bin", "0123456789abc".repeat(10_000));
         assertThat(run("mkfifo", root + "/fifo").waitFor()).isZero();
+        for (String name :
+                List.of("a%26%22b", "B", "%C3%A4", "c".repeat(50), "%C3%A4".repeat(51), "d".repeat(50) + "/a")) {
+            server.write("list/" + name, name);
+        }
+        server.write("list/sub%20%3Cdirectory%3E/.hidden", "");
+        server.write("always/only.txt.gz", "compressed");
+        server.write("always/plain.txt", "plain");
+        Files.createDirectory(root.resolve("list/empty"));
         server.serve(
                 "files: ROOT",
+                "match: { path: /list }, files: { root: ROOT, listing: true }",
+                "match: { path: /json }, files: { root: ROOT/list, path: { template: '${rest}' }, listing: json }",
+                "match: { path: /always }, files: { root: ROOT, precompressed: [gzip], precompressed-always: true }",
                 "match: { path: /alias }, files: { root: ROOT/docs, path: { template: '${rest}' } }",
                 "match: { path: /app }, files: { root: ROOT,"
                         + " try: [{ template: '${path}' }, { template: '${path}/' }], fallback: /index.html }");
         String nginx = startNginx("""
                 root ROOT;
+                location /list { autoindex on; charset utf-8; }
+                location /json { alias ROOT/list; autoindex on; autoindex_format json; }
+                location /always { gzip_static always; }
                 location /alias { alias ROOT/docs; }
                 location /app { try_files $uri $uri/ /index.html; }
                 """);
@@ -179,6 +202,10 @@ final class FilesCounterpartsTest {
         boolean hasFile = response.statusCode() < 300;
         if (hasFile || response.statusCode() == 304) {
             names.addAll(List.of("content-type", "last-modified", "etag", "accept-ranges"));
+        }
+        if (response.headers().firstValue("content-encoding").isPresent()) {
+            names.remove("etag"); // A variant's tag names its encoding, unlike in nginx.
+            names.add("content-encoding");
         }
         var text = new StringBuilder().append(response.statusCode());
         names.forEach(name -> text.append(response.headers().allValues(name)));

@@ -8,18 +8,22 @@ import io.headgate.proxy.files.FileCounter;
 import io.headgate.testkit.Await;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests static files from the configuration to the wire. */
 @ParameterizedClass
@@ -276,7 +280,102 @@ final class FilesFilterTest {
         Path next = Files.createSymbolicLink(root.resolve("next"), Path.of("docs"));
         Files.move(next, root.resolve("current"), StandardCopyOption.ATOMIC_MOVE);
 
-        Await.until("the new file", () -> get("/index.html").equals("200 docs"));
+        assertThat(get("/index.html")).isEqualTo("200 docs");
         Await.until("the old file to go", () -> get("/app.mjs").equals("404 no-file"));
+    }
+
+    @Test
+    void aNewFileIsFoundAtOnceByTryIndexAndFileTests() throws Exception {
+        server.serve(
+                "match: { path: /docs }, files: { root: ROOT, index: [new.html, index.html] }",
+                "match: { path: /test }, files: { root: ROOT, try: [/maintenance], found: 503 }, pool: app",
+                "match: { path: /later }, files: { root: ROOT/later, path: /a }",
+                "files: { root: ROOT, try: [{ template: '${path}' }, /index.html] }");
+        assertThat(List.of(get("/docs/"), get("/test"), get("/later"), get("/a/thumbnail")))
+                .containsExactly("200 docs", "200 app", "404 no-file", "200 home");
+
+        for (String name : List.of("docs/new.html", "maintenance", "later/a", "a/thumbnail")) {
+            server.write(name, "new");
+        }
+
+        assertThat(List.of(get("/docs/"), get("/test"), get("/later"), get("/a/thumbnail")))
+                .containsExactly("200 new", "503 file-exists", "200 new", "200 new");
+    }
+
+    @Test
+    void withPrecompressedAlwaysEveryClientGetsAVariantEvenWithoutTheOriginal() throws Exception {
+        server.write("digits.txt.gz", "as gzip");
+        server.write("dump.txt.gz", "only gzip");
+        server.write("dump.txt.br", "only brotli");
+        server.serve("files: { root: ROOT, precompressed: [gzip, br], precompressed-always: true }");
+
+        assertThat(get("/digits.txt", "accept-encoding", "br")).isEqualTo("200 as gzip");
+        assertThat(get("/dump.txt")).isEqualTo("200 only gzip");
+        assertThat(get("/dump.txt", "accept-encoding", "br")).isEqualTo("200 only brotli");
+        assertThat(header("content-encoding", "/dump.txt")).isEqualTo("gzip");
+        assertThat(get("/")).isEqualTo("200 home");
+    }
+
+    @Test
+    void aListingHasOnlyWhatTheRouteWouldServe() throws Exception {
+        for (String name : List.of(".env", ".well-known/a", "a%5Cb", "b/.well-known/a", "c")) {
+            server.write("pub/" + name, "1");
+        }
+        Files.createSymbolicLink(root.resolve("pub/inside"), Path.of("c"));
+        Files.createSymbolicLink(root.resolve("pub/outside"), Path.of("../digits.txt"));
+        Files.createSymbolicLink(root.resolve("pub/docs"), Path.of("../docs"));
+        Files.createSymbolicLink(root.resolve("pub/dangling"), Path.of("nowhere"));
+        server.serve(
+                "files: { root: ROOT/pub, listing: true, index: [] }",
+                "match: { path: /all }, files: { root: ROOT/pub, path: { template: '${rest}' }, listing: html,"
+                        + " hidden: true, symlinks: [ROOT/docs], canonical-redirects: true }");
+
+        assertThat(links("/")).containsExactly("../", ".well-known/", "b/", "c", "inside");
+        assertThat(links("/b/")).containsExactly("../");
+        assertThat(links("/all/")).containsExactly("../", ".well-known/", "b/", "docs/", ".env", "c", "inside");
+        assertThat(get("/docs/")).isEqualTo("404 link-outside-root");
+        assertThat(get("/all/docs/")).isEqualTo("200 docs");
+        assertThat(get("/b?q")).isEqualTo("301 " + server.origin() + "/b/?q");
+        assertThat(get("/all")).isEqualTo("308 " + server.origin() + "/all/");
+        assertThat(send("POST", "/b/")).isEqualTo("403 no-index");
+
+        server.write("pub/b/new", "1");
+        assertThat(links("/b/")).containsExactly("../", "new");
+        HttpResponse<String> head = server.send("HEAD", "/b/");
+        assertThat(head.body()).isEmpty();
+        assertThat(head.headers().firstValue("content-length")).hasValue(header("content-length", "/b/"));
+    }
+
+    @Test
+    void aListingEscapesEveryNameAndItsLinksLeadToTheFiles() throws Exception {
+        String directory = "/%3Ci%3E/";
+        List<String> names = List.of("%22%3E%3Cscript%3E%26", "a%0Ab", "javascript%3Aa%3F%23%25", "%C3%A4", "%FF");
+        for (String name : names) {
+            server.write(directory.substring(1) + name, name);
+        }
+        server.serve(
+                "files: { root: ROOT, listing: true }",
+                "match: { query: { json: '1' } }, files: { root: ROOT, listing: json }");
+
+        assertThat(links(directory))
+                .containsExactlyElementsOf(
+                        Stream.concat(Stream.of("../"), names.stream()).toList());
+        for (String name : names) {
+            assertThat(get(directory + name)).isEqualTo("200 " + name);
+        }
+        assertThat(get(directory))
+                .contains("Index of /&lt;i&gt;/", "&quot;&gt;&lt;script&gt;&amp;")
+                .doesNotContain("<i>", "<script");
+        byte[] json = server.send("GET", directory + "?json=1").body().getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(new JsonMapper().readTree(json).findValuesAsString("name"))
+                .containsExactly("\"><script>&", "a\nb", "javascript:a?#%", "ä", "\ufffd");
+    }
+
+    private List<String> links(String target) throws Exception {
+        return Pattern.compile("href=\"([^\"]*)\"")
+                .matcher(get(target))
+                .results()
+                .map(link -> link.group(1))
+                .toList();
     }
 }

@@ -1,8 +1,6 @@
-package io.headgate.proxy.files;
+package io.headgate.proxy.filter;
 
 import io.headgate.http.ResponseHead;
-import io.headgate.proxy.filter.ResponseSink;
-import io.headgate.proxy.filter.ResponseSource;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -11,8 +9,8 @@ import io.netty.buffer.Unpooled;
  *
  * @param body on the heap, so that it needs no release
  */
-record BufferedResponse(ResponseHead head, ByteBuf body) implements ResponseSource {
-    static BufferedResponse withoutBody(ResponseHead head) {
+public record BufferedResponse(ResponseHead head, ByteBuf body) implements ResponseSource {
+    public static BufferedResponse withoutBody(ResponseHead head) {
         return new BufferedResponse(head, Unpooled.EMPTY_BUFFER);
     }
 
