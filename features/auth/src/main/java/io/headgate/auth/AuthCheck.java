@@ -2,8 +2,8 @@ package io.headgate.auth;
 
 import io.headgate.auth.spi.AuthDecision;
 import io.headgate.auth.spi.Authenticator;
-import io.headgate.configuration.compile.MatchCompiler;
 import io.headgate.configuration.filter.auth.AuthCondition;
+import io.headgate.configuration.match.MatchCompiler;
 import io.headgate.configuration.model.MatchConfig.CertificateMatch;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.message.HeaderEdits;

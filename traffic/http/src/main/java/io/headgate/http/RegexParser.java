@@ -187,7 +187,7 @@ final class RegexParser {
             take(ESCAPE);
         } else if (!skips('.')) {
             take(LITERAL);
-            if (flags.isEmpty()) {
+            if (flags.indexOf('i') < 0) {
                 return new One(literal(pattern.codePointAt(start)));
             }
         }

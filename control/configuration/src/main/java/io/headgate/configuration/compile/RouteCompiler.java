@@ -3,6 +3,7 @@ package io.headgate.configuration.compile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.headgate.configuration.filter.spi.FilterProvider;
+import io.headgate.configuration.match.MatchCompiler;
 import io.headgate.configuration.model.ActionConfig;
 import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.model.HostConfig;
@@ -18,12 +19,12 @@ import io.headgate.http.RequestMethod;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.RouteTable;
 import io.headgate.http.RouteTable.CompiledRoute;
+import io.headgate.proxy.exchange.RedirectTemplateFilter;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.message.HeaderEdits;
 import io.headgate.proxy.route.Route;
 import io.headgate.proxy.route.RouteAction;
 import io.headgate.proxy.route.VirtualHost;
-import io.headgate.proxy.template.RedirectTemplateFilter;
 import io.headgate.proxy.template.Template;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -166,7 +167,7 @@ final class RouteCompiler {
             case ActionConfig.ToPool(var pool, var _) -> new RouteAction.ToPool(pool);
             case ActionConfig.Split split -> SplitCompiler.compile(split);
             case ActionConfig.RedirectTo(var redirect) -> redirect(redirect);
-            case ActionConfig.Respond(var status, var body, var contentType, var reason) ->
+            case ActionConfig.Respond(var status, var body, var contentType, var reason, var _) ->
                 reason == null
                         ? new RouteAction.Respond(status, contentType, body.getBytes(UTF_8))
                         : new RouteAction.Reject(status, reason);

@@ -3,7 +3,7 @@ package io.headgate.configuration.explain;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.headgate.configuration.compile.MatchCompiler;
+import io.headgate.configuration.match.MatchCompiler;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.http.MatchContext;
 import io.headgate.http.RequestHead;

@@ -71,7 +71,12 @@ public final class ExposureGuard {
 
     /** Like {@link #allowsDirectory}, for one file. */
     public boolean allowsFile(Path file, YamlValue value) {
-        if (!isListed(file, value) || !isOutsideData(file, value)) {
+        return isListed(file, value) && allowsContent(file, value);
+    }
+
+    /** Returns whether clients may get text from a file that {@code node.files} allows, such as a map's values. */
+    public boolean allowsContent(Path file, YamlValue value) {
+        if (!isOutsideData(file, value)) {
             return false;
         }
         exposed.add(new Exposed(file, value));

@@ -65,7 +65,8 @@ public final class FilterTypes {
             new StatsFilterType(),
             new NodeFilterType(FilterPosition.STATS, StatsFilterType::rejectAll),
             // After the limits, so that a rejected request wakes no pool.
-            new NodeFilterType(FilterPosition.SCALING));
+            new NodeFilterType(FilterPosition.SCALING),
+            new DerivedFilterType((_, route) -> TemplateFilters.body(route)));
 
     /** The types that a key of a route configures, in the same order. */
     public static final List<RouteFilterType<?>> OF_ROUTES = routeTypes();

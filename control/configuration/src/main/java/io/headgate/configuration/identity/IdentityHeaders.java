@@ -2,7 +2,7 @@ package io.headgate.configuration.identity;
 
 import io.headgate.configuration.filter.cgi.CgiConfig;
 import io.headgate.configuration.model.Configuration;
-import io.headgate.configuration.model.HeaderEditsConfig;
+import io.headgate.configuration.model.HeadersConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.RouteConfig;
 import io.headgate.configuration.yaml.ReservedHeaders;
@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** Finds the request headers from which endpoints learn of a client's certificate. Stateless. */
 public final class IdentityHeaders {
@@ -29,16 +28,22 @@ public final class IdentityHeaders {
         Set<String> names = new TreeSet<>(STANDARD);
         for (HostConfig host : configuration.hosts()) {
             for (RouteConfig route : host.routes()) {
-                addHeaders(route.headers().request(), names);
+                addHeaders(route.headers(), names);
                 route.filter(CgiConfig.class).ifPresent(cgi -> addVariables(cgi, names));
             }
         }
         return HeaderEdits.dropping(List.copyOf(names), List.of());
     }
 
-    private static void addHeaders(HeaderEditsConfig edits, Set<String> names) {
-        Stream.concat(edits.set().stream(), edits.add().stream())
+    private static void addHeaders(HeadersConfig headers, Set<String> names) {
+        headers.requestFields()
                 .filter(field -> field.value().usesClientCertificate())
+                .forEach(field -> names.add(field.name()));
+        // Even a fixed value vouches for the certificate here, and the client's own would pass if the rule did not
+        // apply.
+        headers.rules().stream()
+                .filter(rule -> rule.match().usesClientCertificate())
+                .flatMap(rule -> rule.edits().request().fields())
                 .forEach(field -> names.add(field.name()));
     }
 

@@ -1,10 +1,10 @@
 package io.headgate.configuration.identity;
 
-import io.headgate.configuration.model.HeaderEditsConfig;
 import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.ListenerConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.template.DeclaredMaps;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode;
@@ -100,7 +100,8 @@ public final class IdentityValidator {
      */
     private static boolean usesCertificate(YamlNode node, String key) {
         if (node instanceof YamlNode.Scalar scalar) {
-            return key.equals("template") && scalar.text().replace("$$", "").contains("${client-certificate.");
+            return key.equals("template")
+                    && DeclaredMaps.variablesOf(scalar.text()).contains("${client-certificate.");
         }
         boolean uses = false;
         if (node instanceof YamlNode.Sequence list) {
@@ -126,8 +127,8 @@ public final class IdentityValidator {
 
     /** RFC 9440 allows one {@code Client-Cert}, and an endpoint could believe either of two. */
     private static void rejectSecondHeader(RouteConfig route, Set<String> forwarding, YamlValue host) {
-        HeaderEditsConfig edits = route.headers().request();
-        Stream.concat(edits.set().stream(), edits.add().stream())
+        route.headers()
+                .requestFields()
                 .filter(field -> IdentityHeaders.STANDARD.contains(field.name()))
                 .findFirst()
                 .ifPresent(field -> Stream.concat(route.pools().stream(), route.filterReferences().pools().stream())

@@ -65,12 +65,14 @@ public sealed interface ActionConfig {
      * @param body sent in UTF-8; may be empty
      * @param reason unless null, the response is Headgate's own error with this reason in the access log, and the body
      *     and content type are unused. Has no YAML key.
+     * @param template unless null, it replaces {@code body}
      */
     record Respond(
             int status,
             String body,
             String contentType,
-            @Nullable String reason) implements ActionConfig {
+            @Nullable String reason,
+            @Nullable Template template) implements ActionConfig {
         public static final IntRange STATUS = new IntRange(200, 599);
         public static final int MAX_BODY_CHARACTERS = 64 << 10;
         public static final int DEFAULT_STATUS = 200;
@@ -85,12 +87,12 @@ public sealed interface ActionConfig {
         }
 
         public Respond(int status, String body, String contentType) {
-            this(status, body, contentType, /* reason= */ null);
+            this(status, body, contentType, /* reason= */ null, /* template= */ null);
         }
 
         /** Returns an error response with a reason for the access log, such as {@code invalid-backend}. */
         public static Respond error(int status, String reason) {
-            return new Respond(status, "", DEFAULT_CONTENT_TYPE, reason);
+            return new Respond(status, "", DEFAULT_CONTENT_TYPE, reason, /* template= */ null);
         }
     }
 

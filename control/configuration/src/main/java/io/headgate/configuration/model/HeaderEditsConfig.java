@@ -1,5 +1,6 @@
 package io.headgate.configuration.model;
 
+import io.headgate.proxy.template.HeaderReplacement;
 import io.headgate.proxy.template.Template;
 import java.util.List;
 import java.util.Set;
@@ -8,15 +9,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The configured changes to HTTP headers, applied in this order: remove, set, add. Names are lower case and never
- * hop-by-hop; values contain no control characters.
+ * The configured changes to HTTP headers, applied in this order: remove, set, add, replace. Names are lower case and
+ * never hop-by-hop; values contain no control characters.
  *
  * @param set replaces all fields of that name
  * @param add appends a field
  * @param remove removes all fields of that name
  * @param removePrefixes removes all fields whose names start with one of these
  */
-public record HeaderEditsConfig(List<Field> set, List<Field> add, List<String> remove, List<String> removePrefixes) {
+public record HeaderEditsConfig(
+        List<Field> set,
+        List<Field> add,
+        List<String> remove,
+        List<String> removePrefixes,
+        List<HeaderReplacement> replace) {
     public static final HeaderEditsConfig NONE = new HeaderEditsConfig(List.of(), List.of(), List.of(), List.of());
 
     public HeaderEditsConfig {
@@ -24,13 +30,24 @@ public record HeaderEditsConfig(List<Field> set, List<Field> add, List<String> r
         add = List.copyOf(add);
         remove = List.copyOf(remove);
         removePrefixes = List.copyOf(removePrefixes);
+        replace = List.copyOf(replace);
+    }
+
+    public HeaderEditsConfig(List<Field> set, List<Field> add, List<String> remove, List<String> removePrefixes) {
+        this(set, add, remove, removePrefixes, List.of());
     }
 
     /** A header field. */
     public record Field(String name, Template value) {}
 
     public boolean isEmpty() {
-        return set.isEmpty() && add.isEmpty() && remove.isEmpty() && removePrefixes.isEmpty();
+        return set.isEmpty() && add.isEmpty() && remove.isEmpty() && removePrefixes.isEmpty() && replace.isEmpty();
+    }
+
+    /** Returns all that it writes into headers: the lines that it sets and adds, and the text of its replacements. */
+    public Stream<Field> fields() {
+        return Stream.concat(
+                concat(set, add).stream(), replace.stream().map(each -> new Field(each.name(), each.with())));
     }
 
     /** Returns the changes that have the effect of these followed by {@code later}. */
@@ -43,7 +60,8 @@ public record HeaderEditsConfig(List<Field> set, List<Field> add, List<String> r
                 concat(kept.set, later.set),
                 concat(kept.add, later.add),
                 concat(kept.remove, later.remove),
-                concat(removePrefixes, later.removePrefixes));
+                concat(removePrefixes, later.removePrefixes),
+                concat(kept.replace, later.replace));
     }
 
     /** Returns the changes to the headers that {@code later} neither sets nor removes. */
@@ -83,7 +101,8 @@ public record HeaderEditsConfig(List<Field> set, List<Field> add, List<String> r
                         set.stream().filter(field -> names.test(field.name())).toList(),
                         add.stream().filter(field -> names.test(field.name())).toList(),
                         remove.stream().filter(names).toList(),
-                        removePrefixes);
+                        removePrefixes,
+                        replace.stream().filter(each -> names.test(each.name())).toList());
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {

@@ -2,10 +2,13 @@ package io.headgate.configuration.model;
 
 import io.headgate.http.QueryOptions;
 import io.headgate.proxy.template.Template;
+import io.headgate.proxy.template.Variable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,8 @@ public record MatchConfig(
         List<MatchConfig> all,
         List<MatchConfig> not,
         @Nullable Chance chance) {
+
+    public static final MatchConfig EVERY_REQUEST = ofPaths(List.of(PathMatch.Prefix.ROOT), List.of());
 
     public MatchConfig {
         if (paths.isEmpty()) {
@@ -95,6 +100,40 @@ public record MatchConfig(
     private MatchConfig withPath(PathMatch path) {
         return new MatchConfig(
                 List.of(path), methods, headers, query, client, text, mark, clientCertificate, all, not, chance);
+    }
+
+    /** Returns a match for any of these paths, with no other condition than {@code all}. */
+    public static MatchConfig ofPaths(List<PathMatch> paths, List<MatchConfig> all) {
+        return new MatchConfig(
+                paths,
+                Set.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                /* text= */ null,
+                /* mark= */ null,
+                /* clientCertificate= */ null,
+                all,
+                List.of());
+    }
+
+    public boolean usesMark() {
+        return anyLevel(match -> match.mark != null);
+    }
+
+    /** Returns whether it tests a variable of the response, which only a header rule can. */
+    public boolean usesResponse() {
+        return anyLevel(match -> match.text != null && match.text.template().usesResponse());
+    }
+
+    /** Returns whether it tests the client's certificate, also through a variable. */
+    public boolean usesClientCertificate() {
+        return anyLevel(match -> match.clientCertificate != null
+                || (match.text != null && match.text.template().usesClientCertificate()));
+    }
+
+    private boolean anyLevel(Predicate<MatchConfig> test) {
+        return test.test(this) || Stream.concat(all.stream(), not.stream()).anyMatch(nested -> nested.anyLevel(test));
     }
 
     /** Returns a match for that share of this match's requests. The others go on to the following routes. */
@@ -176,7 +215,12 @@ public record MatchConfig(
     }
 
     /** A condition on the whole expansion of a template. */
-    public record TextMatch(Template template, String regex) {}
+    public record TextMatch(Template template, String regex) {
+        /** Returns whether the text may have any bytes, so that the expression is a {@code TextRegex}. */
+        public boolean isOverBytes() {
+            return template.usesMaps() || template.usesResponse() || template.uses(Variable.DECODED_PATH);
+        }
+    }
 
     /**
      * A condition on the client's verified certificate. Each list holds alternatives; an empty one allows any value.

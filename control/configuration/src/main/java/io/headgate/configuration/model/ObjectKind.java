@@ -3,6 +3,7 @@ package io.headgate.configuration.model;
 import io.headgate.configuration.datastore.DataStoreConfig;
 import io.headgate.configuration.delivery.SubscriptionConfig;
 import io.headgate.configuration.delivery.TopicConfig;
+import io.headgate.proxy.template.LookupMap;
 import java.util.List;
 
 /**
@@ -47,8 +48,10 @@ public record ObjectKind<T>(String key, String noun, boolean isForOthers) {
     public static final ObjectKind<DataStoreConfig> DATA_STORES =
             new ObjectKind<>("data-stores", "data store", /* isForOthers= */ true);
 
+    public static final ObjectKind<LookupMap> MAPS = new ObjectKind<>("maps", "map", /* isForOthers= */ true);
+
     public static final List<ObjectKind<?>> ALL =
-            List.of(SITES, LIMITS, SCALING, ISSUERS, AUTHENTICATORS, TOPICS, SUBSCRIPTIONS, DATA_STORES);
+            List.of(SITES, LIMITS, SCALING, ISSUERS, AUTHENTICATORS, TOPICS, SUBSCRIPTIONS, DATA_STORES, MAPS);
 
     /** Returns the names of the objects that exist without being declared. */
     public List<String> builtInNames() {

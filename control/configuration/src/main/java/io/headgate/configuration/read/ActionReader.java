@@ -9,6 +9,7 @@ import io.headgate.configuration.model.MatchConfig;
 import io.headgate.configuration.model.PathRewriteConfig;
 import io.headgate.configuration.model.RetryConfig;
 import io.headgate.configuration.model.RouteTimeouts;
+import io.headgate.configuration.template.TemplateConfig;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.DeclaredNames;
 import io.headgate.configuration.yaml.DurationBounds;
@@ -92,7 +93,7 @@ final class ActionReader {
                 var redirect = section.read("redirect", value -> RedirectReader.redirect(value, match));
                 yield redirect == null ? null : new ActionConfig.RedirectTo(redirect);
             }
-            case "respond" -> section.read("respond", value -> value.object(ActionReader::respond));
+            case "respond" -> section.read("respond", value -> value.object(keys -> respond(keys, match)));
             default -> new ActionConfig.ByFilter(kind);
         };
     }
@@ -175,18 +176,21 @@ final class ActionReader {
                 Set.copyOf(methods));
     }
 
-    private static ActionConfig.Respond respond(YamlSection section) {
+    private static ActionConfig.Respond respond(YamlSection section, @Nullable MatchConfig match) {
         int status = section.integer("status", ActionConfig.Respond.DEFAULT_STATUS, ActionConfig.Respond.STATUS);
         var bodyRule = new TextRule(
                 TextRule.ANY.pattern(),
                 ActionConfig.Respond.MAX_BODY_CHARACTERS,
                 "text of at most " + ActionConfig.Respond.MAX_BODY_CHARACTERS + " characters");
-        String body = section.read("body", "", value -> value.text(bodyRule));
-        if (!body.isEmpty() && (status == 204 || status == 205 || status == 304)) {
+        String body = section.read("body", "", value -> value.isMapping() ? "" : value.text(bodyRule));
+        TemplateConfig template = section.read(
+                "body", value -> value.isMapping() ? TemplateConfig.read(value, Template.Kind.TEXT, match) : null);
+        if ((!body.isEmpty() || template != null) && (status == 204 || status == 205 || status == 304)) {
             section.conflict("body", "a response with status " + status + " cannot have a body");
         }
         String contentType = section.read(
                 "content-type", ActionConfig.Respond.DEFAULT_CONTENT_TYPE, value -> value.text(TextRule.CONTENT_TYPE));
-        return new ActionConfig.Respond(status, body, contentType);
+        return new ActionConfig.Respond(
+                status, body, contentType, /* reason= */ null, template == null ? null : template.compile());
     }
 }

@@ -30,6 +30,6 @@ record AuthSurroundings(CertificateFiles files, ReferencedFiles referenced, Decl
 
     @Override
     public @Nullable HeaderEditsConfig requestHeaders(YamlValue value) {
-        return HeaderEditsReader.edits(value, /* match= */ null);
+        return HeaderEditsReader.ofSubrequest(value);
     }
 }

@@ -92,8 +92,8 @@ public final class ConfigCache {
     private boolean refersToFiles;
 
     /**
-     * Notes that the pool or routes being read name a file. They are not kept: the disk and the node's restrictions
-     * have to be checked at every read.
+     * Notes that the pool or routes being read name a file or a map. They are not kept: the disk, the node's
+     * restrictions and the map have to be checked at every read.
      */
     void noteFileReference() {
         refersToFiles = true;

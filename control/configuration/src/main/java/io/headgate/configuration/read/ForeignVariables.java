@@ -77,7 +77,10 @@ final class ForeignVariables {
 
     /** A variable of Headgate outside a template. */
     private static final Pattern OWN = Pattern.compile("\\$\\{(?:"
-            + String.join("|", Template.variableNames()).replace("?", "\\?").replace(".NAME", "\\.[\\w.-]+") + ")}");
+            + String.join("|", Template.variableNames(Template.Phase.RESPONSE))
+                    .replace("?", "\\?")
+                    .replace(".NAME", "\\.[\\w.-]+")
+            + ")}");
 
     private ForeignVariables() {}
 
@@ -152,7 +155,7 @@ final class ForeignVariables {
             case SCHEME -> "Write http or https, or remove scheme to keep that of the request.";
             case PATH, REWRITE_QUERY, CGI_VARIABLE, RESPONSE_HEADER ->
                 template.orElse("Write a fixed value, or use Headgate's variables in { template: ... }.");
-            case BODY -> "Write a fixed value, or let the endpoint generate it.";
+            case BODY -> template.orElse("Write a fixed value, or let the endpoint generate it.");
             case CONDITION -> "Write a fixed value, or use regex.";
         };
     }
@@ -164,7 +167,7 @@ final class ForeignVariables {
     private static String captureAdvice(int group, Use use) {
         return switch (use) {
             case PREFIX, SCHEME -> advice("$" + group, use);
-            case BODY, CONDITION -> "Write a route with a fixed value for each case.";
+            case CONDITION -> "Write a route with a fixed value for each case.";
             default -> templateAdvice(Integer.toString(group));
         };
     }

@@ -16,6 +16,7 @@ import io.headgate.configuration.yaml.YamlValue.Named;
 import io.headgate.http.PathNormalizer;
 import io.headgate.http.QueryOptions;
 import io.headgate.proxy.template.Template;
+import io.headgate.proxy.template.Template.Phase;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -51,26 +52,32 @@ final class MatchReader {
     private MatchReader() {}
 
     static MatchConfig match(YamlSection section) {
-        return match(section, 0);
+        return match(section, 0, Phase.REQUEST);
     }
 
-    private static MatchConfig match(YamlSection section, int depth) {
+    /** Reads the conditions of a header rule, whose {@code text} may use the variables of {@code phase}. */
+    static MatchConfig ofRule(YamlSection section, Phase phase) {
+        return match(section, 0, phase);
+    }
+
+    private static MatchConfig match(YamlSection section, int depth, Phase phase) {
         return new MatchConfig(
                 section.read("path", EVERY_PATH, value -> oneOrMore(value, "path", MatchReader::path)),
                 Set.copyOf(section.list("method", value -> value.text(TextRule.METHOD))),
                 section.read("headers", List.<FieldMatch>of(), value -> fields(value, TextRule.TOKEN, true)),
                 section.read("query", List.<FieldMatch>of(), value -> fields(value, QUERY_NAME, false)),
                 section.read("client", List.of(), MatchReader::networks),
-                section.read("text", value -> value.object(MatchReader::text)),
+                section.read("text", value -> value.object(text -> text(text, phase))),
                 section.read("mark", value -> value.text(TextRule.NAME)),
                 section.read("client-certificate", CertificateMatchReader::read),
-                nested(section.find("all"), depth + 1),
-                nested(section.find("not"), depth + 1));
+                nested(section.find("all"), depth + 1, phase),
+                nested(section.find("not"), depth + 1, phase));
     }
 
-    private static @Nullable TextMatch text(YamlSection section) {
-        Template template = section.require("template", TemplateConfig::readCondition);
-        String regex = section.require("regex", RegexReader::regex);
+    private static @Nullable TextMatch text(YamlSection section, Phase phase) {
+        Template template = section.require("template", value -> TemplateConfig.readCondition(value, phase));
+        boolean isOverBytes = template != null && new TextMatch(template, "").isOverBytes();
+        String regex = section.require("regex", isOverBytes ? RegexReader::textPattern : RegexReader::regex);
         return template == null || regex == null ? null : new TextMatch(template, regex);
     }
 
@@ -78,14 +85,14 @@ final class MatchReader {
         return value.isEmptyList() ? value.wrong("at least one network") : value.list(AddressReader::cidr);
     }
 
-    private static List<MatchConfig> nested(@Nullable YamlValue value, int depth) {
+    private static List<MatchConfig> nested(@Nullable YamlValue value, int depth, Phase phase) {
         if (value == null) {
             return List.of();
         }
         List<MatchConfig> matches = depth > MAX_NESTING
                 ? value.error(
                         Kind.VALUE, "nested too deeply (expected: at most " + MAX_NESTING + " levels of all and not)")
-                : oneOrMore(value, "match", item -> item.object(section -> match(section, depth)));
+                : oneOrMore(value, "match", item -> item.object(section -> match(section, depth, phase)));
         return matches == null ? List.of() : matches;
     }
 

@@ -8,6 +8,7 @@ import io.headgate.configuration.delivery.read.TopicReader;
 import io.headgate.configuration.limits.LimitReader;
 import io.headgate.configuration.model.NamedObjects;
 import io.headgate.configuration.model.ObjectKind;
+import io.headgate.configuration.template.DeclaredMaps;
 import io.headgate.configuration.tls.CertificateFiles;
 import io.headgate.configuration.tls.IssuerReader;
 import io.headgate.configuration.yaml.DeclaredNames;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,10 +68,19 @@ final class NamedObjectsReader {
         return known;
     }
 
+    /** Runs {@code reader}, which must include {@link #read} and all that may have templates. */
+    <T extends @Nullable Object> T withMaps(ReferencedFiles files, Supplier<T> reader) {
+        List<Named> maps = entries(ObjectKind.MAPS);
+        return maps.isEmpty()
+                ? reader.get()
+                : new DeclaredMaps(maps, names(ObjectKind.MAPS), new MapSurroundings(files)).during(reader);
+    }
+
     NamedObjects read(CertificateFiles files, AuthScope auth, DeclaredNames pools) {
         Map<ObjectKind<?>, YamlValue.Reader<Named, ?>> readers = Map.ofEntries(
                 reader(ObjectKind.SITES, SiteReader::read),
                 reader(ObjectKind.DATA_STORES, entry -> DataStoreReader.read(entry, names(ObjectKind.SITES))),
+                reader(ObjectKind.MAPS, entry -> DeclaredMaps.read(entry)),
                 reader(ObjectKind.LIMITS, LimitReader::read),
                 reader(ObjectKind.SCALING, ScalingReader::read),
                 reader(ObjectKind.ISSUERS, entry -> new IssuerReader(files).read(entry)),

@@ -71,6 +71,10 @@ public final class TopLevelReader {
     public @Nullable Configuration read(YamlSection top) {
         top.notHere("this key belongs in a node file, not in the configuration", "store", "node");
         var objects = new NamedObjectsReader(top);
+        return objects.<@Nullable Configuration>withMaps(files, () -> read(top, objects));
+    }
+
+    private @Nullable Configuration read(YamlSection top, NamedObjectsReader objects) {
         // A node may do nothing but answer DNS.
         boolean isComplete = scope == Scope.COMPLETE;
         List<Named> listenerNames = NamedObjectsReader.named(

@@ -53,6 +53,10 @@ public final class ForeignNames {
         if (NAMES.containsKey(name)) {
             return Optional.of(NAMES.get(name));
         }
+        Optional<String> ofResponse = after(name, "sent_http_|upstream_http_");
+        if (ofResponse.isPresent()) {
+            return ofResponse.map(header -> "response-header." + header.replace('_', '-'));
+        }
         return after(name, "http_|header\\.|>")
                 .map(header -> "header." + header.replace('_', '-').toLowerCase(Locale.ROOT))
                 .or(() -> after(name, "arg_|query\\.").map(parameter -> "query." + parameter))

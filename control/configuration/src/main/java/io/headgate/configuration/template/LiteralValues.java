@@ -28,6 +28,8 @@ public final class LiteralValues {
     private static final TextRule LOCATION = new TextRule(
             Pattern.compile("\\P{Cc}*"), 2_048, "an absolute http or https URL, or a path with a leading slash");
 
+    static final TextRule TEXT = new TextRule(TextRule.ANY.pattern(), 65_536, "text of at most 65536 characters");
+
     private LiteralValues() {}
 
     static @Nullable String read(YamlValue value, Template.Kind kind) {
@@ -37,6 +39,10 @@ public final class LiteralValues {
             case QUERY -> value.text(QUERY);
             case HOST, REDIRECT_HOST -> authority(value);
             case LOCATION -> location(value);
+            case TEXT -> {
+                String text = value.text(TEXT);
+                yield text == null ? null : Template.bytesOf(text);
+            }
         };
     }
 

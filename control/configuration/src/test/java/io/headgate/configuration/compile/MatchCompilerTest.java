@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.headgate.configuration.TestConfigurations;
+import io.headgate.configuration.match.MatchCompiler;
 import io.headgate.configuration.model.MatchConfig;
 import io.headgate.http.HeadLimits;
 import io.headgate.http.RequestHead;

@@ -30,11 +30,12 @@ import java.util.TreeMap;
 
 /**
  * A proxy with the listeners {@code plain} and {@code secure}, and the pool {@code app}. Its endpoint returns the
- * target that it got as {@code got-target}, and each header as {@code got-NAME}. {@code x-status} sets its status.
+ * target that it got as {@code got-target}, and each header as {@code got-NAME}. {@code x-status} sets its status,
+ * and each {@code x-set: NAME=VALUE} a header.
  */
 public final class EchoTestbed implements AutoCloseable {
-    /** The status and headers of a response. */
-    public record Response(int status, Map<String, List<String>> headers) {
+    /** The status, headers and body of a response. */
+    public record Response(int status, Map<String, List<String>> headers, String body) {
         /** Returns the lines of a header joined by {@code " | "}, or {@code "absent"}. */
         public String header(String name) {
             return String.join(" | ", headers.getOrDefault(name, List.of("absent")));
@@ -54,12 +55,20 @@ public final class EchoTestbed implements AutoCloseable {
     private static Reply echo(Request request) {
         String status = request.header("x-status");
         Reply reply = Reply.of(status == null ? 200 : Integer.parseInt(status));
+        request.headers()
+                .getOrDefault("X-set", List.of())
+                .forEach(line -> reply.header(line.split("=", 2)[0], line.split("=", 2)[1]));
         request.headers().forEach((name, values) -> values.forEach(value -> reply.header("got-" + name, value)));
         return reply.header("got-target", request.target().toString());
     }
 
     /** Serves this YAML as the value of {@code hosts}. */
     public Configuration serve(String hosts) throws Exception {
+        return serve(hosts, /* topLevel= */ "");
+    }
+
+    /** Like {@link #serve(String)}, with further top-level keys. */
+    public Configuration serve(String hosts, String topLevel) throws Exception {
         String text = """
                 listeners:
                   plain: { bind: "127.0.0.1:%d" }
@@ -69,7 +78,7 @@ public final class EchoTestbed implements AutoCloseable {
                 hosts:
                 """.formatted(plainPort, securePort, app.port());
         Configuration configuration =
-                TestConfigurations.valid(text + hosts.indent(2)).configuration();
+                TestConfigurations.valid(text + hosts.indent(2) + topLevel).configuration();
         var compiler = new SnapshotCompiler("", PersistenceSecretSource.lasting(new byte[32]));
         proxy.swap(compiler.compile(configuration, ++revision));
         return configuration;
@@ -86,17 +95,17 @@ public final class EchoTestbed implements AutoCloseable {
         lines.add("Connection: close\r\n\r\n");
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), plainPort)) {
             socket.getOutputStream().write(String.join("\r\n", lines).getBytes(ISO_8859_1));
-            List<String> head = new String(socket.getInputStream().readAllBytes(), ISO_8859_1)
-                    .lines()
-                    .takeWhile(line -> !line.isEmpty())
-                    .toList();
+            String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+            List<String> head =
+                    response.lines().takeWhile(line -> !line.isEmpty()).toList();
             Map<String, List<String>> received = new TreeMap<>();
             for (String line : head.subList(1, head.size())) {
                 String[] parts = line.split(": ?", 2);
                 received.computeIfAbsent(parts[0].toLowerCase(Locale.ROOT), _ -> new ArrayList<>())
                         .add(parts[1]);
             }
-            return new Response(Integer.parseInt(head.getFirst().substring(9, 12)), received);
+            return new Response(
+                    Integer.parseInt(head.getFirst().substring(9, 12)), received, response.split("\r\n\r\n", 2)[1]);
         }
     }
 
@@ -108,8 +117,8 @@ public final class EchoTestbed implements AutoCloseable {
         }
         try (var client =
                 HttpClient.newBuilder().sslContext(TrustingTls.context()).build()) {
-            var response = client.send(request.build(), HttpResponse.BodyHandlers.discarding());
-            return new Response(response.statusCode(), response.headers().map());
+            var response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return new Response(response.statusCode(), response.headers().map(), response.body());
         }
     }
 

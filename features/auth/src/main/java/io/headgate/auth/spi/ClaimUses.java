@@ -25,7 +25,7 @@ public record ClaimUses(Set<String> whole, Map<String, Set<ClaimValue>> tested) 
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{auth\\.claim\\.([^}]+)}");
 
-    /** Finds the uses by all limits and forward auth requests, and by the hosts that have the authenticator. */
+    /** Finds the uses by all limits, maps and forward auth requests, and by the hosts with the authenticator. */
     public static ClaimUses of(Configuration configuration, String authenticator) {
         Set<String> whole = new HashSet<>();
         Map<String, Set<ClaimValue>> tested = new HashMap<>();
@@ -37,6 +37,7 @@ public record ClaimUses(Set<String> whole, Map<String, Set<ClaimValue>> tested) 
             }
         }
         addVariables(configuration.all(ObjectKind.AUTHENTICATORS), whole);
+        addVariables(configuration.all(ObjectKind.MAPS), whole);
         for (HostConfig host : configuration.hosts()) {
             if (AuthRule.authenticatorsOf(host).contains(authenticator)) {
                 addVariables(host.routes(), whole);

@@ -68,16 +68,9 @@ public final class CertificateConditions {
     public static Predicate<FilterContext> forFilter(TextMatch condition) {
         Predicate<byte[]> value = condition.value().compile();
         return request -> {
-            List<String> texts = condition.source().texts(new Filtered(request));
+            List<String> texts = condition.source().texts(new FilteredContext(request));
             return texts != null && texts.stream().anyMatch(text -> value.test(text.getBytes(ISO_8859_1)));
         };
-    }
-
-    private record Filtered(FilterContext request) implements MatchContext {
-        @Override
-        public byte[] address() {
-            return request.clientAddress();
-        }
     }
 
     private static @Nullable List<String> sans(MatchContext context, String prefix) {
@@ -89,8 +82,7 @@ public final class CertificateConditions {
     }
 
     private static @Nullable CertificateText certificate(MatchContext context) {
-        RequestDetails request = context instanceof Filtered(var filtered) ? filtered : (RequestDetails) context;
-        ClientIdentity identity = request.clientIdentity();
+        ClientIdentity identity = FilteredContext.requestOf(context).clientIdentity();
         return identity == null ? null : identity.leafText();
     }
 }

@@ -2,11 +2,9 @@ package io.headgate.proxy.template;
 
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.message.HeaderEdits;
-import io.headgate.proxy.template.TemplatePart.Reference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Headers that are set and added with values from the request. Immutable. */
@@ -39,31 +37,25 @@ public final class HeaderTemplates {
         return constant;
     }
 
-    boolean usesUser() {
-        return lines.stream().anyMatch(line -> line.getValue().usesUser());
+    List<Template> values() {
+        return lines.stream().map(Map.Entry::getValue).toList();
     }
 
     /** Returns the edits for a request, or null if a value is unsafe. An empty expansion adds no line. */
     public @Nullable HeaderEdits expand(FilterContext request) {
-        return constant != null ? constant : expand(new VariableValues(request));
+        return constant != null ? constant : expand(Expansion.of(request));
     }
 
-    /** Like {@link #expand(FilterContext)}, with variables that other templates share. */
+    /** Like {@link #expand(FilterContext)}, with values that other templates share. */
     @Nullable
-    HeaderEdits expand(VariableValues variables) {
-        return expand(variables::value);
-    }
-
-    /** Like {@link #expand(VariableValues)}, with values from any source. */
-    @Nullable
-    HeaderEdits expand(Function<Reference, @Nullable String> values) {
+    HeaderEdits expand(Expansion values) {
         if (constant != null) {
             return constant;
         }
         List<HeaderEdits.Field> headers = new ArrayList<>(lines.size());
         for (Map.Entry<String, Template> line : lines) {
             String literal = line.getValue().constant();
-            String value = literal != null ? literal : line.getValue().assemble(values);
+            String value = line.getValue().expand(values);
             if (value == null) {
                 return null;
             }

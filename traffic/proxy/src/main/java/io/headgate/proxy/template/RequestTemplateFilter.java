@@ -15,14 +15,16 @@ public record RequestTemplateFilter(
 
     @Override
     public FilterResult onRequest(FilterContext request) {
-        var variables = new VariableValues(request);
-        return editHeaders(request, variables) && rewrite(request, variables)
-                ? FilterResult.CONTINUE
-                : Template.BAD_VARIABLE;
+        return apply(request, Expansion.of(request)) ? FilterResult.CONTINUE : Template.BAD_VARIABLE;
     }
 
     /** Returns false if a value is unsafe. */
-    private boolean editHeaders(FilterContext request, VariableValues variables) {
+    boolean apply(FilterContext request, Expansion variables) {
+        return editHeaders(request, variables) && rewrite(request, variables);
+    }
+
+    /** Returns false if a value is unsafe. */
+    private boolean editHeaders(FilterContext request, Expansion variables) {
         if (headers == null) {
             return true;
         }
@@ -34,7 +36,7 @@ public record RequestTemplateFilter(
     }
 
     /** Returns false if a value is unsafe. */
-    private boolean rewrite(FilterContext request, VariableValues variables) {
+    private boolean rewrite(FilterContext request, Expansion variables) {
         if (path == null && query == null && host == null) {
             return true;
         }

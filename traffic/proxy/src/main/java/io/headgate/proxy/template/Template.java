@@ -1,25 +1,30 @@
 package io.headgate.proxy.template;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
-import io.headgate.proxy.filter.RequestDetails;
 import io.headgate.proxy.message.LocalResponse;
 import io.headgate.proxy.template.TemplateParser.Url;
 import io.headgate.proxy.template.TemplatePart.Literal;
 import io.headgate.proxy.template.TemplatePart.Reference;
+import io.headgate.proxy.template.TemplatePart.Value;
+import io.headgate.proxy.template.Variable.Content;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled value with variables. Immutable. */
 public final class Template {
     /** The result for a request for which {@link #expand} has returned null. */
     public static final FilterResult BAD_VARIABLE = new FilterResult.Respond(LocalResponse.error(400, "bad-variable"));
-
-    /** Bounds a template that repeats long values. Few servers accept a request head of this size. */
-    private static final int MAX_EXPANDED_LENGTH = 64 << 10;
 
     private static final Pattern AUTHORITY =
             Pattern.compile("(?:[\\w~-][\\w.~-]{0,254}|\\[[0-9A-Fa-f:.]{2,45}])(?::[0-9]{1,5})?");
@@ -37,7 +42,17 @@ public final class Template {
         /** A host with an optional port that clients are sent to, and whose domain a request cannot choose. */
         REDIRECT_HOST,
         /** The target of a redirect. */
-        LOCATION
+        LOCATION,
+        /** Any bytes as Latin-1. The template's own text becomes UTF-8. */
+        TEXT
+    }
+
+    /** The times at which a template can be expanded. Each has the variables of the earlier ones. */
+    public enum Phase {
+        REQUEST,
+        RESPONSE,
+        /** The end of the exchange. */
+        LOG
     }
 
     private final String text;
@@ -48,21 +63,29 @@ public final class Template {
     /** The value for every request; null if there are variables. */
     private final @Nullable String constant;
 
+    private final boolean usesMaps;
+
     /** Creates a template that expands to {@code literal}, which is neither parsed nor checked. */
     public Template(String literal) {
         text = literal;
         kind = Kind.HEADER;
-        parts = List.of();
-        url = new Url(parts, parts, parts);
+        parts = literal.isEmpty() ? List.of() : List.of(new Literal(literal));
+        url = new Url(List.of(), List.of(), parts);
         constant = literal;
+        usesMaps = false;
     }
 
-    private Template(String source, Kind kind) {
+    private Template(String source, List<TemplatePart> parts, Kind kind) {
         this.kind = kind;
-        parts = TemplateParser.parts(source);
-        url = kind == Kind.LOCATION ? TemplateParser.url(parts) : new Url(List.of(), List.of(), parts);
-        constant = parts.stream().allMatch(Literal.class::isInstance) ? concatenate(parts, _ -> "") : null;
+        this.parts = parts;
+        url = url(parts);
+        constant = parts.stream().allMatch(Literal.class::isInstance) ? Expansion.join(parts) : null;
         text = constant != null ? constant : source;
+        usesMaps = references().stream().anyMatch(used -> used.map() != null);
+    }
+
+    private Url url(List<TemplatePart> whole) {
+        return kind == Kind.LOCATION ? TemplateParser.url(whole) : new Url(List.of(), List.of(), whole);
     }
 
     /**
@@ -71,15 +94,34 @@ public final class Template {
      * @throws TemplateSyntaxException if it is malformed, or cannot yield a safe value of that kind
      */
     public static Template parse(String text, Kind kind) {
+        return parse(text, kind, _ -> null);
+    }
+
+    /**
+     * Like {@link #parse(String, Kind)}, for text that may use maps.
+     *
+     * @param maps returns the map behind a variable such as {@code map.a}, or null. For {@code capture.a}, null selects
+     *     the group of the route's path or of the enclosing pattern.
+     */
+    public static Template parse(String text, Kind kind, Function<String, @Nullable LookupMap> maps) {
+        if (kind == Kind.TEXT) {
+            String bytes = bytesOf(text);
+            return new Template(bytes, TemplateParser.parts(bytes, maps), kind);
+        }
         if (!text.chars().allMatch(c -> (c > ' ' && c < 0x7F) || (kind == Kind.HEADER && (c == ' ' || c == '\t')))) {
             throw new TemplateSyntaxException(
                     kind == Kind.HEADER
                             ? "a header can contain only printable ASCII characters"
                             : "a URL can contain only visible ASCII characters. Write others as %XX.");
         }
-        var template = new Template(text, kind);
+        var template = new Template(text, TemplateParser.parts(text, maps), kind);
         template.checkStructure(text);
         return template;
+    }
+
+    /** Returns configured text as values carry it: one character for each byte of UTF-8. */
+    public static String bytesOf(String text) {
+        return new String(text.getBytes(UTF_8), ISO_8859_1);
     }
 
     private void checkStructure(String text) {
@@ -90,19 +132,19 @@ public final class Template {
         }
         boolean startsAsPath = text.startsWith("${") || (text.startsWith("/") && !text.startsWith("//"));
         boolean isWellFormed = switch (kind) {
-            case HEADER, HOST, REDIRECT_HOST -> true;
+            case HEADER, TEXT, HOST, REDIRECT_HOST -> true;
             case PATH -> startsAsPath && !text.contains("?") && !text.contains("#");
             case QUERY -> !text.startsWith("?") && !text.contains("#");
             case LOCATION -> startsAsPath || !url.scheme().isEmpty();
         };
-        if (!isWellFormed || assemble(_ -> "1") == null) {
+        if (!isWellFormed || assemble(parts, url, new Expansion(_ -> "1")) == null) {
             throw new TemplateSyntaxException("the result would not be " + description());
         }
     }
 
     private String description() {
         return switch (kind) {
-            case HEADER -> "a header value";
+            case HEADER, TEXT -> "a header value";
             case PATH -> "a path with one leading slash and valid %XX escapes, without a query or dot segments";
             case QUERY -> "a query without a leading ? or a fragment";
             case HOST, REDIRECT_HOST -> "a host with an optional port";
@@ -110,44 +152,124 @@ public final class Template {
         };
     }
 
-    /** Returns the names of all variables, with {@code NAME} for an argument, and without the numbers of groups. */
-    public static List<String> variableNames() {
+    /** Returns the names of a phase's variables, with {@code NAME} for an argument, without the numbers of groups. */
+    public static List<String> variableNames(Phase phase) {
         List<String> names = new ArrayList<>();
         for (Variable variable : Variable.values()) {
-            if (variable != Variable.GROUP) {
+            if (variable != Variable.GROUP && variable.phase().compareTo(phase) <= 0) {
                 names.add(variable.spelling() + (variable.takesArgument() ? "NAME" : ""));
             }
         }
         return names;
     }
 
-    /** Returns the numbers and names of the groups that this template uses. */
+    /** Returns the numbers and names of the groups that it needs from the route's path or the enclosing pattern. */
     public List<String> groups() {
         return references().stream()
-                .filter(used -> used.variable() == Variable.GROUP || used.variable() == Variable.NAMED_GROUP)
+                .filter(used -> used.variable().isGroup() && used.map() == null)
                 .map(Reference::argument)
                 .toList();
     }
 
-    public boolean usesRest() {
-        return references().stream().anyMatch(used -> used.variable() == Variable.REST);
+    boolean usesGroups() {
+        for (TemplatePart part : parts) {
+            if (part instanceof Reference reference && reference.variable().isGroup()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public boolean usesMaps() {
+        return usesMaps;
+    }
+
+    /** Returns whether it may read a variable, also through maps, like the other methods of this name. */
+    public boolean uses(Variable variable) {
+        return uses(used -> used == variable);
+    }
+
+    private boolean uses(Predicate<Variable> test) {
+        return constant == null && inputs().stream().anyMatch(used -> test.test(used.variable()));
     }
 
     public boolean usesClientCertificate() {
-        return references().stream().anyMatch(used -> used.variable().isOfClientCertificate());
+        return uses(Variable::isOfClientCertificate);
     }
 
     public boolean usesUser() {
-        return references().stream().anyMatch(used -> used.variable().isOfUser());
+        return uses(Variable::isOfUser);
     }
 
-    /** Returns the first variable that has a value only once a request has its route, or null if there is none. */
-    public @Nullable String routedVariable() {
-        return references().stream()
-                .filter(used -> used.variable().needsRoute())
-                .findFirst()
-                .map(Reference::toString)
-                .orElse(null);
+    public boolean usesResponse() {
+        return uses(used -> used.phase() != Phase.REQUEST);
+    }
+
+    /** Returns the arguments with which it may read a variable, such as the names of headers, also through maps. */
+    public Set<String> arguments(Variable variable) {
+        return inputs().stream()
+                .filter(used -> used.variable() == variable)
+                .map(Reference::argument)
+                .collect(Collectors.toSet());
+    }
+
+    public Set<String> responseHeaders() {
+        return arguments(Variable.RESPONSE_HEADER);
+    }
+
+    /** Describes the first use of such a variable for a message, with the map that leads to it; null if none. */
+    public @Nullable String describeUse(Predicate<Variable> test) {
+        for (Reference reference : references()) {
+            LookupMap map = reference.map();
+            for (Reference input : map == null ? Set.of(reference) : map.inputs()) {
+                if (test.test(input.variable())) {
+                    return map == null ? input.toString() : input + ", which " + reference + " uses,";
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether, if it is one map and nothing else, each of that map's values without variables passes. */
+    public boolean allLiteralValues(Predicate<String> test) {
+        LookupMap map = parts.size() == 1 && parts.getFirst() instanceof Reference only ? only.map() : null;
+        return map == null || map.allLiteralValues(test);
+    }
+
+    /** Returns a template of the kind {@link Kind#TEXT} for each literal and each variable, in order. */
+    public List<Template> segments() {
+        return parts.stream()
+                .map(part -> new Template(part.toString(), List.of(part), Kind.TEXT))
+                .toList();
+    }
+
+    /** Returns the variable of one of the {@link #segments} that is not a {@link #constant}. */
+    public Variable variable() {
+        return references().getFirst().variable();
+    }
+
+    /** Returns the argument of that {@link #variable}, or an empty string. Header names are in lower case. */
+    public String argument() {
+        return references().getFirst().argument();
+    }
+
+    /** Returns the variables that it may read, with each map replaced by those that the map may read. */
+    Set<Reference> inputs() {
+        Set<Reference> inputs = new LinkedHashSet<>();
+        for (Reference reference : references()) {
+            LookupMap map = reference.map();
+            inputs.addAll(map == null ? Set.of(reference) : map.inputs());
+        }
+        return inputs;
+    }
+
+    List<TemplatePart> parts() {
+        return parts;
+    }
+
+    /** Returns text that parses to the same parts. */
+    String source() {
+        return constant == null ? text : constant.replace("$", "$$");
     }
 
     private List<Reference> references() {
@@ -169,36 +291,94 @@ public final class Template {
 
     /** Returns the value for a request, or null if it would be unsafe. Such a request gets {@link #BAD_VARIABLE}. */
     public @Nullable String expand(FilterContext request) {
-        return constant != null ? constant : assemble(new VariableValues(request)::value);
+        return constant != null ? constant : expand(Expansion.of(request));
     }
 
-    /** Like {@link #expand(FilterContext)}; templates that share {@code variables} extract the groups once. */
-    @Nullable
-    String expand(VariableValues variables) {
-        return constant != null ? constant : assemble(variables::value);
+    /** Like {@link #expand(FilterContext)}, with values that other templates share. */
+    public @Nullable String expand(Expansion values) {
+        if (constant != null) {
+            return constant;
+        }
+        if (!usesMaps) {
+            return assemble(parts, url, values);
+        }
+        List<TemplatePart> resolved = values.resolve(parts, /* groups= */ null);
+        if (resolved == null) {
+            return null;
+        }
+        // The literals of maps take effect as if they were written in place of the variable.
+        List<TemplatePart> whole = kind == Kind.HEADER || kind == Kind.TEXT ? resolved : forUrl(resolved);
+        try {
+            Url sections = url(whole);
+            TemplateParser.requireFixedDomain(kind == Kind.REDIRECT_HOST ? whole : sections.host());
+            return assemble(whole, sections, values);
+        } catch (TemplateSyntaxException _) {
+            return null;
+        }
     }
 
-    /** Returns the unescaped text for a request that has no route yet, or null if it would be too long. */
+    /** Joins adjacent literals, and encodes what the template's own text could not contain. */
+    private List<TemplatePart> forUrl(List<TemplatePart> resolved) {
+        String special = kind == Kind.PATH ? "?#" : kind == Kind.QUERY ? "#" : "";
+        List<TemplatePart> whole = new ArrayList<>(resolved.size());
+        var literal = new StringBuilder();
+        for (int i = 0; i < resolved.size(); i++) {
+            if (resolved.get(i) instanceof Value(var value, var content, var source)) {
+                boolean mayEndPath = content == Content.TARGET || content == Content.MARKED_QUERY;
+                whole.add(
+                        mayEndPath ? new Value(UrlBuilder.encoded(value, special), content, source) : resolved.get(i));
+                continue;
+            }
+            literal.append(Expansion.text(resolved.get(i)));
+            if (i + 1 == resolved.size() || !(resolved.get(i + 1) instanceof Literal)) {
+                whole.add(new Literal(UrlBuilder.encoded(literal.toString(), special)));
+                literal.setLength(0);
+            }
+        }
+        return whole;
+    }
+
+    /** Like {@link #expand(FilterContext)}, for a header value that the caller percent-decodes. */
+    public @Nullable String expandForDecoding(FilterContext request) {
+        return headerValue(expandEscaping(
+                Expansion.of(request),
+                value -> value.content() == Content.DECODED_PATH ? value.text().replace("%", "%25") : value.text()));
+    }
+
+    /** Returns the text without any escaping or check, or null if a limit was reached. */
     @Nullable
-    String expandBeforeRouting(RequestDetails request) {
-        return constant != null ? constant : concatenate(parts, VariableValues.beforeRouting(request)::value);
+    String expandUnescaped(Expansion values) {
+        return constant != null
+                ? constant
+                : usesMaps ? expandEscaping(values, Value::text) : concatenate(parts, values);
+    }
+
+    /** Like {@link #expandUnescaped}, but passes all text from the request through {@code escape}. */
+    @Nullable
+    String expandEscaping(Expansion values, Function<Value, String> escape) {
+        List<TemplatePart> resolved = values.resolve(parts, /* groups= */ null);
+        if (resolved == null) {
+            return null;
+        }
+        var out = new StringBuilder();
+        resolved.forEach(part -> out.append(part instanceof Value value ? escape.apply(value) : Expansion.text(part)));
+        return out.toString();
     }
 
     /** Joins the literals with the values of the variables, and checks the result. */
-    @Nullable
-    String assemble(Function<Reference, @Nullable String> values) {
+    private @Nullable String assemble(List<TemplatePart> whole, Url sections, Expansion values) {
         return switch (kind) {
-            case HEADER -> headerValue(values);
-            case HOST, REDIRECT_HOST -> authority(parts, values);
-            case PATH -> target(UrlBuilder.startingInPath(), values);
-            case QUERY -> target(UrlBuilder.startingInQuery(), values);
-            case LOCATION -> location(values);
+            case TEXT -> concatenate(whole, values);
+            case HEADER -> headerValue(concatenate(whole, values));
+            case HOST, REDIRECT_HOST -> authority(whole, values);
+            case PATH -> target(UrlBuilder.startingInPath(), whole, values);
+            case QUERY -> target(UrlBuilder.startingInQuery(), whole, values);
+            case LOCATION -> location(sections, values);
         };
     }
 
-    private @Nullable String headerValue(Function<Reference, @Nullable String> values) {
-        String value = concatenate(parts, values);
-        // The parsers of requests admit no control characters. This check does not rely on them.
+    /** Returns the value without surrounding spaces, or null if it has a control character. */
+    static @Nullable String headerValue(@Nullable String value) {
         for (int i = 0; value != null && i < value.length(); i++) {
             char c = value.charAt(i);
             if ((c < ' ' && c != '\t') || c == 0x7F) {
@@ -208,13 +388,13 @@ public final class Template {
         return value == null ? null : value.trim();
     }
 
-    private static @Nullable String authority(List<TemplatePart> parts, Function<Reference, @Nullable String> values) {
+    private static @Nullable String authority(List<TemplatePart> parts, Expansion values) {
         String authority = concatenate(parts, values);
         return authority != null && AUTHORITY.matcher(authority).matches() ? authority : null;
     }
 
-    private @Nullable String location(Function<Reference, @Nullable String> values) {
-        String target = target(UrlBuilder.startingInPath(), values);
+    private static @Nullable String location(Url url, Expansion values) {
+        String target = target(UrlBuilder.startingInPath(), url.target(), values);
         if (target == null || url.scheme().isEmpty()) {
             return target;
         }
@@ -222,31 +402,27 @@ public final class Template {
         return authority == null ? null : concatenate(url.scheme(), values) + authority + target;
     }
 
-    private @Nullable String target(UrlBuilder builder, Function<Reference, @Nullable String> values) {
-        for (TemplatePart part : url.target()) {
+    private static @Nullable String target(UrlBuilder builder, List<TemplatePart> parts, Expansion values) {
+        for (TemplatePart part : parts) {
+            String text = values.value(part);
+            if (text == null || builder.length() + text.length() > Expansion.MAX_LENGTH) {
+                return null;
+            }
             switch (part) {
-                case Literal(var literal) -> builder.appendLiteral(literal);
-                case Reference reference -> {
-                    String value = values.apply(reference);
-                    if (value == null || builder.length() + value.length() > MAX_EXPANDED_LENGTH) {
-                        return null;
-                    }
-                    builder.append(value, reference.variable().content());
-                }
+                case Literal _ -> builder.appendLiteral(text);
+                case Reference reference ->
+                    builder.append(text, reference.variable().content());
+                case Value value -> builder.append(text, value.content());
             }
         }
         return builder.build();
     }
 
-    private static @Nullable String concatenate(
-            List<TemplatePart> parts, Function<Reference, @Nullable String> values) {
+    private static @Nullable String concatenate(List<TemplatePart> parts, Expansion values) {
         var out = new StringBuilder();
         for (TemplatePart part : parts) {
-            String text = switch (part) {
-                case Literal(var literal) -> literal;
-                case Reference reference -> values.apply(reference);
-            };
-            if (text == null || out.length() + text.length() > MAX_EXPANDED_LENGTH) {
+            String text = values.value(part);
+            if (text == null || out.length() + text.length() > Expansion.MAX_LENGTH) {
                 return null;
             }
             out.append(text);

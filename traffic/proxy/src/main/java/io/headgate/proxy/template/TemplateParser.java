@@ -2,16 +2,20 @@ package io.headgate.proxy.template;
 
 import io.headgate.proxy.template.TemplatePart.Literal;
 import io.headgate.proxy.template.TemplatePart.Reference;
+import io.headgate.proxy.template.TemplatePart.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Splits the text of a template into literals and variables, and a URL into scheme, host and target. Stateless. */
 final class TemplateParser {
     private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9A-Za-z-]+");
     private static final Pattern VISIBLE_ASCII = Pattern.compile("[!-~]+");
-    private static final Reference OWN_SCHEME = new Reference(Variable.SCHEME, "");
+    private static final Pattern DOMAIN = Pattern.compile("\\.\\w");
+    private static final List<Variable> VARIABLES = List.of(Variable.values());
 
     /**
      * The sections of a URL.
@@ -23,7 +27,8 @@ final class TemplateParser {
 
     private TemplateParser() {}
 
-    static List<TemplatePart> parts(String text) {
+    /** @param maps returns the map behind a variable such as {@code map.a} or {@code capture.b}, or null */
+    static List<TemplatePart> parts(String text, Function<String, @Nullable LookupMap> maps) {
         List<TemplatePart> parts = new ArrayList<>();
         var literal = new StringBuilder();
         int at = 0;
@@ -41,7 +46,7 @@ final class TemplateParser {
                 }
                 addLiteral(parts, literal.toString());
                 literal.setLength(0);
-                parts.add(reference(text.substring(at + 2, end)));
+                parts.add(withMap(reference(text.substring(at + 2, end)), maps));
                 at = end + 1;
             }
         }
@@ -55,11 +60,23 @@ final class TemplateParser {
         }
     }
 
+    private static Reference withMap(Reference reference, Function<String, @Nullable LookupMap> maps) {
+        Variable variable = reference.variable();
+        if (variable != Variable.MAP && variable != Variable.NAMED_GROUP) {
+            return reference;
+        }
+        LookupMap map = maps.apply(reference.name());
+        if (map == null && variable == Variable.MAP) {
+            throw new TemplateSyntaxException("unknown map " + reference.argument());
+        }
+        return new Reference(variable, reference.argument(), map);
+    }
+
     private static Reference reference(String name) {
         if (name.length() == 1 && name.charAt(0) >= '1' && name.charAt(0) <= '9') {
             return new Reference(Variable.GROUP, name);
         }
-        for (Variable variable : Variable.values()) {
+        for (Variable variable : VARIABLES) {
             if (variable.takesArgument() && name.startsWith(variable.spelling())) {
                 return withArgument(variable, name.substring(variable.spelling().length()));
             }
@@ -76,7 +93,8 @@ final class TemplateParser {
                 .matches()) {
             throw new TemplateSyntaxException(new Reference(variable, argument) + " needs a valid name after the dot");
         }
-        return new Reference(variable, variable == Variable.HEADER ? argument.toLowerCase(Locale.ROOT) : argument);
+        boolean isHeader = variable == Variable.HEADER || variable == Variable.RESPONSE_HEADER;
+        return new Reference(variable, isHeader ? argument.toLowerCase(Locale.ROOT) : argument);
     }
 
     /**
@@ -100,12 +118,12 @@ final class TemplateParser {
     }
 
     private static List<TemplatePart> takeScheme(List<TemplatePart> parts) {
-        if (!parts.isEmpty() && parts.getFirst().equals(OWN_SCHEME)) {
-            parts.removeFirst();
+        if (!parts.isEmpty() && variable(parts.getFirst()) == Variable.SCHEME) {
+            TemplatePart scheme = parts.removeFirst();
             if (!takePrefix(parts, "://")) {
                 throw new TemplateSyntaxException("${scheme} must be followed by ://");
             }
-            return List.of(OWN_SCHEME, new Literal("://"));
+            return List.of(scheme, new Literal("://"));
         }
         for (String scheme : List.of("http://", "https://")) {
             if (takePrefix(parts, scheme)) {
@@ -145,13 +163,31 @@ final class TemplateParser {
     /** Rejects a host in which a value from the request is not followed by a literal domain. */
     static void requireFixedDomain(List<TemplatePart> host) {
         for (TemplatePart part : host.reversed()) {
-            if (part instanceof Literal(var text) && text.matches(".*\\.\\w.*")) {
+            if (part instanceof Literal(var text) ? DOMAIN.matcher(text).find() : isCheckedWhenResolved(part)) {
                 return;
             }
-            if (part instanceof Reference reference && !reference.variable().isOwnAddress()) {
-                throw new TemplateSyntaxException(reference + " would let a request choose the host of the redirect."
+            Variable variable = variable(part);
+            if (!(part instanceof Literal) && (variable == null || !variable.isOwnAddress())) {
+                throw new TemplateSyntaxException(part + " would let a request choose the host of the redirect."
                         + " Put a fixed domain after it, or use ${host}.");
             }
         }
+    }
+
+    /** A map may give a fixed domain, and a group of a condition on the host may be a domain of this proxy. */
+    private static boolean isCheckedWhenResolved(TemplatePart part) {
+        return part instanceof Reference(var variable, var _, var map)
+                && map != null
+                && (variable == Variable.MAP
+                        || map.inputs().stream()
+                                .anyMatch(input -> input.variable().isOwnAddress()));
+    }
+
+    private static @Nullable Variable variable(TemplatePart part) {
+        return switch (part) {
+            case Literal _ -> null;
+            case Reference reference -> reference.variable();
+            case Value value -> value.source();
+        };
     }
 }

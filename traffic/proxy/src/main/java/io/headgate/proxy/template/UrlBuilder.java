@@ -13,6 +13,9 @@ final class UrlBuilder {
     /** The characters of a path that would end a query parameter or change its value. */
     private static final String SPECIAL_IN_QUERY = "&;+#";
 
+    /** The visible characters that are invalid in a path segment, or that some endpoints do not take as its text. */
+    private static final String SPECIAL_IN_PATH = "%?#;\\\"<>[]^`{|}";
+
     private final StringBuilder out = new StringBuilder();
     private final boolean hasPath;
     /** The index at which the query or the fragment begins; -1 while the path continues. */
@@ -38,6 +41,16 @@ final class UrlBuilder {
         return builder.out.toString();
     }
 
+    /** Percent-encodes the characters that are not visible ASCII, and those in {@code special}. */
+    static String encoded(String text, String special) {
+        UrlBuilder builder = startingInQuery();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            builder.append(c, /* escaped= */ c <= ' ' || c >= 0x7F || special.indexOf(c) >= 0);
+        }
+        return builder.out.toString();
+    }
+
     int length() {
         return out.length();
     }
@@ -58,6 +71,15 @@ final class UrlBuilder {
             case TOKEN -> out.append(value);
             case TEXT -> appendEscaped(value);
             case FORM_VALUE -> appendEscaped(formDecoded(value));
+            case DECODED_PATH ->
+                out.append(encoded(value, inPath ? SPECIAL_IN_PATH : SPECIAL_IN_PATH + SPECIAL_IN_QUERY));
+            case QUERY_PART -> {
+                if (inPath) {
+                    appendEscaped(formDecoded(value));
+                } else {
+                    out.append(value);
+                }
+            }
             case QUERY -> {
                 if (inPath) {
                     appendEscaped(value);
@@ -117,6 +139,11 @@ final class UrlBuilder {
 
     /** Decodes a name or value of a query to bytes as Latin-1. A {@code %} that begins no escape is kept. */
     static String formDecoded(String text) {
+        return percentDecoded(text, /* plus= */ ' ');
+    }
+
+    /** Like {@link #formDecoded}, with the character that a {@code +} stands for. */
+    static String percentDecoded(String text, char plus) {
         var decoded = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -127,7 +154,7 @@ final class UrlBuilder {
                 decoded.append((char) HexFormat.fromHexDigits(text, i + 1, i + 3));
                 i += 2;
             } else {
-                decoded.append(c == '+' ? ' ' : c);
+                decoded.append(c == '+' ? plus : c);
             }
         }
         return decoded.toString();

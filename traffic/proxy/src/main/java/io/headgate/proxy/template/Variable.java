@@ -1,7 +1,9 @@
 package io.headgate.proxy.template;
 
+import io.headgate.proxy.template.Template.Phase;
+
 /** The variables of templates. */
-enum Variable {
+public enum Variable {
     CLIENT("client", Content.TOKEN),
     CLIENT_PORT("client-port", Content.TOKEN),
     PEER("peer", Content.TOKEN),
@@ -13,6 +15,7 @@ enum Variable {
     PROTOCOL("protocol", Content.TEXT),
     METHOD("method", Content.TEXT),
     PATH("path", Content.PATH),
+    DECODED_PATH("decoded-path", Content.DECODED_PATH),
     QUERY("query", Content.QUERY),
     QUERY_WITH_MARK("?query", Content.MARKED_QUERY),
     QUERY_WITH_AMPERSAND("&query", Content.QUERY),
@@ -38,6 +41,25 @@ enum Variable {
     PARAMETER("query.", Content.FORM_VALUE),
     COOKIE("cookie.", Content.TEXT),
     NAMED_GROUP("capture.", Content.PATH),
+    /** Its value consists of literals and of other variables, each with its own content. */
+    MAP("map.", Content.TEXT),
+    STATUS("status", Phase.RESPONSE),
+    RESPONSE_HEADER("response-header.", Phase.RESPONSE),
+    REQUEST_LINE("request-line", Phase.LOG),
+    TIME_LOCAL("time-local", Phase.LOG),
+    TIME_ISO("time-iso", Phase.LOG),
+    REQUEST_BYTES("request-bytes", Phase.LOG),
+    RESPONSE_BYTES("response-bytes", Phase.LOG),
+    DURATION("duration", Phase.LOG),
+    LISTENER("listener", Phase.LOG),
+    ROUTE("route", Phase.LOG),
+    POOL("pool", Phase.LOG),
+    ENDPOINT("endpoint", Phase.LOG),
+    ENDPOINT_STATUS("endpoint-status", Phase.LOG),
+    ENDPOINT_DURATION("endpoint-duration", Phase.LOG),
+    FIRST_BYTE("first-byte", Phase.LOG),
+    TLS_VERSION("tls-version", Phase.LOG),
+    TLS_CIPHER("tls-cipher", Phase.LOG),
     /** {@code 1} to {@code 9}, which have no common spelling. */
     GROUP("", Content.PATH);
 
@@ -49,6 +71,10 @@ enum Variable {
         TEXT,
         /** A percent-encoded part of a path. */
         PATH,
+        /** A part of a path in which only the slash is special. */
+        DECODED_PATH,
+        /** A part of a query, as it was sent. */
+        QUERY_PART,
         /** A whole query, without its question mark. */
         QUERY,
         /** A question mark and a whole query, or nothing. */
@@ -61,10 +87,32 @@ enum Variable {
 
     private final String spelling;
     private final Content content;
+    private final Phase phase;
 
     Variable(String spelling, Content content) {
         this.spelling = spelling;
         this.content = content;
+        phase = Phase.REQUEST;
+    }
+
+    Variable(String spelling, Phase phase) {
+        this.spelling = spelling;
+        content = Content.TEXT;
+        this.phase = phase;
+    }
+
+    /** Returns the first phase in which it has a value. */
+    public Phase phase() {
+        return phase;
+    }
+
+    /** Returns whether its value comes from {@link LateValues} once the request's head is gone. */
+    boolean isLate() {
+        return phase != Phase.REQUEST || isOfUser();
+    }
+
+    boolean isGroup() {
+        return this == GROUP || this == NAMED_GROUP;
     }
 
     /** Returns the name in a template. One that ends in a dot is followed by an argument. */
@@ -84,14 +132,14 @@ enum Variable {
      * Returns whether the value is unavailable to a route's conditions. The path is, because a condition on it has to
      * see all its readings.
      */
-    boolean needsRoute() {
+    public boolean needsRoute() {
         return switch (this) {
             case PATH, ESCAPED_PATH, REST, REQUEST_ID, TIME, USER, CLAIM, NAMED_GROUP, GROUP -> true;
             default -> false;
         };
     }
 
-    boolean isOfUser() {
+    public boolean isOfUser() {
         return this == USER || this == CLAIM;
     }
 

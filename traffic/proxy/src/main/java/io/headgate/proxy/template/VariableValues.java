@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The unescaped values of the variables for one request. Confined to one call of a filter. */
@@ -28,32 +29,32 @@ final class VariableValues {
     /** The same request; null before it has a route. */
     private final @Nullable FilterContext routed;
 
+    /** Used only without a route. */
+    private final Supplier<String> requestId;
+
     private final RequestHead head;
     /** Null until a group is needed. */
     private MatchedPath.@Nullable Captures captures;
 
     VariableValues(FilterContext request) {
-        this(request, request);
+        this(request, request, () -> "");
     }
 
-    private VariableValues(RequestDetails request, @Nullable FilterContext routed) {
+    private VariableValues(RequestDetails request, @Nullable FilterContext routed, Supplier<String> requestId) {
         this.request = request;
         this.routed = routed;
+        this.requestId = requestId;
         head = request.head();
     }
 
-    /** Returns the values of the variables that do not {@link Variable#needsRoute need a route}. */
-    static VariableValues beforeRouting(RequestDetails request) {
-        return new VariableValues(request, /* routed= */ null);
-    }
-
-    private FilterContext routed() {
-        return Objects.requireNonNull(routed);
+    /** Returns the values for a request that has no route, or none yet. */
+    static VariableValues withoutRoute(RequestDetails request, Supplier<String> requestId) {
+        return new VariableValues(request, /* routed= */ null, requestId);
     }
 
     /**
      * Returns a value's bytes as Latin-1; empty if the request has none. Returns null if the regex gave up on a group,
-     * or if the names in the client's certificate are malformed.
+     * if the path cannot be decoded, or if the names in the client's certificate are malformed.
      */
     @Nullable
     String value(Reference reference) {
@@ -72,15 +73,16 @@ final class VariableValues {
             case PORT -> Integer.toString(request.listenerAddress().getPort());
             case PROTOCOL -> request.protocol();
             case METHOD -> text(head.methodStart(), head.methodEnd());
-            case PATH -> path();
+            case PATH -> text(path());
+            case DECODED_PATH -> decodedPath();
             case QUERY -> query();
             case QUERY_WITH_MARK -> head.queryStart() == head.queryEnd() ? "" : "?" + query();
             case QUERY_WITH_AMPERSAND -> head.queryStart() == head.queryEnd() ? "" : "&" + query();
             case URI -> request.originalTarget();
             case ENCODED_URI -> UrlBuilder.escaped(request.originalTarget());
             case ESCAPED_PATH -> request.originalTarget().split("\\?", 2)[0].replace("%", "%25");
-            case REST -> routed().matchedPath().rest(routed().path());
-            case REQUEST_ID -> routed().requestId();
+            case REST -> routed == null ? "" : routed.matchedPath().rest(routed.path());
+            case REQUEST_ID -> routed == null ? requestId.get() : routed.requestId();
             case TIME -> seconds(System.currentTimeMillis());
             case CERTIFICATE_VERIFY -> request.clientIdentity() == null ? "NONE" : "SUCCESS";
             case CERTIFICATE_SUBJECT -> certificate(CertificateText::subject);
@@ -92,11 +94,12 @@ final class VariableValues {
             case CERTIFICATE_EXPIRY -> certificate(CertificateText::expiry);
             case CERTIFICATE_PEM -> certificate(CertificateText::escapedPem);
             case CERTIFICATE_DER -> certificate(CertificateText::base64);
-            case USER, CLAIM -> ofUser(reference, routed().user());
+            case USER, CLAIM -> ofUser(reference, routed == null ? null : routed.user());
             case HEADER -> Objects.requireNonNullElse(RequestHeaderLookup.value(head, argument), "");
             case PARAMETER -> parameter(argument);
             case COOKIE -> cookie(argument);
             case GROUP, NAMED_GROUP -> group(reference);
+            default -> throw new IllegalArgumentException(reference + " is not a value of the request");
         };
     }
 
@@ -133,9 +136,32 @@ final class VariableValues {
         return scope < 0 ? address : address.substring(0, scope);
     }
 
-    private String path() {
-        RequestPath path = routed().path();
-        return new String(path.octets(), path.from(), path.to() - path.from(), ISO_8859_1);
+    /** Returns null if the request has no valid path. */
+    private @Nullable RequestPath path() {
+        if (routed != null) {
+            return routed.path();
+        }
+        var path = new RequestPath();
+        boolean isValid = path.parsePlain(head.bytes(), head.pathStart(), head.pathEnd())
+                || path.parse(new byte[RequestPath.scratchBytes(head.pathEnd() - head.pathStart())]);
+        return isValid ? path : null;
+    }
+
+    private static String text(@Nullable RequestPath path) {
+        return path == null ? "" : new String(path.octets(), path.from(), path.to() - path.from(), ISO_8859_1);
+    }
+
+    /** Returns null for a path that hides a dot segment, which endpoints resolve in different ways. */
+    private @Nullable String decodedPath() {
+        RequestPath path = path();
+        if (path != null && !MatchedPath.staysInPlace(path.octets(), path.from(), path.to())) {
+            return null;
+        }
+        String decoded = UrlBuilder.percentDecoded(text(path), /* plus= */ '+');
+        while (decoded.contains("//")) {
+            decoded = decoded.replace("//", "/");
+        }
+        return decoded;
     }
 
     private String query() {
@@ -164,8 +190,11 @@ final class VariableValues {
     }
 
     private @Nullable String group(Reference reference) {
+        if (routed == null) {
+            return "";
+        }
         if (captures == null) {
-            captures = routed().matchedPath().captures(routed().path());
+            captures = routed.matchedPath().captures(routed.path());
         }
         if (captures == null) {
             return null;

@@ -39,7 +39,8 @@ final class TemplateTest {
 
     private static @Nullable String expand(TestCase tc, String text, Kind kind) {
         return Template.parse(text, kind)
-                .assemble(used -> draw(tc, used.variable().content() == Variable.Content.PATH ? OF_PATHS : OF_HEADERS));
+                .expand(new Expansion(
+                        used -> draw(tc, used.variable().content() == Variable.Content.PATH ? OF_PATHS : OF_HEADERS)));
     }
 
     private static void assertStaysBelow(String prefix, String path) {
@@ -97,7 +98,7 @@ final class TemplateTest {
     void aHeaderInAQueryIsDecodedToItself(TestCase tc) {
         String value = draw(tc, OF_HEADERS);
 
-        String location = Template.parse("/login?a=${header.a}", Kind.LOCATION).assemble(_ -> value);
+        String location = Template.parse("/login?a=${header.a}", Kind.LOCATION).expand(new Expansion(_ -> value));
 
         String query = URI.create(Objects.requireNonNull(location)).getRawQuery();
         assertThat(URLDecoder.decode(query, ISO_8859_1)).isEqualTo("a=" + value);
@@ -139,7 +140,7 @@ final class TemplateTest {
             LOCATION | https://${1}.example.com/  | evil.example/  |
             """)
     void aValueIsEscapedOrRejected(Kind kind, String text, String value, @Nullable String expected) {
-        assertThat(Template.parse(text, kind).assemble(_ -> value)).isEqualTo(expected);
+        assertThat(Template.parse(text, kind).expand(new Expansion(_ -> value))).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -169,11 +170,11 @@ final class TemplateTest {
     void aResultHasALimitedLength() {
         String value = "a".repeat(40 << 10);
 
-        assertThat(Template.parse("${header.a}", Kind.HEADER).assemble(_ -> value))
+        assertThat(Template.parse("${header.a}", Kind.HEADER).expand(new Expansion(_ -> value)))
                 .isEqualTo(value);
-        assertThat(Template.parse("${header.a}${header.a}", Kind.HEADER).assemble(_ -> value))
+        assertThat(Template.parse("${header.a}${header.a}", Kind.HEADER).expand(new Expansion(_ -> value)))
                 .isNull();
-        assertThat(Template.parse("${header.a}${header.a}", Kind.QUERY).assemble(_ -> value))
+        assertThat(Template.parse("${header.a}${header.a}", Kind.QUERY).expand(new Expansion(_ -> value)))
                 .isNull();
     }
 }

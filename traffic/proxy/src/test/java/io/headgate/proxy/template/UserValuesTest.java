@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class UserValuesTest {
     private static @Nullable String expand(String template, AuthenticatedUser user) {
         return Template.parse(template, Template.Kind.HEADER)
-                .assemble(reference -> VariableValues.ofUser(reference, user));
+                .expand(new Expansion(reference -> VariableValues.ofUser(reference, user)));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.headgate.configuration.model.HostConfig;
 import io.headgate.configuration.model.PoolConfig;
 import io.headgate.configuration.model.PoolConfig.Protocol;
 import io.headgate.configuration.model.RouteConfig;
+import io.headgate.configuration.template.DeclaredMaps;
 import io.headgate.configuration.yaml.ConfigProblem.Kind;
 import io.headgate.configuration.yaml.SourcePosition;
 import io.headgate.configuration.yaml.YamlNode;
@@ -25,6 +26,7 @@ import java.util.stream.Collectors;
 public final class AuthValidator {
     private static final Pattern HEADER_VARIABLE = Pattern.compile("\\$\\{header\\.([^}]+)}");
     private static final Pattern HEADER_KEY = Pattern.compile("^header:(.+)");
+    private static final Pattern MAP_KEY = Pattern.compile("^map:([^$]+)$");
 
     /** An authenticator may replace these, but what the client sends in them is no claim of an identity. */
     private static final Set<String> CREDENTIALS = Set.of("authorization", "cookie");
@@ -75,6 +77,7 @@ public final class AuthValidator {
         for (Named limit : limitEntries) {
             Set<String> headers = byLimit.getOrDefault(limit.name(), Set.of());
             reject(limit.value(), Set.of("key", "plan"), HEADER_KEY, headers, "user or claim:NAME");
+            reject(limit.value(), Set.of("key", "plan"), HEADER_VARIABLE, headers, "user or claim:NAME");
         }
     }
 
@@ -86,7 +89,8 @@ public final class AuthValidator {
                     if (!keys.contains(key) || !(value.node() instanceof YamlNode.Scalar scalar)) {
                         return;
                     }
-                    Matcher found = use.matcher(scalar.text().replace("$$", ""));
+                    Matcher found = use.matcher(DeclaredMaps.variablesOf(
+                            MAP_KEY.matcher(scalar.text()).replaceFirst("\\${map.$1}")));
                     while (found.find()) {
                         String header = found.group(1).toLowerCase(Locale.ROOT);
                         if (headers.contains(header) && !CREDENTIALS.contains(header)) {

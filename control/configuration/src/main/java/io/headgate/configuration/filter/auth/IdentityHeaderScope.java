@@ -35,7 +35,8 @@ public record IdentityHeaderScope(Map<String, Set<String>> byPool) {
                 headers.addAll(byAuthenticator.getOrDefault(name, List.of()));
             }
             for (RouteConfig route : host.routes()) {
-                if (!route.headers().request().isEmpty()) {
+                if (!route.headers().request().isEmpty()
+                        || !route.headers().rules().isEmpty()) {
                     setFromUser(route).forEach(headers::add);
                 }
             }
@@ -51,8 +52,8 @@ public record IdentityHeaderScope(Map<String, Set<String>> byPool) {
     }
 
     private static Stream<String> setFromUser(RouteConfig route) {
-        HeaderEditsConfig edits = route.headers().request();
-        return Stream.concat(edits.set().stream(), edits.add().stream())
+        return route.headers()
+                .requestFields()
                 .filter(field -> field.value().usesUser())
                 .map(HeaderEditsConfig.Field::name);
     }

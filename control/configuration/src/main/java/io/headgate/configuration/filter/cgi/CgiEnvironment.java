@@ -164,8 +164,11 @@ final class CgiEnvironment {
         variables.putAll(literals);
         aroundRoot.forEach((name, parts) -> variables.put(name, String.join(documentRoot, parts)));
         for (Map.Entry<String, Template> template : templates.entrySet()) {
-            String value = template.getValue().expand(request);
-            if (value != null && PATHS.contains(template.getKey())) {
+            boolean isPath = PATHS.contains(template.getKey());
+            String value = isPath
+                    ? template.getValue().expandForDecoding(request)
+                    : template.getValue().expand(request);
+            if (value != null && isPath) {
                 value = ScriptPath.decode(value);
             }
             if (value == null) {

@@ -1,10 +1,11 @@
-package io.headgate.proxy.template;
+package io.headgate.proxy.exchange;
 
-import io.headgate.proxy.exchange.Redirects;
 import io.headgate.proxy.filter.FilterContext;
 import io.headgate.proxy.filter.FilterResult;
 import io.headgate.proxy.filter.HttpFilter;
 import io.headgate.proxy.route.RouteAction.Redirect;
+import io.headgate.proxy.template.Expansion;
+import io.headgate.proxy.template.Template;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ public record RedirectTemplateFilter(
 
     @Override
     public FilterResult onRequest(FilterContext request) {
-        var variables = new VariableValues(request);
+        var variables = Expansion.of(request);
         String newLocation = location == null ? fixed.location() : location.expand(variables);
         String newHost = host == null ? fixed.host() : host.expand(variables);
         String newPath = path == null ? fixed.path() : path.expand(variables);

@@ -1,4 +1,4 @@
-package io.headgate.configuration.compile;
+package io.headgate.configuration.match;
 
 import io.headgate.configuration.model.CidrBlock;
 import io.headgate.configuration.model.MatchConfig;
@@ -7,6 +7,7 @@ import io.headgate.http.FieldMatch;
 import io.headgate.http.PathMatch;
 import io.headgate.http.RouteMatch;
 import io.headgate.http.TextMatch;
+import io.headgate.http.TextRegex;
 import io.headgate.http.ValueMatch;
 import io.headgate.proxy.template.CertificateConditions;
 import io.headgate.proxy.template.TemplateText;
@@ -68,8 +69,10 @@ public final class MatchCompiler {
         if (mark != null) {
             texts.add(new TextMatch(context -> List.of(context.mark()), new ValueMatch.Exact(mark)));
         }
-        if (match.text() instanceof MatchConfig.TextMatch(var template, var regex)) {
-            texts.add(new TextMatch(new TemplateText(template), new ValueMatch.Regex(regex)));
+        MatchConfig.TextMatch text = match.text();
+        if (text != null) {
+            String pattern = text.isOverBytes() ? TextRegex.overBytes(text.regex()) : text.regex();
+            texts.add(new TextMatch(new TemplateText(text.template()), new ValueMatch.Regex(pattern)));
         }
         MatchConfig.Chance chance = match.chance();
         if (chance != null) {

@@ -1,0 +1,49 @@
+package io.headgate.proxy.template;
+
+import io.headgate.proxy.filter.AuthenticatedUser;
+import io.headgate.proxy.filter.ResponseContext;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The values that are unknown when a request arrives. Texts have one character for each byte, and are never null. */
+public interface LateValues {
+    int status();
+
+    /** Returns the lines of a response header, joined by commas. */
+    String responseHeader(String lowerCaseName);
+
+    @Nullable
+    AuthenticatedUser user();
+
+    /** Returns the value of a variable of the phase {@link Template.Phase#LOG}. */
+    default String logged(Variable variable) {
+        return "";
+    }
+
+    /** Describes a response as it was before the route's edits. Valid as long as {@code response} is. */
+    static LateValues of(ResponseContext response, @Nullable AuthenticatedUser user) {
+        return new LateValues() {
+            @Override
+            public int status() {
+                return response.status();
+            }
+
+            @Override
+            public String responseHeader(String name) {
+                List<String> lines = response.originalHeaders(name);
+                if (!lines.isEmpty() || response.isFromEndpoint()) {
+                    return String.join(", ", lines);
+                }
+                // A response that Headgate generates gets these two lines only when it is written.
+                String type = name.equals("content-type") ? response.contentType() : null;
+                boolean isLength = name.equals("content-length") && response.bodyLength() >= 0;
+                return type != null ? type : isLength ? Long.toString(response.bodyLength()) : "";
+            }
+
+            @Override
+            public @Nullable AuthenticatedUser user() {
+                return user;
+            }
+        };
+    }
+}
